@@ -154,7 +154,7 @@ fn on_their_way(programs: &Programs) -> BTreeSet<String> {
     programs.values().filter(is_wanted).map(|status| status.name.replace('-', "_")).collect()
 }
 
-fn millis(time: Duration) -> u64 {
+pub(super) fn millis(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 

@@ -34,6 +34,9 @@ pub(super) struct Way {
     pub(super) known: BTreeSet<String>,
     /// A Prometheus that was asked directly evaluates its rules.
     pub(super) evaluates: bool,
+    /// Since a node that does not answer now did so last, the shortest of them. It may have been the
+    /// only one to hear its own Prometheus: one that was cut off tells no other for a while.
+    pub(super) away_ms: Option<u64>,
 }
 
 /// What is so now. Of what stands in neither nobody knows.
@@ -103,7 +106,7 @@ impl Way {
     fn is_missed(&self, component: &str) -> bool {
         let listened = self.reports.iter().map(|report| report.listened_ms).max().unwrap_or(0);
         let age = self.age_ms(component).unwrap_or(listened);
-        listened.min(age) >= self.patience_ms(component)
+        listened.min(age).min(self.away_ms.unwrap_or(u64::MAX)) >= self.patience_ms(component)
     }
 
     fn patience_ms(&self, component: &str) -> u64 {

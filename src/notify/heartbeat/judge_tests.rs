@@ -24,6 +24,7 @@ fn way(reports: Vec<Report>, evaluates: bool) -> Way {
         expected: names.iter().map(|name| (name.clone(), vec!["vm1".to_owned()])).collect(),
         known: names.into(),
         evaluates,
+        away_ms: None,
     }
 }
 
@@ -82,6 +83,14 @@ fn what_was_never_there_is_not_missed_and_a_node_that_has_just_started_misses_no
     assert_eq!(new.judge(), Verdict::default());
     let young = Report { listened_ms: 59_000, ..nothing };
     assert_eq!(way(vec![young], false).judge(), Verdict::default());
+}
+
+#[test]
+fn what_only_a_node_has_heard_that_went_away_is_missed_a_minute_later() {
+    let others = report(Some(5), &[("1/prometheus", 85), ("1/prometheus_1", 5)]);
+    let after = |away_ms| Way { away_ms: Some(away_ms), ..way(vec![others.clone()], true) };
+    assert_eq!(after(10_000).judge().stopped, []);
+    assert_eq!(stopped(&after(60_000)), ["prometheus"]);
 }
 
 fn any_report() -> impl Strategy<Value = Report> {

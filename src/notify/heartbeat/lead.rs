@@ -3,7 +3,7 @@
 
 use super::{
     Ask, METHOD, PATIENCE, Watch,
-    arrivals::Report,
+    arrivals::{Report, millis},
     ends::{self, Failing},
     judge::{Verdict, Way},
     kept::{Kept, News, Told},
@@ -44,6 +44,9 @@ const AGAIN: Duration = Duration::from_secs(60);
 /// What is remembered from one look to the next while this node leads.
 #[derive(Debug)]
 pub(super) struct Memory {
+    /// Since when it leads, and when each of the others answered last.
+    began: Instant,
+    answered: BTreeMap<NodeId, Instant>,
     looked: Instant,
     failing: Failing,
     /// Of the latest look at the services.
@@ -58,6 +61,8 @@ pub(super) struct Memory {
 impl Default for Memory {
     fn default() -> Self {
         Self {
+            began: Instant::now(),
+            answered: BTreeMap::new(),
             looked: Instant::now(),
             failing: Failing::default(),
             ends: Verdict::default(),
@@ -68,9 +73,22 @@ impl Default for Memory {
     }
 }
 
-#[cfg(test)]
 impl Memory {
+    /// Notes who has answered; says how long ago the last of the others did, at the least.
+    fn away_ms(&mut self, others: &[NodeId], asked: &[Option<Report>]) -> Option<u64> {
+        let mut away = Vec::new();
+        for (node, report) in others.iter().zip(asked) {
+            if report.is_some() {
+                self.answered.insert(*node, Instant::now());
+            } else {
+                away.push(millis(self.answered.get(node).unwrap_or(&self.began).elapsed()));
+            }
+        }
+        away.into_iter().min()
+    }
+
     /// As if all of it had been so much longer ago.
+    #[cfg(test)]
     pub(super) fn aged(mut self, by: Duration) -> Self {
         self.looked = self.looked.checked_sub(by).unwrap_or(self.looked);
         self.failing = self.failing.aged(by);
@@ -94,7 +112,7 @@ impl Watch {
         self.cluster.barrier(DEADLINE).await?;
         let state = self.cluster.state();
         let (revision, mut kept) = Kept::read(&*self.cluster)?;
-        let way = self.way(&state, &kept.known).await;
+        let way = self.way(&state, &kept.known, memory).await;
         let heard: BTreeSet<String> = way.heard().into_iter().map(str::to_owned).collect();
         let mut now = if is_muted(&state) { Verdict::default() } else { way.judge() };
         now.add(self.queue());
@@ -186,11 +204,17 @@ impl Watch {
     }
 
     /// What is known of the way from rules to the intakes.
-    async fn way(&self, state: &DeclaredState, known: &BTreeSet<String>) -> Way {
+    async fn way(
+        &self,
+        state: &DeclaredState,
+        known: &BTreeSet<String>,
+        memory: &mut Memory,
+    ) -> Way {
         let me = self.cluster.node();
         let others = state.members.values().filter(|member| member.id != me && !member.gone);
         let others: Vec<NodeId> = others.map(|member| member.id).collect();
         let asked = join_all(others.iter().map(|node| self.report_of(*node))).await;
+        let away_ms = memory.away_ms(&others, &asked);
         let own = self.heartbeat.arrivals.report(Instant::now());
         let answered = others.into_iter().zip(asked).chain([(me, Some(own))]);
         let (elsewhere, reports): (Vec<_>, Vec<_>) = answered
@@ -207,7 +231,7 @@ impl Watch {
             expected.entry(shard.prometheus().to_owned()).or_default().push(name);
         }
         let reports = reports.into_iter().map(|(_, report)| report).collect();
-        let mut way = Way { reports, expected, known: known.clone(), evaluates: false };
+        let mut way = Way { reports, expected, known: known.clone(), evaluates: false, away_ms };
         if !known.is_empty() && way.is_silent() {
             way.evaluates = self.evaluates().await;
         }
