@@ -273,7 +273,6 @@ impl Ground<'_> {
             loop {
                 let text = status.borrow_and_update().text.clone();
                 if *say.borrow() != text && !text.is_empty() {
-                    tracing::info!(status = text, "formation");
                     say.send_replace(text);
                 }
                 if status.changed().await.is_err() {

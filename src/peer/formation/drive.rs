@@ -8,7 +8,7 @@ use super::{
     message::{HelloPhase, Offer, Reply, Request},
     negotiation::{Negotiation, NegotiationError, Phase},
     record::Record,
-    status::Waiting,
+    status::{Told, Waiting},
 };
 use crate::{
     base::backoff::Backoff,
@@ -35,7 +35,7 @@ pub(super) async fn to_commit(
 ) -> Result<Record, FormationError> {
     let mut backoff = Backoff::new(Duration::from_millis(50), Duration::from_secs(1));
     let mut waiting = Waiting::default();
-    let mut told = String::new();
+    let mut told = Told::default();
     loop {
         if let Phase::Committed(record) = negotiation.phase() {
             return Ok(record);
@@ -49,12 +49,11 @@ pub(super) async fn to_commit(
             decide(&Situation { own: &own, phase: &phase, views: &views })
         };
         let text = describe(&decision, &mut waiting);
-        if without_age(&text) != told {
-            told = without_age(&text);
-            info!(status = told, "formation");
+        if told.is_news(&text) {
+            info!(status = text, "formation");
         }
         publish(negotiation, &views, text);
-        if act(negotiation, secure, decision).await? {
+        if act(negotiation, secure, decision, &mut told).await? {
             backoff.reset();
             continue;
         }
@@ -90,11 +89,6 @@ fn describe(decision: &Decision, waiting: &mut Waiting) -> String {
     }
 }
 
-/// For the log: the same trouble is told once, not every second.
-pub(super) fn without_age(text: &str) -> String {
-    text.rsplit_once(", ").map_or(text, |(head, _)| head).to_owned()
-}
-
 fn publish(negotiation: &Negotiation, views: &BTreeMap<String, View>, text: String) {
     let peers = views
         .iter()
@@ -114,6 +108,7 @@ async fn act(
     negotiation: &Arc<Negotiation>,
     secure: Option<&Secure>,
     decision: Decision,
+    told: &mut Told,
 ) -> Result<bool, FormationError> {
     let outcome = match decision {
         Decision::Wait(_) | Decision::Blocked(_) => return Ok(false),
@@ -139,7 +134,9 @@ async fn act(
     match outcome {
         Ok(()) => Ok(true),
         Err(NegotiationError::Refused(reason)) => {
-            warn!(reason, "formation step not done");
+            if told.is_news(&reason) {
+                warn!(reason, "formation step not done");
+            }
             negotiation.status.send_modify(|status| status.text = reason);
             Ok(false)
         }

@@ -3,10 +3,10 @@
 
 use super::{
     FormationError,
-    drive::{blocking, others, without_age},
+    drive::{blocking, others},
     negotiation::{Negotiation, NegotiationError, Phase},
     record::Record,
-    status::Waiting,
+    status::{Told, Waiting},
 };
 use crate::{
     base::backoff::Backoff,
@@ -25,7 +25,7 @@ pub(super) async fn to_member(
 ) -> Result<Record, FormationError> {
     let client = JoinClient::new(token.clone())?;
     let mut backoff = Backoff::new(Duration::from_millis(200), Duration::from_secs(3));
-    let (mut waiting, mut told) = (Waiting::default(), String::new());
+    let (mut waiting, mut told) = (Waiting::default(), Told::default());
     loop {
         let mut problems = Vec::new();
         for entry in others(negotiation) {
@@ -46,9 +46,8 @@ pub(super) async fn to_member(
             return Ok(record);
         }
         let text = waiting.said("joining through", &problems, Instant::now());
-        if without_age(&text) != told {
-            told = without_age(&text);
-            info!(status = told, "joining");
+        if told.is_news(&text) {
+            info!(status = text, "joining");
         }
         negotiation.status.send_modify(|status| status.text = text);
         tokio::time::sleep(backoff.next_wait()).await;

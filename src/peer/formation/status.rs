@@ -1,7 +1,10 @@
 //! What people are told while a cluster forms.
 
 use super::record::Record;
-use std::{collections::BTreeMap, time::Instant};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    time::Instant,
+};
 
 /// One other entry of the list.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -69,6 +72,28 @@ impl Waiting {
     }
 }
 
+/// What the log was told lately: the same trouble stands there once, not every second.
+#[derive(Debug, Default)]
+pub(super) struct Told(VecDeque<String>);
+
+impl Told {
+    /// A round says where it stands and why it failed, and both may take turns with another.
+    const KEPT: usize = 4;
+
+    /// Whether `text` says more than how many seconds have passed.
+    pub(super) fn is_news(&mut self, text: &str) -> bool {
+        let parts =
+            text.split(" s").map(|part| part.trim_end_matches(|c: char| c.is_ascii_digit()));
+        let timeless: String = parts.collect();
+        if self.0.contains(&timeless) {
+            return false;
+        }
+        self.0.push_front(timeless);
+        self.0.truncate(Self::KEPT);
+        true
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -87,5 +112,18 @@ mod tests {
         );
         waiting.text(&[], later);
         assert!(waiting.text(&problem("connection refused"), later).ends_with(" 0 s"));
+    }
+
+    #[test]
+    fn seconds_that_pass_are_no_news_and_another_reason_is() {
+        let mut told = Told::default();
+        let round = |told: &mut Told, seconds: u32, reason: &str| {
+            let why =
+                format!("10.0.0.2: {reason}, {seconds} s; 10.0.0.3: silent for {seconds} s: wait");
+            [told.is_news("joining the cluster"), told.is_news(&why)]
+        };
+        assert_eq!(round(&mut told, 9, "no route"), [true, true]);
+        assert_eq!(round(&mut told, 10, "no route"), [false, false]);
+        assert_eq!(round(&mut told, 11, "connection refused"), [false, true]);
     }
 }
