@@ -63,6 +63,8 @@ const COMMON: &[&str] = &[
 
 /// Our source of data, which answers as whoever asks may see.
 const DATA: &[&str] = &[
+    // By its number, as older versions ask: it is provisioned before anybody can add another.
+    "/api/datasources/proxy/1/{*rest}",
     "/api/datasources/proxy/uid/prometheus/{*rest}",
     "/api/datasources/uid/prometheus/health",
     "/api/datasources/uid/prometheus/resources/{*rest}",
@@ -78,6 +80,9 @@ const LISTS: &[&str] = &[
     "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders/{uid}/parents",
 ];
 
+/// Asked by the list of dashboards for its filter.
+const TAGS: &[&str] = &["/api/dashboards/tags"];
+
 const FOLDERS: &[&str] =
     &["/api/folders/{uid}", "/apis/folder.grafana.app/{version}/namespaces/{ns}/folders/{uid}"];
 
@@ -89,7 +94,6 @@ const DASHBOARDS: &[&str] = &[
 
 /// What tells of all dashboards and people.
 const OF_ALL: &[&str] = &[
-    "/api/dashboards/tags",
     "/api/folders/{uid}/counts",
     "/api/library-elements",
     "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/dashboards",
@@ -109,7 +113,7 @@ const DECLARED: &[&str] = &[
 /// that person, or with what is the same for everybody.
 #[cfg(test)]
 pub(in crate::web) fn ruled() -> impl Iterator<Item = (&'static str, bool)> {
-    let (own, ours) = ([OWN, COMMON, DATA], [LISTS, FOLDERS, DASHBOARDS, OF_ALL]);
+    let (own, ours) = ([OWN, COMMON, DATA], [LISTS, TAGS, FOLDERS, DASHBOARDS, OF_ALL]);
     let own = own.concat().into_iter().map(|path| (path, true));
     own.chain(ours.concat().into_iter().map(|path| (path, false)))
 }
@@ -129,6 +133,7 @@ pub(super) fn router(front: &Front) -> Router {
         (COMMON, get(pass)),
         (DATA, get(pass).post(pass)),
         (LISTS, get(list)),
+        (TAGS, get(tags)),
         (FOLDERS, get(folder)),
         (DASHBOARDS, get(dashboard)),
         (OF_ALL, get(of_all)),
@@ -251,6 +256,20 @@ async fn list(State(front): State<Front>, call: Call) -> Result<Response, Proble
         return Ok(outward(answer));
     }
     Ok(Json(seen.part(extract::json(answer.body())?, page)).into_response())
+}
+
+/// Counted here for those who do not see all: Grafana would count those of every project.
+async fn tags(State(front): State<Front>, call: Call) -> Result<Response, Problem> {
+    let seen = seen_by(&front, &call)?;
+    if matches!(seen, Seen::All) {
+        return call.pass(&front).await;
+    }
+    let (query, _) = seen::whole(Some("type=dash-db"))?;
+    let answer = call.read(&front, &format!("/api/search?{query}")).await?;
+    if !answer.status().is_success() {
+        return Ok(outward(answer));
+    }
+    Ok(Json(seen.tags(&extract::json(answer.body())?)).into_response())
 }
 
 async fn folder(

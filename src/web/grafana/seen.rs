@@ -11,8 +11,11 @@ use crate::{
     scope::params,
     web::{deps::Deps, error::Problem},
 };
-use serde_json::Value;
-use std::{collections::BTreeSet, sync::Arc};
+use serde_json::{Value, json};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 /// So many Grafana tells of at once.
 const MOST: usize = 5000;
@@ -71,6 +74,18 @@ impl Seen {
                 .is_some_and(|title| state.get(Kind::Project, title).is_some()),
             Some(_) => false,
         }
+    }
+
+    /// The tags of their dashboards among those `found`, and how many have each.
+    pub(super) fn tags(&self, found: &Value) -> Value {
+        let theirs = found.as_array().into_iter().flatten().filter(|item| self.shows(item));
+        let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+        for tag in theirs.filter_map(|item| item["tags"].as_array()).flatten() {
+            if let Some(tag) = tag.as_str() {
+                *counts.entry(tag).or_default() += 1;
+            }
+        }
+        counts.into_iter().map(|(term, count)| json!({"term": term, "count": count})).collect()
     }
 
     /// The part of a list that is theirs, whichever of Grafana's forms it has.

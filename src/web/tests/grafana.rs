@@ -167,7 +167,7 @@ async fn somebody_with_a_scope_finds_nothing_of_the_other_tenant() {
     let site = &tenants.site;
     let dev = People::new(site, "authorization", format!("Bearer {}", tenants.developer));
     let (mine, theirs) = (named(Kind::Dashboard, "of-shop"), named(Kind::Dashboard, CANARY));
-    let item = |uid: &str| json!({"type": "dash-db", "uid": uid, "title": uid});
+    let item = |uid: &str| json!({"type": "dash-db", "uid": uid, "title": uid, "tags": [uid]});
     let folder = |title: &str| json!({"uid": format!("f-{title}"), "title": title});
     for (path, all) in [
         ("/api/search", json!([item(&theirs), item(&mine)])),
@@ -178,6 +178,8 @@ async fn somebody_with_a_scope_finds_nothing_of_the_other_tenant() {
         assert_eq!(part.as_array().unwrap().len(), 1, "{path}: {part}");
         assert!(!part.to_string().contains(CANARY) && !part.to_string().contains("bank"));
     }
+    let tags = dev.ask("GET", "/api/dashboards/tags", Value::Null).await.json();
+    assert_eq!(tags, json!([{"term": mine, "count": 1}]));
     site.cluster.answer(1, "grafana", "/api/folders/f-bank", &folder("bank"));
     let of = |uid: &str| json!({"queries": [{"datasource": {"uid": uid}, "expr": "up"}]});
     for (method, path, body, status) in [
@@ -185,7 +187,7 @@ async fn somebody_with_a_scope_finds_nothing_of_the_other_tenant() {
         ("GET", format!("/api/dashboards/uid/{theirs}"), Value::Null, 404),
         ("GET", format!("/api/dashboards/uid/{theirs}/versions"), Value::Null, 404),
         ("GET", "/api/folders/f-bank".into(), Value::Null, 404),
-        ("GET", "/api/dashboards/tags".into(), Value::Null, 403),
+        ("GET", "/api/library-elements".into(), Value::Null, 403),
         ("GET", format!("/api/annotations?dashboardUID={mine}"), Value::Null, 200),
         ("GET", "/api/annotations".into(), Value::Null, 403),
         ("GET", "/api/anything/else".into(), Value::Null, 403),
