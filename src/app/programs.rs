@@ -8,6 +8,7 @@ use super::{
 };
 use crate::{
     base::{
+        code_pages,
         disk::{self, MAKE_ROOM},
         heap, open_files,
     },
@@ -67,7 +68,10 @@ pub fn agent(args: AgentArgs, servers: &[String], data_dir: Option<PathBuf>) -> 
         None => {
             logs::start(&args.log, false);
             let settled = host::Settled::new(args.host, servers, data_dir)?;
-            run(|asked| settled.run(asked))
+            run(|asked| {
+                tokio::spawn(stay_small());
+                settled.run(asked)
+            })
         }
         Some(AgentCommand::Install(args)) => {
             logs::start("warn", false);
@@ -202,5 +206,17 @@ async fn tidy_memory() {
     loop {
         ticks.tick().await;
         let _ = tokio::task::spawn_blocking(heap::give_back).await;
+    }
+}
+
+/// An agent is a guest on its host, and between two changes needs little of what they have brought into memory.
+async fn stay_small() {
+    let mut pause = Duration::from_secs(30);
+    loop {
+        tokio::time::sleep(pause).await;
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(code_pages::let_go).await {
+            tracing::debug!(%error, "code that is not needed stays in memory");
+        }
+        pause = Duration::from_mins(10).min(pause * 2);
     }
 }

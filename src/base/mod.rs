@@ -4,6 +4,7 @@ pub mod atomic_file;
 pub mod backoff;
 pub mod basic_auth;
 pub mod clock;
+pub(crate) mod code_pages;
 pub(crate) mod diff;
 pub mod disk;
 pub mod error_chain;
