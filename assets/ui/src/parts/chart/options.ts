@@ -49,6 +49,12 @@ interface Fixed {
 
 /** A span of fewer pixels was a click. */
 const CLICK = 6;
+/** More lines than this are a crowd. */
+const CROWD = 20;
+
+/** Lines of a crowd are one pixel of the screen: they hide less of each other, and are drawn much sooner. */
+export const widthAmong = (count: number, wanted = 1.5) =>
+  count > CROWD ? Math.min(wanted, 1 / devicePixelRatio) : wanted;
 
 export function chartOptions(now: () => Drawn, { width, height, element, sync, zoom }: Fixed): uPlot.Options {
   const css = getComputedStyle(element);
@@ -104,7 +110,7 @@ export function chartOptions(now: () => Drawn, { width, height, element, sync, z
       ...lines.map((line, at) => ({
         label: line.name,
         stroke: colours[at],
-        width: 1.5,
+        width: widthAmong(lines.length),
         points: dots(colours[at]),
         spanGaps: false,
         ...now().look?.series(at, colours[at] ?? ""),

@@ -56,7 +56,10 @@ export function usePlot(place: RefObject<HTMLElement | null>, wanted: Wanted): R
       element,
     );
     chart.current = plot;
-    const observer = new ResizeObserver(() => plot.setSize({ width: width(), height }));
+    // It tells of the first size, too, and uPlot draws anew whether or not that is another.
+    const observer = new ResizeObserver(() => {
+      if (width() !== plot.width) plot.setSize({ width: width(), height });
+    });
     observer.observe(element);
     return () => {
       observer.disconnect();

@@ -9,7 +9,7 @@ import {
   IconTable,
 } from "@tabler/icons-react";
 import { Link } from "@tanstack/react-router";
-import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
+import { type ReactNode, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { type Chosens, inText } from "../../parts/dashboard/interpolate";
 import { type Fields, text } from "../../parts/dashboard/json";
@@ -19,7 +19,7 @@ import { useGrafanaLink } from "../../parts/graphs/useGrafanaLink";
 import { Loading } from "../../parts/Loading";
 import { useProblemText } from "../../parts/problemText";
 import { Asked } from "./Asked";
-import { arriving } from "./arriving";
+import { arriving, useArrived } from "./arriving";
 import style from "./Board.module.css";
 import { useBoard } from "./board";
 import { Grid } from "./Grid";
@@ -31,10 +31,8 @@ import { Bars, Dials, Pie, Stats } from "./Values";
 import type { ViewProps } from "./view";
 import { Words } from "./Words";
 
-const load = arriving(() => import("./Lines"));
-const Lines = lazy(load);
 // Nearly every dashboard has some: they come along with their data.
-load().catch(() => undefined);
+const lines = arriving(() => import("./Lines"));
 
 interface ContentProps {
   raw: Fields;
@@ -223,12 +221,13 @@ function drawnAs({ drawing }: Panel, view: ViewProps): ReactNode {
     case "heatmap":
       return <Heat {...view} />;
     default:
-      return (
-        <Suspense fallback={<Loading rows={2} />}>
-          <Lines {...view} />
-        </Suspense>
-      );
+      return <OverTime {...view} />;
   }
+}
+
+function OverTime(view: ViewProps) {
+  const Lines = useArrived(lines)?.default;
+  return Lines ? <Lines {...view} /> : <Loading rows={2} />;
 }
 
 function Refused({ error, retry }: { error: unknown; retry: () => void }) {

@@ -1,19 +1,16 @@
 /** The frame of one panel. What is in it is loaded apart, at once with the first dashboard. */
-import { type CSSProperties, lazy, type ReactNode, Suspense, useRef } from "react";
+import { type CSSProperties, type ReactNode, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import { type Chosens, inText } from "../../parts/dashboard/interpolate";
 import { type Fields, text } from "../../parts/dashboard/json";
 import type { Place } from "../../parts/dashboard/places";
-import { arriving } from "./arriving";
+import { arriving, useArrived } from "./arriving";
 import style from "./Board.module.css";
 import { useBoard } from "./board";
 import { Kept } from "./Kept";
 import { useSeen } from "./useSeen";
 
-const load = arriving(() => import("./Content"));
-const Content = lazy(load);
-// A failure is told where it is needed.
-load().catch(() => undefined);
+const content = arriving(() => import("./Content"));
 
 interface PanelProps {
   raw: Fields;
@@ -37,6 +34,7 @@ function placed({ x, y, w, h }: Place): CSSProperties {
 export function Panel({ raw, place, chosens, level, tools, children }: PanelProps) {
   const { t } = useTranslation();
   const { isWhole } = useBoard();
+  const Content = useArrived(content)?.default;
   const frame = useRef<HTMLElement>(null);
   const isNear = useSeen(frame) || isWhole;
   const title = inText(text(raw.title) ?? "", chosens);
@@ -67,9 +65,11 @@ export function Panel({ raw, place, chosens, level, tools, children }: PanelProp
           </>
         )}
       >
-        <Suspense fallback={<div className={style.head}>{head}</div>}>
+        {Content ? (
           <Content {...{ raw, title, head, chosens, isNear, tools }} />
-        </Suspense>
+        ) : (
+          <div className={style.head}>{head}</div>
+        )}
       </Kept>
       {children}
     </article>

@@ -1,11 +1,35 @@
-/** Parts of the portal that are loaded when they are needed. */
+/** Parts of a dashboard that are loaded apart, and at once. */
+import { useSyncExternalStore } from "react";
 
 /** One did not arrive: no mistake of a panel, and only a reload of the page brings it. */
 export class NotArrived extends Error {}
 
-export const arriving =
-  <Module>(load: () => Promise<Module>) =>
-  (): Promise<Module> =>
-    load().catch((cause: unknown) => {
-      throw new NotArrived(cause instanceof Error ? cause.message : String(cause), { cause });
-    });
+interface Arriving<Module> {
+  subscribe: (tell: () => void) => () => void;
+  outcome: () => Module | NotArrived | undefined;
+}
+
+/** Begins to load a module. */
+export function arriving<Module>(load: () => Promise<Module>): Arriving<Module> {
+  let outcome: Module | NotArrived | undefined;
+  const settled = load().then(
+    (module) => {
+      outcome = module;
+    },
+    (cause: unknown) => {
+      outcome = new NotArrived(cause instanceof Error ? cause.message : String(cause), { cause });
+    },
+  );
+  const subscribe = (tell: () => void) => {
+    void settled.then(tell);
+    return () => undefined;
+  };
+  return { subscribe, outcome: () => outcome };
+}
+
+/** The module once it is there. `lazy` would suspend even then, and React keeps a fallback for 300 ms. */
+export function useArrived<Module>({ subscribe, outcome }: Arriving<Module>): Module | undefined {
+  const now = useSyncExternalStore(subscribe, outcome);
+  if (now instanceof NotArrived) throw now;
+  return now;
+}

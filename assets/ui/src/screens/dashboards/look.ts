@@ -1,7 +1,7 @@
 /** How dashboards draw lines: filled, stacked, as bars, with marked values. */
 import uPlot from "uplot";
 import { columnsOf } from "../../parts/chart/lines";
-import { dots, type Look } from "../../parts/chart/options";
+import { dots, type Look, widthAmong } from "../../parts/chart/options";
 import { isApart } from "../../parts/chart/range";
 import type { Group, PanelLine } from "../../parts/dashboard/lines";
 
@@ -19,7 +19,7 @@ export function lookOf({ isStacked, min, max, levels }: Group, lines: readonly P
     ]),
     columns: (hidden) => (isStacked ? stacked(lines, hidden) : columnsOf(lines)),
     bands: (hidden) => (isStacked ? bandsOf(lines, hidden) : []),
-    series: (at, colour) => seriesOf(lines[at], colour),
+    series: (at, colour) => seriesOf(lines[at], colour, lines.length),
     range: ([low, high]) => {
       const [from, to] = [min ?? (isAmount ? Math.min(low, 0) : low), max ?? high];
       return isApart(from, to) ? [from, to] : [low, high];
@@ -30,11 +30,11 @@ export function lookOf({ isStacked, min, max, levels }: Group, lines: readonly P
   };
 }
 
-function seriesOf(line: PanelLine | undefined, colour: string): uPlot.Series {
+function seriesOf(line: PanelLine | undefined, colour: string, count: number): uPlot.Series {
   const { shape, width, fill, isDashed } = line ?? {};
   const { bars, stepped } = uPlot.paths;
   return {
-    width: shape === "points" ? 0 : (width ?? 1.5),
+    width: shape === "points" ? 0 : widthAmong(count, width),
     points: shape === "points" ? { show: true, size: 5 } : shape === "bars" ? { show: false } : dots(colour),
     ...(fill ? { fill: faded(colour, fill) } : {}),
     ...(isDashed ? { dash: [6, 4] } : {}),
