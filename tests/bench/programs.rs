@@ -25,11 +25,12 @@ const REAL_GRAFANA: &str = "WATCHKEEP_BENCH_GRAFANA";
 const QUERY: &str = "sum by (component) (rate(process_cpu_seconds_total[1m]))";
 
 /// A way in: what it is called, where it begins, whether a person asks there.
-const WAYS: [(&str, &str, bool); 4] = [
+const WAYS: [(&str, &str, bool); 5] = [
     ("Prometheus itself", "9090", false),
     ("Thanos Query itself", "10904", false),
     ("portal", "8420/prometheus", true),
     ("Grafana", "8430/api/datasources/proxy/uid/prometheus", true),
+    ("Grafana before version 9", "8430/api/datasources/proxy/1", true),
 ];
 
 pub async fn programs() {
