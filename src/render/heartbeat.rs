@@ -1,8 +1,8 @@
 //! The way of the alert that always fires ([`heartbeat`]): a rule in each Prometheus, and a route with
 //! a receiver in each Alertmanager.
 //!
-//! Each Alertmanager has a receiver of its own name. Those of one name share what they have sent, and
-//! only one of them would speak; here each has to show that it does.
+//! Each Alertmanager has to show that it speaks, so each has a receiver of its own name: those of one name and one
+//! route share what they have sent.
 
 use super::{
     ALERTMANAGER, Context, File, RenderError,

@@ -2,6 +2,7 @@
 //! shown on one running demo, in order.
 
 mod killed;
+mod missed;
 
 use crate::harness::{
     demo::Demo,
@@ -22,6 +23,7 @@ async fn three_nodes_keep_the_promises() {
     promises.one_alert_reaches_the_inbox_exactly_once().await;
     promises.who_would_be_told_is_who_was_told().await;
     promises.an_imported_rule_for_all_hosts_tells_the_people_of_each().await;
+    promises.an_alertmanager_that_missed_a_beginning_does_not_swallow_the_end().await;
     promises.any_node_answers_the_query_entry().await;
     promises.a_new_token_counts_at_every_node_at_once().await;
     promises.a_rule_with_a_syntax_error_is_refused_with_its_position().await;

@@ -7,6 +7,7 @@ use super::CONFIG;
 use crate::model::{
     Kind,
     heartbeat::RECEIVER,
+    matcher::{Matcher, Op},
     spec::{Inhibition, TimeInterval},
 };
 use crate::render::{
@@ -64,10 +65,9 @@ struct InhibitRule {
 }
 
 pub(super) fn file(context: &Context<'_>) -> Result<Vec<u8>, RenderError> {
-    let tree = routing::tree(context.state)?;
-    let heartbeat = heartbeat::branch(context);
-    let mut route = branch(&tree);
-    route.routes.insert(0, branch(&heartbeat));
+    let mut tree = routing::tree(context.state)?;
+    let own = own_branch(context, tree.receiver.clone(), std::mem::take(&mut tree.children));
+    tree.children = vec![heartbeat::branch(context), own];
     let mut receivers = vec![
         json!({"name": NOBODY}),
         json!({"name": heartbeat::receiver(context), "webhook_configs": [webhook(context, RECEIVER)]}),
@@ -77,12 +77,32 @@ pub(super) fn file(context: &Context<'_>) -> Result<Vec<u8>, RenderError> {
         json!({"name": name, "webhook_configs": [webhook(context, name)]})
     }));
     let config = Config {
-        route,
+        route: branch(&tree),
         inhibit_rules: inhibit_rules(context)?,
         receivers,
         time_intervals: time_intervals(context)?,
     };
     yaml::file(CONFIG, &config)
+}
+
+/// Takes every alert, by a matcher that differs from node to node. Matchers are part of the key under which
+/// Alertmanagers tell each other what they have sent, so each one goes by what it has sent itself.
+///
+/// With one key for all, an Alertmanager that has missed the beginning of an alert says that nothing of the group
+/// fires any more, and the others then keep silent about the end of that alert. The notifier merges what it hears
+/// three times.
+fn own_branch(
+    context: &Context<'_>,
+    receiver: Option<String>,
+    children: Vec<routing::Branch>,
+) -> routing::Branch {
+    let always = Matcher::new("__alertmanager__", Op::NotEqual, context.member.id.to_string());
+    routing::Branch {
+        receiver,
+        matchers: vec![always.to_string()],
+        children,
+        ..routing::Branch::default()
+    }
 }
 
 pub(in crate::render) fn branch(branch: &routing::Branch) -> Branch<'_> {

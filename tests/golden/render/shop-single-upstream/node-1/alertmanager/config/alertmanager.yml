@@ -16,15 +16,19 @@ route:
     group_wait: 0s
     group_interval: 10s
     repeat_interval: 10s
-  - receiver: on-call
+  - receiver: _nobody
     matchers:
-    - severity=~"critical|page"
-    - environment!="test"
-    continue: true
-  - receiver: web-team
-    matchers:
-    - project="web"
-    group_wait: 5s
+    - __alertmanager__!="1"
+    routes:
+    - receiver: on-call
+      matchers:
+      - severity=~"critical|page"
+      - environment!="test"
+      continue: true
+    - receiver: web-team
+      matchers:
+      - project="web"
+      group_wait: 5s
 receivers:
 - name: _nobody
 - name: _heartbeat_1

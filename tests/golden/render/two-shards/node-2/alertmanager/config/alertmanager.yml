@@ -16,6 +16,9 @@ route:
     group_wait: 0s
     group_interval: 10s
     repeat_interval: 10s
+  - receiver: _nobody
+    matchers:
+    - __alertmanager__!="2"
 receivers:
 - name: _nobody
 - name: _heartbeat_2

@@ -16,36 +16,40 @@ route:
     group_wait: 0s
     group_interval: 10s
     repeat_interval: 10s
-  - receiver: on-call
+  - receiver: everybody
     matchers:
-    - severity=~"critical|page"
-    - environment!="test"
-    continue: true
-  - receiver: web-team
-    matchers:
-    - project="web"
-    group_wait: 5s
-  - receiver: on-call
-    matchers:
-    - department="retail"
-    group_by:
-    - instance
+    - __alertmanager__!="1"
     routes:
     - receiver: on-call
       matchers:
-      - severity="critical"
+      - severity=~"critical|page"
+      - environment!="test"
       continue: true
-      mute_time_intervals:
-      - office
     - receiver: web-team
       matchers:
-      - severity=~"warning|info"
-      repeat_interval: 10m
-      active_time_intervals:
-      - office
-  - receiver: machines
-    matchers:
-    - project="infra"
+      - project="web"
+      group_wait: 5s
+    - receiver: on-call
+      matchers:
+      - department="retail"
+      group_by:
+      - instance
+      routes:
+      - receiver: on-call
+        matchers:
+        - severity="critical"
+        continue: true
+        mute_time_intervals:
+        - office
+      - receiver: web-team
+        matchers:
+        - severity=~"warning|info"
+        repeat_interval: 10m
+        active_time_intervals:
+        - office
+    - receiver: machines
+      matchers:
+      - project="infra"
 inhibit_rules:
 - source_matchers:
   - severity="critical"

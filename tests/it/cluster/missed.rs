@@ -1,0 +1,72 @@
+//! Alertmanagers that do not know the same, as after one of them was cut off or restarted.
+
+use super::*;
+
+const ALERT: &str = "Missed";
+
+impl Promises {
+    /// The one that speaks last knows one of two alerts of a group. When that ends it says that nothing fires.
+    pub(super) async fn an_alertmanager_that_missed_a_beginning_does_not_swallow_the_end(&self) {
+        let last = eventually("an Alertmanager that is third in turn", LATER, || self.last()).await;
+        let others: Vec<usize> = (1..=3).filter(|n| *n != last).collect();
+        let began = jiff::Timestamp::now();
+        let alert = |of: &str, ended: Option<jiff::Timestamp>| {
+            let ends = ended.unwrap_or(began + 2 * LATER);
+            json!({"labels": {"alertname": ALERT, "project": "web-shop", "severity": "info", "of": of},
+                   "startsAt": began.to_string(), "endsAt": ends.to_string()})
+        };
+        eventually("both beginnings to be told", LATER, || async {
+            self.post(&others, json!([alert("known", None), alert("missed", None)])).await?;
+            self.post(&[last], json!([alert("known", None)])).await?;
+            self.was_told("missed", "firing").await?;
+            self.was_told("known", "firing").await
+        })
+        .await;
+        let ended = Some(jiff::Timestamp::now());
+        eventually("the end of the one that all know", LATER, || async {
+            self.post(&[last], json!([alert("known", ended)])).await?;
+            self.was_told("known", "resolved").await
+        })
+        .await;
+        eventually("the end of the other", LATER, || async {
+            self.post(&others, json!([alert("known", ended), alert("missed", ended)])).await?;
+            self.was_told("missed", "resolved").await
+        })
+        .await;
+    }
+
+    async fn last(&self) -> Result<usize, String> {
+        for n in 1..=3 {
+            let asked = self.demo.ask(n, &format!("http://127.0.0.{n}:9093/metrics")).send().await;
+            let metrics = asked.map_err(|error| error.to_string())?.text().await;
+            if metrics.is_ok_and(|text| text.contains("\nalertmanager_peer_position 2\n")) {
+                return Ok(n);
+            }
+        }
+        Err("they have not found each other".to_owned())
+    }
+
+    /// To the Alertmanagers of these nodes (from 1).
+    async fn post(&self, nodes: &[usize], alerts: Value) -> Result<(), String> {
+        for &n in nodes {
+            let asked = self.demo.ask(n, &format!("http://127.0.0.{n}:9093/api/v2/alerts"));
+            let (http, request) = asked.json(&alerts).build_split();
+            let mut request = request.unwrap();
+            *request.method_mut() = reqwest::Method::POST;
+            let answer = http.execute(request).await.and_then(reqwest::Response::error_for_status);
+            answer.map_err(|error| error.to_string())?;
+        }
+        Ok(())
+    }
+
+    async fn was_told(&self, of: &str, status: &str) -> Result<(), String> {
+        let messages = self.notifications(ALERT).await;
+        let mut alerts =
+            messages.iter().filter_map(|it| it["body"]["data"]["alerts"].as_array()).flatten();
+        if alerts.any(|alert| alert["labels"]["of"] == of && alert["status"] == status) {
+            Ok(())
+        } else {
+            Err(format!("nothing says that `{of}` is {status}: {messages:?}"))
+        }
+    }
+}
