@@ -273,6 +273,11 @@ fn of_receipt(receipt: &Receipt) -> Step {
     };
     let last = receipt.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
     let is_limited = last.is_some_and(|outcome| outcome.class == Class::Limited);
+    let is_put_off = receipt.state == Sent::Pending && receipt.n_attempts == 0;
+    let person = receipt.person.as_deref().filter(|_| is_put_off);
+    if let Some(person) = person.filter(|person| person.quiet_until.is_some()) {
+        return Step::new("quiet_hours", Verdict::Stopped).about(&*person.contact, over);
+    }
     let (what, verdict) = match receipt.state {
         Sent::Delivered | Sent::Accepted => ("delivered", Verdict::Passed),
         Sent::Merged => ("merged", Verdict::Passed),

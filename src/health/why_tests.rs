@@ -1,7 +1,7 @@
 //! One alert of a shop, held back by one thing after the other.
 
 use super::*;
-use crate::render::tests::fixture;
+use crate::{model::NodeId, notify::in_person::InPerson, render::tests::fixture};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
@@ -148,6 +148,42 @@ fn a_failure_is_told_unless_somebody_got_it_over_the_same_way() {
     }
     let of_before = ask(&site(), &firing, &[receipt("delivered", 90)]);
     assert_eq!(steps(&of_before).last(), Some(&"nothing_sent"));
+}
+
+#[test]
+fn what_a_notification_waits_for_is_named() {
+    let firing = [change(&disk_full(), State::Firing, 10)];
+    let last = |receipt: Receipt| {
+        let told = ask(&site(), &firing, &[receipt]);
+        assert_eq!(told.notified, Some(false));
+        told.steps.last().unwrap().words()
+    };
+    let pending = receipt("pending", 9);
+    assert!(last(pending.clone()).ends_with("is still pending"));
+
+    let refused = json!([{"n": 1, "at": AT, "node": NodeId(1), "term": 1,
+        "outcome": {"class": Class::Limited, "reason": "HTTP 429"}}]);
+    let limited = Receipt { attempts: serde_json::from_value(refused).unwrap(), ..pending.clone() };
+    assert!(last(limited).starts_with("inbox accepts no further messages"));
+
+    let person = InPerson { contact: "night".into(), quiet_until: Some(AT), ..InPerson::default() };
+    let tried = Receipt { person: Some(Box::new(person)), ..pending };
+    assert!(last(tried.clone()).ends_with("is still pending"), "the quiet hours are over");
+    let asleep = Receipt { n_attempts: 0, ..tried };
+    assert_eq!(last(asleep), "night has quiet hours, and is notified over inbox later");
+}
+
+#[test]
+fn a_time_in_which_a_route_is_muted_is_named() {
+    let mut state = site();
+    let always = json!({"time_intervals": [{"weekdays": ["sunday:saturday"]}]});
+    put(&mut state, Kind::TimeInterval, "always", always);
+    let route = json!({"receiver": "on-call", "matchers": ["alertname=\"DiskFull\""],
+        "mute_time_intervals": ["always"], "order": -100});
+    put(&mut state, Kind::Route, "muted", route);
+    let told = ask(&state, &[change(&disk_full(), State::Firing, 10)], &[]);
+    assert_eq!(steps(&told), ["rule", "fired", "muted", "nothing_sent"]);
+    assert_eq!(told.steps[2].words(), "receiver on-call is not notified during always");
 }
 
 #[test]

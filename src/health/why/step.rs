@@ -65,6 +65,7 @@ impl Step {
             "merged" => format!("another message to {name} over {more} included it"),
             "failed" => format!("the notification of receiver {name} failed: {more}"),
             "limited" => format!("{more} accepts no further messages for now; {name} has to wait"),
+            "quiet_hours" => format!("{name} has quiet hours, and is notified over {more} later"),
             "waiting" => format!("the notification of {name} over {more} is still pending"),
             "nothing_sent" => "no notification was created".to_owned(),
             "sent_forgotten" => "notifications of that time are no longer kept".to_owned(),

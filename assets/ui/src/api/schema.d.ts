@@ -6729,8 +6729,8 @@ export interface components {
             /**
              * @description `rule`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
              *     `forgotten`; `silenced`, `inhibited`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
-             *     `delivered`, `merged`, `failed`, `limited`, `waiting`, `nothing_sent`, `sent_forgotten`;
-             *     `changed`.
+             *     `delivered`, `merged`, `failed`, `limited`, `quiet_hours`, `waiting`, `nothing_sent`,
+             *     `sent_forgotten`; `changed`.
              */
             what: string;
             /** @description English. */

@@ -92,8 +92,8 @@ export type Alert = Of<
   }
 >;
 /** One thing that happened to an alert. */
-export type TimelineEntry = Of<"TimelineEntry", { what: TimelineWhat; by?: string | null } & Told>;
-export type TimelineWhat =
+export type TimelineEntry = Of<"TimelineEntry", { what: TimelineEvent; by?: string | null } & Told>;
+export type TimelineEvent =
   | "pending"
   | "firing"
   | "received"

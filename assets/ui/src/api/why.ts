@@ -4,7 +4,7 @@ import { call } from "./http";
 import type { Labels } from "./types";
 
 /** A sentence that the portal has in each of its languages. */
-export type WhyWhat =
+export type WhyFinding =
   | "rule"
   | "rule_disabled"
   | "rule_missing"
@@ -25,6 +25,7 @@ export type WhyWhat =
   | "merged"
   | "failed"
   | "limited"
+  | "quiet_hours"
   | "waiting"
   | "nothing_sent"
   | "sent_forgotten"
@@ -32,7 +33,7 @@ export type WhyWhat =
 
 /** One stage that the alert came by. */
 export interface WhyStep {
-  what: WhyWhat;
+  what: WhyFinding;
   verdict: "passed" | "stopped" | "unknown";
   at?: string | null;
   name: string;

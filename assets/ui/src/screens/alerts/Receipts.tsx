@@ -17,12 +17,12 @@ import {
 } from "@tabler/icons-react";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
-import type { Alert, TimelineEntry, TimelineWhat } from "../../api/types";
+import type { Alert, TimelineEntry, TimelineEvent } from "../../api/types";
 import { Ago } from "../../parts/Ago";
 import { answerWords, receiverWords } from "../../parts/receipt";
 import style from "./Alerts.module.css";
 
-const looks: Record<TimelineWhat, [TablerIcon, "ok" | "bad" | "wait" | undefined]> = {
+const looks: Record<TimelineEvent, [TablerIcon, "ok" | "bad" | "wait" | undefined]> = {
   pending: [IconHourglass, "wait"],
   firing: [IconFlame, undefined],
   received: [IconInbox, undefined],
@@ -38,7 +38,7 @@ const looks: Record<TimelineWhat, [TablerIcon, "ok" | "bad" | "wait" | undefined
   commented: [IconMessage, undefined],
   released: [IconUserMinus, "wait"],
 };
-const ofDelivery: readonly TimelineWhat[] = ["queued", "sent", "delivered", "failed"];
+const ofDelivery: readonly TimelineEvent[] = ["queued", "sent", "delivered", "failed"];
 
 export function Receipts({ alert }: { alert: Alert }) {
   const { t } = useTranslation();
