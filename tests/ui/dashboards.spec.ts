@@ -1,7 +1,7 @@
 /** Dashboards: read, copied, changed, imported, on a wall. */
 import type { APIRequestContext, Page } from "@playwright/test";
 import { lookAt } from "./looks";
-import { expect, expectAccessible, picture, test } from "./portal";
+import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
 
 lookAt([
   { name: "dashboards", path: "/dashboards", en: "Dashboards", zh: "仪表盘" },
@@ -188,4 +188,32 @@ test("a machine leads to its dashboard, and the overview hangs on a wall", async
   await expect(page.getByRole("heading", { name: "Overview", level: 1 })).toBeVisible();
   await expect(page.getByRole("navigation", { name: "Main navigation" })).toHaveCount(0);
   await picture(page, "overview-wall");
+});
+
+test.describe("on a phone, in the dark, in Chinese", () => {
+  test.use({ colorScheme: "dark", viewport: { width: 360, height: 800 }, locale: "zh-CN" });
+
+  test("a dashboard and its panels can be edited", async ({ page, api }) => {
+    const title = own("Phone");
+    const path = `/api/v1/dashboards/${nameOf(title)}`;
+    const gridPos = { x: 0, y: 0, w: 12, h: 8 };
+    const panels = [{ id: 1, type: "timeseries", title: "Up", gridPos, targets: [{ refId: "A", expr: "sum(up)" }] }];
+    const made = await api.put(path, { data: { spec: { title, panels } } });
+    expect(made.ok(), await made.text()).toBe(true);
+    try {
+      await page.goto(`/dashboards/${nameOf(title)}?edit=true`);
+      const edit = page.getByRole("button", { name: "编辑Up" });
+      await expect(edit).toBeVisible();
+      await expectNoSidewaysScroll(page);
+      await expectAccessible(page);
+      await picture(page, "dashboard-edit-dark-zh-360");
+      await edit.click();
+      await expect(page.getByRole("dialog").getByText("sum(up)").first()).toBeVisible();
+      await expectNoSidewaysScroll(page);
+      await expectAccessible(page);
+      await picture(page, "dashboard-panel-dark-zh-360");
+    } finally {
+      await api.delete(path);
+    }
+  });
 });

@@ -1,7 +1,7 @@
 /** Asking Prometheus anything, and the links and pages that lead to a graph. */
 import type { APIRequestContext, Page } from "@playwright/test";
 import { lookAt } from "./looks";
-import { expect, expectAccessible, picture, test } from "./portal";
+import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
 
 const busy = encodeURIComponent('rate(node_cpu_seconds_total{mode!="idle"}[1m])');
 lookAt([
@@ -160,5 +160,21 @@ test.describe("whoever is called", () => {
     expect(asked(page)).toEqual([searchParams.get("g0.expr")]);
     await expect(figure(page, "Query 1").getByRole("img")).toBeVisible();
     await picture(page, "explore-from-alert");
+  });
+});
+
+test.describe("on a phone, in the dark, in Chinese", () => {
+  test.use({ colorScheme: "dark", viewport: { width: 360, height: 800 }, locale: "zh-CN" });
+
+  test("the list of metrics fits", async ({ page, api }) => {
+    await scraped(api, "node_load1");
+    await page.goto("/explore");
+    await page.getByRole("button", { name: "指标", exact: true }).click();
+    const browser = page.getByRole("dialog", { name: "指标" });
+    await browser.getByRole("textbox").fill("node_load");
+    await expect(browser.getByRole("button", { name: /^node_load1 / })).toBeVisible();
+    await expectNoSidewaysScroll(page);
+    await expectAccessible(page);
+    await picture(page, "explore-metrics-dark-zh-360");
   });
 });

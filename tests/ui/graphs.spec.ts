@@ -44,6 +44,30 @@ test.describe("from sign-in", () => {
   });
 });
 
+test("where Grafana runs, a graph opens there with its queries and its time", async ({ page, api }) => {
+  const { name, address } = await machine(api);
+  const path = `/targets/${name}?from=now-15m`;
+  const link = figure(page, "CPU usage").getByRole("link", { name: "Open in Grafana" });
+  await page.goto(path);
+  await expect(figure(page, "CPU usage")).toBeVisible();
+  await expect(link).toHaveCount(0);
+
+  // The demo has none: the page is told otherwise.
+  await page.route(`**${path}`, async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, body: (await response.text()).replace('"grafana":false', '"grafana":true') });
+  });
+  await page.goto(path);
+  const there = new URL((await link.getAttribute("href")) ?? "", page.url());
+  expect(there.pathname).toBe("/grafana/explore");
+  const { queries, range } = JSON.parse(there.searchParams.get("panes") ?? "").watchkeep;
+  expect(range).toEqual({ from: "now-15m", to: "now" });
+  expect(queries[0].expr).toContain("node_cpu_seconds_total");
+  expect(queries[0].expr).toContain(address);
+  await expectAccessible(page);
+  await picture(page, "graphs-with-grafana");
+});
+
 test("a machine shows what its exporter measured, in units, as graph, table and file", async ({ page, api }) => {
   const { name, address, project } = await machine(api);
   await page.goto(`/targets/${name}`);

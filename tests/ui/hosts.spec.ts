@@ -22,7 +22,7 @@ const fleet = Array.from({ length: 100 }, (_, at) => ({
   spec: { agent: (at + 1).toString(16).padStart(32, "0"), address },
 }));
 
-test("a host enrols by what is shown, and its graphs are there", async ({ page, api }) => {
+test("a host enrols by what is shown, and its graphs are there", async ({ page, api, place }) => {
   test.skip(!program, "WATCHKEEP_TEST_BIN names the program");
   await page.goto("/hosts");
   await page.getByRole("button", { name: "Add hosts" }).click();
@@ -79,6 +79,7 @@ test("a host enrols by what is shown, and its graphs are there", async ({ page, 
     const one = page.getByRole("dialog", { name: probes });
     const here = one.getByRole("row").filter({ hasText: name });
     await expect(here).toContainText("Failing", { timeout: 180_000 });
+    await expect(one.getByText(`Installed by ${place.user} on`)).toBeVisible();
     await expect(one.getByRole("row", { name: /blackbox\.yml/ })).toBeVisible();
     await expectAccessible(page);
     await picture(page, "exporter-failing");

@@ -43,6 +43,14 @@ test("the overview hangs on a wall without an account, until its link is ended",
   await expect(screen.getByRole("navigation")).toHaveCount(0);
   await expectAccessible(screen);
   await picture(screen, "wall-overview");
+  const phone = await stranger(browser, { viewport: { width: 360, height: 800 }, colorScheme: "dark" });
+  await phone.goto(address.replace(/(\?[^#]*)?#/, "?language=zh#"));
+  await expect(phone.getByRole("listitem").first()).toBeVisible();
+  await expect(phone.locator("html")).toHaveAttribute("lang", "zh");
+  await expectNoSidewaysScroll(phone);
+  await expectAccessible(phone);
+  await picture(phone, "wall-overview-dark-zh-360");
+  await phone.context().close();
   expect(told.length).toBeGreaterThan(3);
   expect(told.filter((line) => line.includes(token))).toEqual([]);
 

@@ -3,7 +3,7 @@
  * in words what is on it, keys move the cursor and zoom, and a table shows the same.
  */
 import { ActionIcon, Tooltip, useComputedColorScheme } from "@mantine/core";
-import { IconChartLine, IconTable } from "@tabler/icons-react";
+import { IconChartLine, IconExternalLink, IconTable } from "@tabler/icons-react";
 import { lazy, Suspense, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { shortSpan } from "../time";
@@ -32,6 +32,8 @@ export interface ChartProps {
   moveThreshold?: ((value: number) => void) | undefined;
   /** Another span of time is asked for: drawn with the pointer, or by `+` and `-`. */
   zoom?: ((from: number, to: number) => void) | undefined;
+  /** Address of the same graph in Grafana. */
+  inGrafana?: string | undefined;
 }
 
 const Values = lazy(async () => ({ default: (await import("./Values")).Values }));
@@ -49,7 +51,7 @@ export default function Chart(props: ChartProps) {
     spans = none,
     height = 260,
   } = props;
-  const { sync, moveThreshold, zoom } = props;
+  const { sync, moveThreshold, zoom, inGrafana } = props;
   const { t, i18n } = useTranslation();
   const scheme = useComputedColorScheme("light");
   const colours = useMemo(() => lineColours(lines, scheme), [lines, scheme]);
@@ -67,6 +69,21 @@ export default function Chart(props: ChartProps) {
     <figure className={style.figure} aria-label={title}>
       <figcaption className={style.head}>
         <span className={style.title}>{title}</span>
+        {inGrafana ? (
+          <Tooltip label={t("graphs.in_grafana")}>
+            <ActionIcon
+              component="a"
+              href={inGrafana}
+              target="_blank"
+              rel="noreferrer"
+              variant="subtle"
+              color="gray"
+              aria-label={t("graphs.in_grafana")}
+            >
+              <IconExternalLink size={17} aria-hidden />
+            </ActionIcon>
+          </Tooltip>
+        ) : null}
         <Tooltip label={change}>
           <ActionIcon variant="subtle" color="gray" aria-label={change} onClick={() => setAsTable(!asTable)}>
             {asTable ? <IconChartLine size={17} aria-hidden /> : <IconTable size={17} aria-hidden />}

@@ -12,6 +12,7 @@ import { Stale } from "../Stale";
 import { Drawing } from "./Drawing";
 import style from "./Graphs.module.css";
 import { type Curve, type Offer, selectOf, windowOf } from "./offer";
+import { useGrafanaLink } from "./useGrafanaLink";
 
 interface GraphProps {
   offer: Offer;
@@ -37,6 +38,8 @@ export function Graph({ offer, matchers, time, interval, step, zoom }: GraphProp
     combine,
   });
   const lines = useMemo(() => linesOf(t, curves, answers), [t, curves, answers]);
+  const exprs = curves.map(({ expr }) => expr);
+  const inGrafana = useGrafanaLink(exprs, time);
   const title = "known" in offer.title ? t(`graphs.of.${offer.title.known}`) : offer.title.metric;
   const first = answers.find((answer) => answer !== undefined);
   const missing = [...new Set(answers.flatMap((answer) => answer?.missing ?? []))];
@@ -59,6 +62,7 @@ export function Graph({ offer, matchers, time, interval, step, zoom }: GraphProp
           height={190}
           sync="graphs"
           zoom={zoom}
+          inGrafana={inGrafana}
         />
       )}
     </div>

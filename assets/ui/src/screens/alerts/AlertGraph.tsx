@@ -6,6 +6,7 @@ import { useTranslation } from "react-i18next";
 import { observedRules, ruleGroup } from "../../api/rules";
 import type { Alert, Labels } from "../../api/types";
 import ExprGraph from "../../parts/graphs/ExprGraph";
+import { useGrafanaLink } from "../../parts/graphs/useGrafanaLink";
 import { TextLink } from "../../parts/links";
 import panel from "../../parts/Panel.module.css";
 import { watched } from "../../parts/threshold";
@@ -39,6 +40,7 @@ export default function AlertGraph({ alert, over }: AlertGraphProps) {
   const spans = useMemo(() => (fired ? [{ from_s: began, to_s: until ?? null }] : []), [fired, began, until]);
   const { labels } = alert;
   const only = useCallback((series: Labels) => isOf(labels, series), [labels]);
+  const inGrafana = useGrafanaLink(whole === undefined ? [] : [watched(whole).expr], time);
   if (whole === undefined) return null;
   const { expr, threshold, above } = watched(whole);
   return (
@@ -53,6 +55,7 @@ export default function AlertGraph({ alert, over }: AlertGraphProps) {
         above={above}
         spans={spans}
         height={200}
+        inGrafana={inGrafana}
       />
       <pre className={style.expr}>{whole}</pre>
       <Group gap="md">

@@ -5,6 +5,7 @@ import { ObjectPanel } from "../../parts/form/ObjectPanel";
 import panel from "../../parts/Panel.module.css";
 import { Deployment } from "./Deployment";
 import { ExporterForm } from "./ExporterForm";
+import { Installed } from "./Installed";
 import { OnHosts } from "./OnHosts";
 import { Renewal } from "./Renewal";
 
@@ -20,6 +21,7 @@ export function ExporterOne() {
       {(existing) =>
         existing === undefined ? null : (
           <>
+            <Installed exporter={existing} />
             <Deployment name={name} />
             <Renewal name={name} />
             <OnHosts name={name} />
