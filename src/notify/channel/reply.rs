@@ -103,8 +103,12 @@ pub(super) fn forbidden(refused: &Refused) -> Outcome {
 
 /// `why` in the words of the operating system or the TLS library.
 pub(super) fn no_connection(why: &str) -> Outcome {
-    let is_trust = why.to_ascii_lowercase().contains("certificate");
-    let cause = if is_trust { Cause::Certificate } else { Cause::NoConnection };
+    let cause = match why.to_ascii_lowercase() {
+        // No service shows a certificate before its time.
+        why if why.contains("certificate not valid yet") => Cause::Clock,
+        why if why.contains("certificate") => Cause::Certificate,
+        _ => Cause::NoConnection,
+    };
     outcome(Class::Retry, format!("no connection: {why}")).because(cause, why)
 }
 

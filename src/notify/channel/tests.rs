@@ -345,6 +345,41 @@ async fn a_certificate_that_has_ended_or_is_of_another_name_is_named_and_not_bel
     }
 }
 
+/// As a node sees every certificate whose clock has fallen back to 1970.
+#[tokio::test]
+async fn a_certificate_of_the_future_is_blamed_on_the_own_clock() {
+    let mut early = named("127.0.0.1");
+    early.not_before = rcgen::date_time_ymd(2101, 1, 1);
+    let (address, ca) = vouched_for(early).await;
+    let outgoing = json!({"allow": [address.to_string()], "ca": ca});
+    let message = message(vec![alert("DiskFull", "critical")]);
+    let outcome = hook(&format!("https://{address}/hook"), outgoing).send(&message).await;
+    assert_eq!((outcome.class, outcome.cause), (Class::Retry, Some(Cause::Clock)), "{outcome:?}");
+}
+
+/// The alerts are those of RFC 8446, section 6: of a server that speaks TLS 1.0 alone, and of one that wants a
+/// certificate of its clients.
+#[tokio::test]
+async fn why_a_server_refuses_the_handshake_is_passed_on() {
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    for (number, words) in [(70, "ProtocolVersion"), (116, "CertificateRequired")] {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        tokio::spawn(async move {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            let _ = stream.read(&mut [0; 16_384]).await;
+            stream.write_all(&[21, 3, 1, 0, 2, 2, number]).await.unwrap();
+            let _ = stream.read_to_end(&mut Vec::new()).await;
+        });
+        let outgoing = json!({"allow": [address.to_string()]});
+        let message = message(vec![alert("DiskFull", "critical")]);
+        let outcome = hook(&format!("https://{address}/hook"), outgoing).send(&message).await;
+        assert_eq!(outcome.class, Class::Retry, "{outcome:?}");
+        assert!(outcome.reason.contains(words), "{outcome:?}");
+    }
+}
+
 /// As a mail server that is broken, or somebody on the way to it, can answer.
 #[tokio::test]
 async fn a_greeting_with_an_empty_line_costs_one_attempt() {
