@@ -18,7 +18,7 @@ use std::{sync::Arc, time::Duration};
 /// How one service is spoken to.
 pub(super) trait Dialect: Send + Sync + 'static {
     /// What people call it.
-    const SERVICE: &'static str;
+    fn service(&self) -> &'static str;
 
     /// Names of the secrets that a call needs.
     fn secrets(&self) -> Vec<&str>;
@@ -45,7 +45,7 @@ pub(super) trait Dialect: Send + Sync + 'static {
         secrets: &Opened,
     ) -> Result<Call, String> {
         let _ = (named, message, manner, secrets);
-        Err(format!("messages of {} cannot be changed", Self::SERVICE))
+        Err(format!("messages of {} cannot be changed", self.service()))
     }
 
     /// The call that leaves a picture with the service, so that the message can name it; `None` where messages
@@ -94,7 +94,9 @@ pub(super) trait Dialect: Send + Sync + 'static {
     }
 
     /// So long it is asked what became of a message that was only queued there; zero where nobody can say.
-    const TRACKED_FOR: Duration = Duration::ZERO;
+    fn tracked_for(&self) -> Duration {
+        Duration::ZERO
+    }
 
     /// The call that asks for it, by the answer that the message had; `None` where that is nothing to go by.
     fn ask_status(&self, message: &Message, queued: &Reply, secrets: &Opened) -> Option<Call> {

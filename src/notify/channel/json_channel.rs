@@ -29,15 +29,15 @@ const SOON: Duration = Duration::from_millis(500);
 const LATER: Duration = Duration::from_secs(4);
 
 /// A channel over a service that is spoken to so.
-pub(super) struct JsonChannel<D> {
-    dialect: D,
+pub(super) struct JsonChannel {
+    dialect: Box<dyn Dialect>,
     caller: Caller,
     tokens: Tokens,
 }
 
-impl<D: Dialect> JsonChannel<D> {
-    pub(super) fn new(dialect: D, caller: Caller) -> Self {
-        Self { dialect, caller, tokens: Tokens::default() }
+impl JsonChannel {
+    pub(super) fn new(dialect: impl Dialect, caller: Caller) -> Self {
+        Self { dialect: Box::new(dialect), caller, tokens: Tokens::default() }
     }
 
     async fn deliver(&self, message: &Message, secrets: &mut Opened) -> Outcome {
@@ -62,7 +62,7 @@ impl<D: Dialect> JsonChannel<D> {
                 Err(broken) => return broken,
             };
             let next = match self.dialect.judge(&reply) {
-                None => return foreign::<D>(&reply),
+                None => return foreign(self.dialect.service(), &reply),
                 Some(Verdict::Ended(ended)) => {
                     let named =
                         self.dialect.message_id(&reply).filter(|_| ended.class.is_success());
@@ -131,8 +131,9 @@ impl<D: Dialect> JsonChannel<D> {
         if !ended.class.is_success() {
             return ended;
         }
-        let known = match ended.class == Class::Accepted && !D::TRACKED_FOR.is_zero() {
-            true => timeout(D::TRACKED_FOR, self.final_status(message, queued, secrets)).await,
+        let tracked_for = self.dialect.tracked_for();
+        let known = match ended.class == Class::Accepted && !tracked_for.is_zero() {
+            true => timeout(tracked_for, self.final_status(message, queued, secrets)).await,
             false => Ok(None),
         };
         let ended = known.ok().flatten().unwrap_or(ended);
@@ -185,7 +186,7 @@ impl<D: Dialect> JsonChannel<D> {
         let reply = self.caller.call(call).await.map_err(nothing_sent)?;
         match self.dialect.granted(&reply) {
             Some(given) => given.map_err(|refused| answered(&reply, refused)),
-            None => Err(nothing_sent(foreign::<D>(&reply))),
+            None => Err(nothing_sent(foreign(self.dialect.service(), &reply))),
         }
     }
 }
@@ -225,19 +226,18 @@ fn numbered(ended: Outcome, number: &str) -> Outcome {
 }
 
 /// An answer that is not the service's.
-fn foreign<D: Dialect>(reply: &Reply) -> Outcome {
+fn foreign(service: &str, reply: &Reply) -> Outcome {
     if !reply.status.is_success() {
         return judge(reply.status, &reply.headers, &reply.body);
     }
     let what = format!(
-        "the response is not from {}: a proxy or sign-in page may have intercepted the message",
-        D::SERVICE
+        "the response is not from {service}: a proxy or sign-in page may have intercepted the message"
     );
     let status = format!("HTTP {}", reply.status.as_u16());
     answered(reply, outcome(Class::Unknown, what).because(Cause::Foreign, status))
 }
 
-impl<D: Dialect> Channel for JsonChannel<D> {
+impl Channel for JsonChannel {
     fn send<'a>(&'a self, message: &'a Message) -> BoxFuture<'a, Outcome> {
         Box::pin(async move {
             if let Some(why) = self.dialect.reason_to_skip(message) {

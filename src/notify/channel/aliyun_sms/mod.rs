@@ -32,8 +32,13 @@ const ROOM: usize = 35;
 const LEAST_ROOM: usize = 12;
 
 impl Dialect for AliyunSms {
-    const SERVICE: &'static str = "Aliyun";
-    const TRACKED_FOR: Duration = Duration::from_secs(10);
+    fn service(&self) -> &'static str {
+        "Aliyun"
+    }
+
+    fn tracked_for(&self) -> Duration {
+        Duration::from_secs(10)
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.key_secret.as_str()]

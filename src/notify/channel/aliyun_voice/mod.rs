@@ -26,8 +26,13 @@ const ROOM: usize = 35;
 const LEAST_ROOM: usize = 12;
 
 impl Dialect for AliyunVoice {
-    const SERVICE: &'static str = "Aliyun";
-    const TRACKED_FOR: Duration = Duration::from_secs(90);
+    fn service(&self) -> &'static str {
+        "Aliyun"
+    }
+
+    fn tracked_for(&self) -> Duration {
+        Duration::from_secs(90)
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.key_secret.as_str()]

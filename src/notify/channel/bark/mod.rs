@@ -40,7 +40,9 @@ struct Answer {
 }
 
 impl Dialect for Bark {
-    const SERVICE: &'static str = "Bark";
+    fn service(&self) -> &'static str {
+        "Bark"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         [Some(&self.token_secret), self.encrypt_secret.as_ref()]

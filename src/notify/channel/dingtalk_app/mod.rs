@@ -53,8 +53,13 @@ impl App {
 }
 
 impl Dialect for App {
-    const SERVICE: &'static str = "DingTalk";
-    const TRACKED_FOR: Duration = Duration::from_secs(6);
+    fn service(&self) -> &'static str {
+        "DingTalk"
+    }
+
+    fn tracked_for(&self) -> Duration {
+        Duration::from_secs(6)
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.app.app_secret.as_str()]

@@ -31,7 +31,9 @@ pub(super) const PACE: Pace = Pace { per_minute: 18, gap_ms: 0, alerts_at_once: 
 const ROOM: Room = Room { all: 18_500, apart: 52, line: 12, link: 32, alerts: 90 };
 
 impl Dialect for DingtalkRobot {
-    const SERVICE: &'static str = "DingTalk";
+    fn service(&self) -> &'static str {
+        "DingTalk"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         [self.token_secret.as_str()].into_iter().chain(self.sign_secret.as_deref()).collect()

@@ -54,7 +54,9 @@ fn put(c: char, _: Option<char>, into: &mut String) {
 }
 
 impl Dialect for Discord {
-    const SERVICE: &'static str = "Discord";
+    fn service(&self) -> &'static str {
+        "Discord"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.address_secret.as_str()]

@@ -71,7 +71,9 @@ impl FeishuApp {
 }
 
 impl Dialect for FeishuApp {
-    const SERVICE: &'static str = "Feishu";
+    fn service(&self) -> &'static str {
+        "Feishu"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.app_secret.as_str()]

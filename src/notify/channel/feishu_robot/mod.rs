@@ -29,7 +29,9 @@ const ROOM: Room = Room { all: 17_500, apart: 130, line: 4, link: 90, alerts: 90
 const SCRIPT: Script = Script { put: plain, size: json_bytes };
 
 impl Dialect for FeishuRobot {
-    const SERVICE: &'static str = "Feishu";
+    fn service(&self) -> &'static str {
+        "Feishu"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         [self.address_secret.as_str()].into_iter().chain(self.sign_secret.as_deref()).collect()

@@ -36,7 +36,9 @@ struct Answer {
 }
 
 impl Dialect for Gotify {
-    const SERVICE: &'static str = "Gotify";
+    fn service(&self) -> &'static str {
+        "Gotify"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.token_secret.as_str()]

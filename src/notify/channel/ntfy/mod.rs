@@ -46,7 +46,9 @@ struct Answer {
 const DAILY: u64 = 42_908;
 
 impl Dialect for Ntfy {
-    const SERVICE: &'static str = "ntfy";
+    fn service(&self) -> &'static str {
+        "ntfy"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         self.token_secret.as_deref().into_iter().collect()

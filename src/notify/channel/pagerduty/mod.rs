@@ -49,7 +49,9 @@ struct Answer {
 }
 
 impl Dialect for Pagerduty {
-    const SERVICE: &'static str = "PagerDuty";
+    fn service(&self) -> &'static str {
+        "PagerDuty"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.token_secret.as_str()]

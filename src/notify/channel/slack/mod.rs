@@ -66,7 +66,9 @@ fn put(c: char, next: Option<char>, into: &mut String) {
 }
 
 impl Dialect for Slack {
-    const SERVICE: &'static str = "Slack";
+    fn service(&self) -> &'static str {
+        "Slack"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.token_secret.as_ref().unwrap_or(&self.address_secret).as_str()]

@@ -38,7 +38,9 @@ const ACTIONS: usize = 6;
 const SCRIPT: Script = Script { put: plain, size: json_bytes };
 
 impl Dialect for Teams {
-    const SERVICE: &'static str = "Teams";
+    fn service(&self) -> &'static str {
+        "Teams"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.address_secret.as_str()]

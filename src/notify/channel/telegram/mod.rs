@@ -127,7 +127,9 @@ impl Telegram {
 }
 
 impl Dialect for Telegram {
-    const SERVICE: &'static str = "Telegram";
+    fn service(&self) -> &'static str {
+        "Telegram"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.token_secret.as_str()]

@@ -42,8 +42,13 @@ impl TencentSms {
 }
 
 impl Dialect for TencentSms {
-    const SERVICE: &'static str = "Tencent Cloud";
-    const TRACKED_FOR: Duration = Duration::from_secs(10);
+    fn service(&self) -> &'static str {
+        "Tencent Cloud"
+    }
+
+    fn tracked_for(&self) -> Duration {
+        Duration::from_secs(10)
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.key_secret.as_str()]

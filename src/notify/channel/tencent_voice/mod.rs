@@ -29,7 +29,9 @@ fn number(id: &str) -> String {
 }
 
 impl Dialect for TencentVoice {
-    const SERVICE: &'static str = "Tencent Cloud";
+    fn service(&self) -> &'static str {
+        "Tencent Cloud"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.key_secret.as_str()]

@@ -41,8 +41,13 @@ impl TwilioSms {
 }
 
 impl Dialect for TwilioSms {
-    const SERVICE: &'static str = "Twilio";
-    const TRACKED_FOR: Duration = Duration::from_secs(10);
+    fn service(&self) -> &'static str {
+        "Twilio"
+    }
+
+    fn tracked_for(&self) -> Duration {
+        Duration::from_secs(10)
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.token_secret.as_str()]

@@ -86,8 +86,13 @@ impl TwilioVoice {
 }
 
 impl Dialect for TwilioVoice {
-    const SERVICE: &'static str = "Twilio";
-    const TRACKED_FOR: Duration = Duration::from_secs(75);
+    fn service(&self) -> &'static str {
+        "Twilio"
+    }
+
+    fn tracked_for(&self) -> Duration {
+        Duration::from_secs(75)
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.token_secret.as_str()]

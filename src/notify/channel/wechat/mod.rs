@@ -40,7 +40,9 @@ const fn room(sort: &str) -> usize {
 }
 
 impl Dialect for Wechat {
-    const SERVICE: &'static str = "WeChat";
+    fn service(&self) -> &'static str {
+        "WeChat"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.app_secret.as_str()]

@@ -85,7 +85,9 @@ fn card(said: &Said, id: &str) -> Option<Value> {
 }
 
 impl Dialect for WecomApp {
-    const SERVICE: &'static str = "WeCom";
+    fn service(&self) -> &'static str {
+        "WeCom"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.app_secret.as_str()]

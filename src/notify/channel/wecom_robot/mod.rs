@@ -63,7 +63,9 @@ fn is_phone(who: &str) -> bool {
 }
 
 impl Dialect for WecomRobot {
-    const SERVICE: &'static str = "WeCom";
+    fn service(&self) -> &'static str {
+        "WeCom"
+    }
 
     fn secrets(&self) -> Vec<&str> {
         vec![self.address_secret.as_str()]
