@@ -122,6 +122,9 @@ mod tests {
             atomic_file::write(file, b"x", 0o600).unwrap();
         }
         assert!(complaint(&ended("listen tcp 127.0.0.1:3000: address already in use")).is_none());
+        for of_a_newer_one in ["migration failed (id = add index)", "no such column: is_folder"] {
+            assert!(complaint(&ended(of_a_newer_one)).is_some(), "{of_a_newer_one}");
+        }
 
         let statuses = watch::Sender::new(ended("database disk image is malformed"));
         let said = Arc::new(Mutex::new(None));

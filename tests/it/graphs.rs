@@ -8,7 +8,7 @@ use serde_json::json;
 
 const NET: &str = "127.0.81";
 /// For how long the one is down, and then the other, in seconds.
-const OUTAGES: [f64; 2] = [30.0, 15.0];
+const OUTAGES: [f64; 2] = [60.0, 15.0];
 /// Seconds of scrapes before and after an outage.
 const AROUND: f64 = 10.0 * INTERVAL;
 /// Targets that are added up, of both projects.

@@ -91,7 +91,7 @@ impl Site {
         let held = Held::all(&self.node.plan.home, program);
         let told = |what: &str| (what.to_owned(), program.to_owned());
         self.has_told(&[told("alert.firing")]).await;
-        println!("{program} was missed after {:?}", began.elapsed());
+        println!("{program} was missed after {:.0?}", began.elapsed());
         drop(held);
         self.has_told(&[told("alert.firing"), told("alert.resolved")]).await;
     }

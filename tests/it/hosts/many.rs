@@ -134,11 +134,29 @@ async fn seen(site: &Site, condition: &str, wanted: usize) -> Result<(), String>
     if counts == [wanted; 2] { Ok(()) } else { Err(format!("{condition}: {counts:?}")) }
 }
 
+/// Whether this host is down and no other, by what the portal's list of hosts asks.
+async fn down_in_the_portal(site: &Site, wanted: Option<&str>) -> Result<(), String> {
+    let ask = "curl -sS -H @viewer http://10.0.0.1:8420/prometheus/api/v1/query \
+               --data-urlencode 'query=up{job=\"node_exporter\",instance=~\"h[0-9]+\"}'";
+    let answer = run(&site.node, &site.programs, ask);
+    let read: Value = serde_json::from_str(&answer).map_err(|_| answer.clone())?;
+    let all = read["data"]["result"].as_array().ok_or_else(|| answer.clone())?;
+    let down = all.iter().filter(|it| it["value"][1] == "0");
+    let down: Vec<_> = down.filter_map(|it| it["metric"]["instance"].as_str()).collect();
+    if all.len() == HOSTS && down == wanted.as_slice() { Ok(()) } else { Err(answer) }
+}
+
 /// Cut off, without its agent, and without anything: it is seen to be down, and well again alone.
 async fn heals(site: &Site, host: &Machine, name: &str) {
-    let down = async |n| eventually("it to be down", PATIENCE, || seen(site, "up == 0", n)).await;
+    let token = "watchkeep token new --name portal --role viewer";
+    run(&site.node, &site.programs, &format!("echo \"Authorization: Bearer $({token})\" >viewer"));
+    let down = async |n| {
+        eventually("it to be down", PATIENCE, || seen(site, "up == 0", n)).await;
+        eventually("the portal to say so", PATIENCE, || down_in_the_portal(site, Some(name))).await;
+    };
     let well = async || {
         eventually("all to be well", PATIENCE, || seen(site, "up == 1", 3 * HOSTS)).await;
+        eventually("the portal to say so", PATIENCE, || down_in_the_portal(site, None)).await;
     };
     let before = site.exporter(host, "redis_exporter").unwrap();
     site.plug(name, false);

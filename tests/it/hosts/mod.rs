@@ -120,6 +120,41 @@ async fn many_machines_become_hosts_over_ssh_and_each_has_its_line() {
     // The token was for this alone.
     let tokens = run(&site.node, &site.programs, "watchkeep token list");
     assert!(!tokens.contains("host  valid"), "{tokens}");
+
+    a_deployment_brings_an_exporter_and_takes_it_back(&site, &hosts).await;
+}
+
+/// From `db2`, which has it, to `db3`.
+async fn a_deployment_brings_an_exporter_and_takes_it_back(site: &Site, [db2, db3]: &[Machine; 2]) {
+    const PROGRAM: &str = "redis_exporter";
+    let declared =
+        format!("{{kind: exporter, name: cache, spec: {{program: {PROGRAM}, hosts: [db2]}}}}");
+    fs::write(site.node.home.join("cache.yaml"), declared).unwrap();
+    run(&site.node, &site.programs, "watchkeep apply -f cache.yaml");
+    let first = eventually("it to run", PATIENCE, || async { site.exporter(db2, PROGRAM) }).await;
+
+    let deploy = "watchkeep deploy cache";
+    eventually("nothing to be in the way", PATIENCE, || async {
+        let plan = site.node.run(&site.programs, &format!("{deploy} --host db3 --dry-run"));
+        if plan.status.success() { Ok(()) } else { Err(format!("{plan:?}")) }
+    })
+    .await;
+    assert!(run(&site.node, &site.programs, deploy).contains("not being deployed"));
+
+    run(&site.node, &site.programs, &format!("{deploy} --host db3"));
+    eventually("the deployment to be done", PATIENCE, || async {
+        let progress = run(&site.node, &site.programs, deploy);
+        if progress.starts_with("done: 1 of 1") { Ok(()) } else { Err(progress) }
+    })
+    .await;
+    site.exporter(db3, PROGRAM).unwrap();
+
+    run(&site.node, &site.programs, &format!("{deploy} --undo"));
+    eventually("it to leave", PATIENCE, || async {
+        site.exporter(db3, PROGRAM).map_or(Ok(()), Err)
+    })
+    .await;
+    assert_eq!(site.exporter(db2, PROGRAM).unwrap(), first, "who had it before keeps it");
 }
 
 /// Blackbox needs no database, and reads a file that may hold passwords.

@@ -1,12 +1,20 @@
 packages: []
-start: "true"
+start: |
+  truncate -s 64M disk
+  mkfs.ext4 -q -m 0 disk
+  mount -o loop disk /srv
 monitor: [{}]
+# Its other disks are those of the machine which runs the tests.
+edits:
+  HostDiskAlmostFull: ["{fstype", '{mountpoint="/srv", fstype']
+  HostDiskFullSoon: ["{fstype", '{mountpoint="/srv", fstype']
 faults:
+  - fires: [HostDiskAlmostFull, HostDiskFullSoon]
+    do: head -c 64M /dev/zero >/srv/fill || true
+    undo: rm /srv/fill
   - fires: [HostDown]
     do: ip link set eth0 down
 promtool:
   HostCpuBusy: the processors are those of the machine which runs the tests
-  HostDiskAlmostFull: the disk is that of the machine which runs the tests
-  HostDiskFullSoon: the disk is that of the machine which runs the tests
   HostMemoryShort: the memory is that of the machine which runs the tests
   HostOutOfMemory: the memory is that of the machine which runs the tests
