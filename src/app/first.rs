@@ -248,7 +248,7 @@ fn merge_settings(puts: &mut Vec<Put>, Given { conf, trust }: Given<'_>) -> anyh
         }
     };
     let spec = puts[at].declared.spec.as_object_mut();
-    let spec = spec.ok_or_else(|| anyhow!("[first] resources: settings are no object"))?;
+    let spec = spec.ok_or_else(|| anyhow!("[first] resources: settings are not an object"))?;
     spec.extend(said);
     if !trust.is_empty() {
         let keys: BTreeSet<&String> = trust.iter().collect();

@@ -7,6 +7,9 @@
 //!
 //! Prometheus does not ask regions itself: it knows neither how to tell a cluster by the hash of its CA,
 //! nor how to pass over a server that is gone, and would copy series once for each server.
+//!
+//! Rejected: asking the regions' Thanos Query instead of federating. Every graph of the centre would wait for the
+//! slowest region and have nothing of a lost one, and each region would have to run Thanos and open another port.
 
 mod federate;
 mod figures;
