@@ -144,7 +144,9 @@ function selectedOf(selector: Node, textOf: (node: Node) => string): Selected[] 
       const found = matcher.getChild(part);
       return found ? textOf(found) : "";
     });
-    return { label, op, value: plainOf(value) };
+    const plain = plainOf(value);
+    // What "All" stands for is the value of no label: a repeated row, which asks so, has one value each time.
+    return { label, op: op === "=" && /^\.[*+]$/.test(plain) ? "=~" : op, value: plain };
   });
   const name = selector.getChild("Identifier");
   const named = matchers.find(({ label }) => label === "__name__");
@@ -224,6 +226,7 @@ function samplesOf(pattern: string, pick: number): string[] {
     .replace(/\[(.)[^\]]*\][*+?]?/g, "$1")
     .replace(/(?<!\\)\.[*+]/g, "")
     .replace(/(?<!\\)\./g, "0")
+    .replace(/(?<!\\)\?/g, "")
     .replace(/\\(.)/g, "$1")
     .replace(/[\^$]/g, "");
   return [plain, `${plain}x`, `x${plain}`];
