@@ -48,15 +48,17 @@ test("where Grafana runs, a graph opens there with its queries and its time", as
   const { name, address } = await machine(api);
   const path = `/targets/${name}?from=now-15m`;
   const link = figure(page, "CPU usage").getByRole("link", { name: "Open in Grafana" });
+  // Whether the demo has one or not: the page is told so.
+  let runs = false;
+  await page.route(`**${path}`, async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, body: (await response.text()).replace(/"grafana":\w+/, `"grafana":${runs}`) });
+  });
   await page.goto(path);
   await expect(figure(page, "CPU usage")).toBeVisible();
   await expect(link).toHaveCount(0);
 
-  // The demo has none: the page is told otherwise.
-  await page.route(`**${path}`, async (route) => {
-    const response = await route.fetch();
-    await route.fulfill({ response, body: (await response.text()).replace('"grafana":false', '"grafana":true') });
-  });
+  runs = true;
   await page.goto(path);
   const there = new URL((await link.getAttribute("href")) ?? "", page.url());
   expect(there.pathname).toBe("/grafana/explore");

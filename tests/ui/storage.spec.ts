@@ -21,7 +21,7 @@ test("gaps and overlaps are listed, and a trial says which step failed", async (
   await page.route("**/api/v1/storage/check", (route) => route.fulfill({ json: { steps } }));
 
   await page.goto("/system/storage");
-  const rows = page.getByRole("table", { name: "Gaps and overlaps" }).getByRole("row");
+  const rows = page.getByRole("region", { name: "Gaps and overlaps" }).getByRole("row");
   await expect(rows.nth(1)).toContainText(/Stored twice.*01JA, 01JB/);
   await expect(rows.nth(2)).toContainText("No metrics");
   await expect(page.getByText("and 2 earlier ones")).toBeVisible();

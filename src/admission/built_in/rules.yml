@@ -168,8 +168,6 @@ groups:
             It goes on with the one before. `watchkeep status` has its words, and the history says
             which change it was and whether it was undone.
 
-      # Gaps between blocks have no rule: one stays for as long as the series around it, so its alert would never end.
-      # What makes them has: failing uploads, and missing replicas. Overlaps halt Compact.
       - alert: WatchkeepUploadsFailing
         # Its sidecar tries it twice a minute. One that fails in between is no news.
         expr: increase(thanos_shipper_dir_sync_failures_total{job="watchkeep"}[10m]) > 0

@@ -1,4 +1,7 @@
 //! Where blocks in long-term storage leave time out or tell it twice, out of what a Store knows of them. Pure.
+//!
+//! Gaps raise no alert: one stays for as long as the series around it, so its alert would never end. What makes them
+//! does: failing uploads, and missing replicas. Overlaps halt Compact, which has an alert.
 
 use crate::model::{UnixMs, shard::PROMETHEUS};
 use serde::{Deserialize, Serialize};
