@@ -3,6 +3,8 @@ start: |
   truncate -s 64M disk
   mkfs.ext4 -q -m 0 disk
   mount -o loop disk /srv
+  # The exporter asks the first process what is mounted, which here belongs to the machine that runs the tests.
+  for list in mounts mountinfo; do cat "/proc/self/$list" >"$list"; mount --bind "$list" "/proc/1/$list"; done
 monitor: [{}]
 # Its other disks are those of the machine which runs the tests.
 edits:
