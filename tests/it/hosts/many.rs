@@ -136,7 +136,8 @@ async fn seen(site: &Site, condition: &str, wanted: usize) -> Result<(), String>
 
 /// Whether this host is down and no other, by what the portal's list of hosts asks.
 async fn down_in_the_portal(site: &Site, wanted: Option<&str>) -> Result<(), String> {
-    let ask = "curl -sS -H @viewer http://10.0.0.1:8420/prometheus/api/v1/query \
+    // Its certificate is of the cluster's own authority.
+    let ask = "curl -sS --insecure -H @viewer https://10.0.0.1:8420/prometheus/api/v1/query \
                --data-urlencode 'query=up{job=\"node_exporter\",instance=~\"h[0-9]+\"}'";
     let answer = run(&site.node, &site.programs, ask);
     let read: Value = serde_json::from_str(&answer).map_err(|_| answer.clone())?;
