@@ -35,7 +35,6 @@ mod hosts;
 mod inside;
 mod intake;
 mod join;
-mod layering;
 mod machines;
 #[path = "move.rs"]
 mod moving;

@@ -5,7 +5,7 @@
 //!
 //! The folder of releases comes by the environment: each of its folders holds `watchkeep.zst`.
 
-use super::open_folder;
+use super::{RELEASES, open_folder};
 use crate::harness::{
     ask,
     node::{Node, PATIENCE, Plan, admin_token},
@@ -19,40 +19,61 @@ use rustix::process::{Signal, kill_process};
 use serde_json::{Value, json};
 use std::{
     env, fs,
-    io::Write as _,
     os::unix::fs::PermissionsExt as _,
     path::{Path, PathBuf},
     process::Command,
 };
-use watchkeep::demo::inbox::Message;
+use watchkeep::{
+    demo::inbox::Message,
+    model::level::{FEATURE_LEVEL, FIRST_RELEASE},
+};
 
 const VARIABLE: &str = "WATCHKEEP_TEST_RELEASED";
-const NET: &str = "127.0.66";
 const ALERT: &str = "FiresAllAlong";
 /// Between two scrapes by whichever Prometheus, in seconds. One that starts needs longer for its first.
 const WIDEST: f64 = 5.0;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn releases_run_beside_this_binary_and_the_way_back_is_open() {
+async fn the_newest_release_runs_beside_this_binary_and_the_way_back_is_open() {
+    runs_beside(&packed_releases().pop().unwrap(), "127.0.66").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn older_releases_run_beside_this_binary_and_the_way_back_is_open() {
+    let mut older = packed_releases();
+    older.pop();
+    if older.is_empty() {
+        panic!("SKIPPED: needs more than one release in {VARIABLE}");
+    }
+    for release in older {
+        runs_beside(&release, "127.0.71").await;
+    }
+}
+
+/// Their binaries, oldest first. A release that has no fixture yet is newer than all that have one.
+fn packed_releases() -> Vec<PathBuf> {
     let Some(folder) = env::var_os(VARIABLE).filter(|folder| !folder.is_empty()) else {
-        // Not `eprintln`, which the test harness keeps to itself.
-        let _ = writeln!(
-            std::io::stderr(),
-            "\nNOT RUN: no release beside this binary, since {VARIABLE} names no folder of releases"
-        );
-        return;
+        panic!("SKIPPED: needs {VARIABLE}, a folder of releases");
     };
-    let _ = rustls::crypto::ring::default_provider().install_default();
     let entries = fs::read_dir(&folder).unwrap_or_else(|error| panic!("{folder:?}: {error}"));
-    let packed = entries.map(|entry| entry.unwrap().path().join("watchkeep.zst"));
+    let mut releases: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
+    releases.sort_by_key(|release| {
+        let known = RELEASES.iter().position(|known| release.ends_with(known.commit));
+        (known.unwrap_or(RELEASES.len()), release.clone())
+    });
+    let packed = releases.iter().map(|release| release.join("watchkeep.zst"));
     let packed: Vec<PathBuf> = packed.filter(|path| path.is_file()).collect();
     assert!(!packed.is_empty(), "{folder:?} holds no release");
-    for release in packed {
-        let dir = open_folder();
-        let old = unpack(&release, dir.path());
-        upgrade_and_return(dir.path(), &old).await;
-        end_leftovers(dir.path());
-    }
+    packed
+}
+
+async fn runs_beside(release: &Path, net: &'static str) {
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    println!("release {}", release.display());
+    let dir = open_folder();
+    let old = unpack(release, dir.path());
+    upgrade_and_return(dir.path(), &old, net).await;
+    end_leftovers(dir.path());
 }
 
 fn unpack(release: &Path, dir: &Path) -> PathBuf {
@@ -64,9 +85,9 @@ fn unpack(release: &Path, dir: &Path) -> PathBuf {
     path
 }
 
-async fn upgrade_and_return(dir: &Path, old: &Path) {
-    let steady = Steady::serve(format!("{NET}.9").parse().unwrap()).await;
-    let nodes = Plan::three(dir, NET).map(|mut plan| {
+async fn upgrade_and_return(dir: &Path, old: &Path, net: &'static str) {
+    let steady = Steady::serve(format!("{net}.9").parse().unwrap()).await;
+    let nodes = Plan::three(dir, net).map(|mut plan| {
         plan.add_programs();
         plan.command = vec![old.into()];
         plan.start()
@@ -74,16 +95,22 @@ async fn upgrade_and_return(dir: &Path, old: &Path) {
     let token = admin_token(&nodes.each_ref()).await;
     let mut trio = Trio { nodes: nodes.into_iter().map(Some).collect(), token, steady };
     trio.runs("released binaries alone", "").await;
+    let level =
+        trio.level(0).await.map_or(FIRST_RELEASE.into(), |it| it["level"].as_u64().unwrap());
     trio.declare_an_alert().await;
-    let writer = Writer::start(NET, &trio.token);
+    let writer = Writer::start(net, &trio.token);
     let from = trio.scrapes_twice().await;
     for (n, what) in [(0, "the first one new"), (1, "one left"), (2, "all new")] {
         trio.goes_on_with(program(), n, what).await;
+        trio.keeps_the_way_back(n, level).await;
     }
     let until = trio.scrapes_twice().await;
     has_no_hole(trio.scrapes(from, until).await, from, until, WIDEST).unwrap();
     for (n, what) in [(1, "one back"), (0, "one still new"), (2, "all back")] {
         trio.goes_on_with(old.to_owned(), n, what).await;
+        if let Some(now) = trio.level(n).await {
+            assert_eq!(now["level"], level, "{now}");
+        }
     }
     writer.stop_and_find_all(trio.nodes.iter().flatten(), &trio.token).await;
     assert_eq!(trio.told("resolved"), 0, "it fired all along");
@@ -189,7 +216,6 @@ impl Trio {
     async fn goes_on_with(&mut self, binary: PathBuf, n: usize, what: &str) {
         self.exchange(n, binary).await;
         self.runs(what, ALERT).await;
-        self.keeps_the_way_back(n).await;
     }
 
     async fn exchange(&mut self, n: usize, binary: PathBuf) {
@@ -242,13 +268,18 @@ impl Trio {
         }
     }
 
-    /// The level stays where the release can follow, whoever leads.
-    async fn keeps_the_way_back(&self, n: usize) {
+    /// The feature level as a node reports it; `None` from the first release, which has no such route.
+    async fn level(&self, n: usize) -> Option<Value> {
         let node = self.nodes[n].as_ref().unwrap();
         let (status, level) =
             node.call(&self.token, "GET", "/api/v1/level", Value::Null).await.unwrap();
-        if status == 200 {
-            assert!(level["next"].is_object(), "the step waits: {level}");
-        }
+        (status == 200).then_some(level)
+    }
+
+    /// The level stays at the release's, whoever leads. A step is pending only if this binary knows a higher one.
+    async fn keeps_the_way_back(&self, n: usize, released: u64) {
+        let level = self.level(n).await.expect("this binary reports the level");
+        assert_eq!(level["level"], released, "{level}");
+        assert_eq!(level["next"].is_object(), released < FEATURE_LEVEL.into(), "{level}");
     }
 }

@@ -1,7 +1,6 @@
-//! What was released goes on working: the data that the first release left opens whole, and its
-//! binary runs beside today's.
+//! What was released keeps working: the data of each release opens, and its binary runs beside today's.
 //!
-//! `tests/data/released/15dac02` holds a data directory of one node with its key, a sealed snapshot
+//! `tests/data/released/COMMIT` holds a data directory of one node with its key, a sealed snapshot
 //! with its passphrase, and what the release itself exported from both. They were made for this.
 
 mod beside;
@@ -20,7 +19,27 @@ use std::{
 };
 use watchkeep::model::level::FEATURE_LEVEL;
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/released/15dac02");
+/// A release whose data is kept as a fixture.
+struct Release {
+    commit: &'static str,
+    /// The highest feature level that it knows.
+    level: u32,
+    /// Receipts in its data directory.
+    n_receipts: usize,
+}
+
+/// Oldest first.
+const RELEASES: [Release; 2] = [
+    Release { commit: "15dac02", level: 2, n_receipts: 3 },
+    Release { commit: "2591dfb", level: 4, n_receipts: 3 },
+];
+
+impl Release {
+    fn file(&self, name: &str) -> PathBuf {
+        let all = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/released");
+        all.join(self.commit).join(name)
+    }
+}
 
 /// A node that nobody reaches but over its socket: a notification that is still to be sent in the
 /// data names an address where another test may listen.
@@ -48,15 +67,17 @@ fn json(plan: &Plan, words: &[&str]) -> Result<Value, String> {
     serde_json::from_str(&text).map_err(|error| format!("{error}: {text}"))
 }
 
-async fn has_what_was_exported(node: &Node, file: &str) {
-    let before = fs::read_to_string(Path::new(FOLDER).join(file)).unwrap();
+async fn has_what_was_exported(node: &Node, file: &Path) {
+    let before = fs::read_to_string(file).unwrap();
     let now =
         eventually("it to answer", PATIENCE, || async { said(&node.plan, &["export"]) }).await;
-    let objects = |text: &str| text.split("---\n").map(str::to_owned).collect::<Vec<_>>();
-    let (before, mut now) = (objects(&before), objects(&now));
-    // What comes with today's release is no object of theirs.
-    now.retain(|object| !object.contains("\n  origin: watchkeep\n"));
-    assert!(before.len() > 20, "{file} holds {} objects", before.len());
+    // Built-in objects follow the binary that runs.
+    let objects = |text: &str| -> Vec<String> {
+        let declared = text.split("---\n").filter(|it| !it.contains("\n  origin: watchkeep\n"));
+        declared.map(str::to_owned).collect()
+    };
+    let (before, now) = (objects(&before), objects(&now));
+    assert!(before.len() > 20, "{file:?} holds {} objects", before.len());
     for (before, now) in before.iter().zip(&now) {
         assert_eq!(before.trim_end(), now.trim_end());
     }
@@ -65,49 +86,73 @@ async fn has_what_was_exported(node: &Node, file: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_released_data_directory_opens_whole_and_moves_on_when_an_admin_says_so() {
+    for release in &RELEASES {
+        println!("release {}", release.commit);
+        opens_data_directory(release).await;
+    }
+}
+
+async fn opens_data_directory(release: &Release) {
     let dir = open_folder();
     let home = dir.path().join("n1");
     fs::create_dir(&home).unwrap();
     let unpacked = Command::new("tar")
-        .args(["-xzf", &format!("{FOLDER}/node.tar.gz"), "--no-same-owner", "-C"])
+        .arg("-xzf")
+        .arg(release.file("node.tar.gz"))
+        .args(["--no-same-owner", "-C"])
         .arg(&home)
         .status();
     assert!(unpacked.unwrap().success());
     let node = alone(&home).start();
-    has_what_was_exported(&node, "export-of-node.yaml").await;
+    has_what_was_exported(&node, &release.file("export-of-node.yaml")).await;
     let audit = said(&node.plan, &["audit", "verify"]).unwrap();
     assert!(audit.contains("verified, from 1;"), "{audit}");
     let receipts = json(&node.plan, &["receipts"]).unwrap();
     let receipts = receipts["items"].as_array().unwrap().len();
-    assert_eq!(receipts, 3, "what became of notifications is kept");
+    assert_eq!(receipts, release.n_receipts, "what became of notifications is kept");
 
-    // Nobody has to decide anything, and the way back is open.
-    let level = || json(&node.plan, &["members", "level"]);
-    let before = level().unwrap();
-    assert_eq!(before["level"], 2, "{before}");
-    let all_heard = || async {
-        match level()? {
+    let level = json(&node.plan, &["members", "level"]).unwrap();
+    assert_eq!(level["level"], release.level, "the way back is open: {level}");
+    if release.level < FEATURE_LEVEL {
+        confirms_the_next_level(&node).await;
+    } else {
+        assert_eq!(level["next"], Value::Null, "{level}");
+    }
+    let again = node.stop().start();
+    has_what_was_exported(&again, &release.file("export-of-node.yaml")).await;
+    assert_eq!(json(&again.plan, &["members", "level"]).unwrap()["level"], FEATURE_LEVEL);
+}
+
+async fn confirms_the_next_level(node: &Node) {
+    eventually("the node to hear of itself", PATIENCE, || async {
+        match json(&node.plan, &["members", "level"])? {
             level if level["next"]["behind"].as_array().is_some_and(Vec::is_empty) => Ok(()),
             level => Err(level.to_string()),
         }
-    };
-    eventually("the node to hear of itself", PATIENCE, all_heard).await;
+    })
+    .await;
     let after = json(&node.plan, &["members", "level", "confirm"]).unwrap();
     assert_eq!((&after["level"], &after["next"]), (&FEATURE_LEVEL.into(), &Value::Null), "{after}");
-    let again = node.stop().start();
-    has_what_was_exported(&again, "export-of-node.yaml").await;
-    assert_eq!(json(&again.plan, &["members", "level"]).unwrap()["level"], FEATURE_LEVEL);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_released_snapshot_is_restored_whole() {
+    for release in &RELEASES {
+        println!("release {}", release.commit);
+        restores_snapshot(release).await;
+    }
+}
+
+async fn restores_snapshot(release: &Release) {
     let dir = open_folder();
     let plan = alone(&dir.path().join("n1"));
     let passphrase: PathBuf = dir.path().join("passphrase");
-    fs::copy(Path::new(FOLDER).join("passphrase"), &passphrase).unwrap();
+    fs::copy(release.file("passphrase"), &passphrase).unwrap();
     fs::set_permissions(&passphrase, fs::Permissions::from_mode(0o600)).unwrap();
     let restored = Command::new(program())
-        .args(["snapshot", "restore", &format!("{FOLDER}/cluster.wksnap"), "--passphrase-file"])
+        .args(["snapshot", "restore"])
+        .arg(release.file("cluster.wksnap"))
+        .arg("--passphrase-file")
         .arg(&passphrase)
         .arg("--key-file")
         .arg(plan.home.join("secret.key"))
@@ -116,7 +161,7 @@ async fn a_released_snapshot_is_restored_whole() {
         .output()
         .unwrap();
     assert!(restored.status.success(), "{}", String::from_utf8_lossy(&restored.stderr));
-    has_what_was_exported(&plan.start(), "export-of-cluster.yaml").await;
+    has_what_was_exported(&plan.start(), &release.file("export-of-cluster.yaml")).await;
 }
 
 fn open_folder() -> tempfile::TempDir {
