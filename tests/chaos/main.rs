@@ -30,13 +30,13 @@ mod watcher;
 use clap::Parser as _;
 use cluster::Cluster;
 use compacts::Compacts;
+use harness::needs::skip;
 use nemesis::Kind;
 use net::Middle;
 use options::Options;
 use report::Report;
 use std::{
     process::ExitCode,
-    sync::Arc,
     time::{Duration, Instant},
 };
 
@@ -92,13 +92,9 @@ async fn run(options: &Options) -> ExitCode {
     let bundle = options.thanos.as_deref();
     let cluster = match Cluster::new(&options.profile, disk, middle, bundle) {
         Ok(cluster) => cluster,
-        Err(why) => {
-            eprintln!("skipped: all of it, since there can be no network namespaces here: {why}");
-            println!("{}", serde_json::json!({"chaos": "skipped", "why": why}));
-            return ExitCode::SUCCESS;
-        }
+        Err(why) => skip(&format!("network namespaces: {why}")),
     };
-    let kinds = without_impossible(kinds, &cluster);
+    require_means(&kinds, &cluster);
     let tending = tokio::spawn(cluster.clone().tend());
     let mut report = Report::new(options, &kinds);
     for n in 0..net::N_NODES {
@@ -123,17 +119,14 @@ async fn run(options: &Options) -> ExitCode {
     report.finish(&cluster)
 }
 
-/// What this machine or harness cannot do is left out by name.
-fn without_impossible(mut kinds: Vec<Kind>, cluster: &Arc<Cluster>) -> Vec<Kind> {
+/// Ends a run that this machine cannot give all of its faults; `--nemesis` selects fewer.
+fn require_means(kinds: &[Kind], cluster: &Cluster) {
     if cluster.node(net::N_NODES - 1).disk().is_none() && kinds.contains(&Kind::DiskFull) {
-        eprintln!("skipped: disk-full, since this machine lets us mount no tmpfs");
-        kinds.retain(|kind| *kind != Kind::DiskFull);
+        skip("permission to mount a tmpfs, for the fault disk-full");
     }
-    if !cluster.net.has_router() {
-        for kind in kinds.iter().filter(|kind| kind.needs_router()) {
-            eprintln!("skipped: {}, since there is no router between the nodes", kind.name());
-        }
-        kinds.retain(|kind| !kind.needs_router());
+    if !cluster.net.has_router()
+        && let Some(kind) = kinds.iter().find(|kind| kind.needs_router())
+    {
+        skip(&format!("/dev/net/tun, for the fault {}", kind.name()));
     }
-    kinds
 }

@@ -5,8 +5,8 @@ use clap::Parser;
 
 /// Three real nodes, each in its own network namespace, under load and random faults; everything
 /// that clients were told is judged. Needs root. Ends with 0 when nothing was lost and every
-/// answer can be explained, 1 when not, 2 for wrong flags; says `skipped` and ends with 0 where
-/// there can be no network namespaces.
+/// answer can be explained, 1 when not, 2 for wrong flags; says `SKIPPED: needs …` and ends with 101
+/// where the machine cannot make namespaces or one of the faults.
 #[derive(Debug, Clone, Parser)]
 #[command(name = "chaos", after_help = "Example: scripts/chaos --minutes 30 --seed 7")]
 pub struct Options {

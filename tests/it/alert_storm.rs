@@ -2,7 +2,7 @@
 //! killed, and amid five hundred more it is cut off. Each group hears of every alert by name, and of one a second
 //! time only where a message was under way.
 
-#[path = "../../src/notify/testing/dingtalk.rs"]
+#[path = "../../src/channel/testing/dingtalk.rs"]
 mod dingtalk;
 
 use crate::{
@@ -31,10 +31,7 @@ const GROUPS: usize = 2;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_alert_of_a_storm_is_told_though_the_leader_dies_or_is_cut_off() {
     let _ = rustls::crypto::ring::default_provider().install_default();
-    let mut machines = match Machines::start(None).await {
-        Ok(machines) => machines,
-        Err(why) => return println!("skipped: there can be no network namespaces here: {why}"),
-    };
+    let mut machines = Machines::start(None).await;
     let mut robots = Vec::new();
     for _ in 0..2 * GROUPS {
         robots.push(Robot::start_at(machines.outside(), Asks::default()).await);

@@ -34,21 +34,26 @@ const NET: &str = "127.0.63";
 const PROGRAMS: [&str; 4] = ["prometheus", "alertmanager", "node_exporter", "blackbox_exporter"];
 /// Three nodes, one after the other, each with a start.
 const UPGRADE: Duration = Duration::from_secs(600);
+/// A binary that does not get healthy is taken back within 30 s; as much again for a slow machine.
+const AWAY: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn one_command_upgrades_all_nodes_and_what_does_not_do_is_taken_back() {
     let dir = tempfile::tempdir().unwrap();
     let mut story = Story::start(dir.path(), NET).await;
-    // A Prometheus has its state again after some scrapes and evaluations, and every step waits for that.
-    let often =
-        json!({"scrape_interval": "5s", "scrape_timeout": "4s", "evaluation_interval": "2s"});
-    story.nodes[0].put(&story.token, "settings/default", json!({ "prometheus": often })).await;
+    story.evaluates_often().await;
     story.a_rehearsal_changes_nothing().await;
-    // First: an Alertmanager has its own after a minute and a half, and only a binary waits for that one, too.
-    story.a_bundle_of_programs_is_taken_by_the_same_command().await;
     story.all_get_the_new_one_in_place().await;
     story.the_way_back_goes_on_after_a_kill().await;
-    story.one_that_hangs_or_dies_is_taken_back(PATIENCE).await;
+    story.one_that_hangs_or_dies_is_taken_back(AWAY).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_bundle_of_programs_is_taken_by_the_same_command() {
+    let dir = tempfile::tempdir().unwrap();
+    let story = Story::start(dir.path(), "127.0.60").await;
+    story.evaluates_often().await;
+    story.takes_a_bundle_of_programs().await;
 }
 
 /// Each node has a binary that can be replaced, and runs where scripts of the test may lie.
@@ -57,7 +62,9 @@ fn with_own_binary(mut plan: Plan, dir: &Path) -> Plan {
     copy_program(&binary);
     let there = "cd \"$0\" && exec \"$@\"";
     plan.command = vec!["sh".into(), "-c".into(), there.into(), dir.into(), binary.into()];
-    plan.add_programs();
+    // An upgrade waits until each Alertmanager has its alerts, and no Alertmanager is restarted here.
+    plan.timings = "alerts_resent=5";
+    plan.add_unpacked_programs();
     plan
 }
 
@@ -107,6 +114,13 @@ impl Story {
         let story = Self { net, dir: dir.to_owned(), nodes, token, _left: left };
         story.is_whole().await;
         story
+    }
+
+    /// A Prometheus has its state again after some scrapes and evaluations, and every step waits for that.
+    async fn evaluates_often(&self) {
+        let often =
+            json!({"scrape_interval": "5s", "scrape_timeout": "4s", "evaluation_interval": "2s"});
+        self.nodes[0].put(&self.token, "settings/default", json!({ "prometheus": often })).await;
     }
 
     /// `watchkeep upgrade`, with whichever node answers.
@@ -244,7 +258,7 @@ impl Story {
         assert_eq!(self.programs(), programs, "programs were restarted");
     }
 
-    async fn a_bundle_of_programs_is_taken_by_the_same_command(&self) {
+    async fn takes_a_bundle_of_programs(&self) {
         let newer = versions::another(&self.dir, "prometheus", "3.5.90", None);
         let said = self.upgraded(&[newer.to_str().unwrap()]);
         assert!(said.contains("all programs run in the new version"), "{said}");

@@ -1,5 +1,6 @@
 //! Bundles of real components: built from Debian's packages, carried, installed, run.
 
+use crate::harness::needs;
 use std::{
     collections::BTreeMap,
     path::{Path, PathBuf},
@@ -22,6 +23,7 @@ fn cache() -> PathBuf {
 }
 
 fn debian() -> DebianOptions {
+    needs::installed("gpgv");
     DebianOptions {
         mirror: None,
         keyring: None,

@@ -1,12 +1,15 @@
 //! Three real nodes with real Prometheus, Alertmanager and exporters: what the product promises,
-//! shown on one running demo, in order.
+//! shown on one running demo, in order. The scenarios of `tenants` and `safety` share it.
 
 mod killed;
 mod missed;
 
-use crate::harness::{
-    demo::Demo,
-    wait::{always, eventually},
+use crate::{
+    harness::{
+        demo::Demo,
+        wait::{always, eventually},
+    },
+    safety, tenants,
 };
 use base64::Engine as _;
 use serde_json::{Value, json};
@@ -20,7 +23,14 @@ async fn three_nodes_keep_the_promises() {
     let demo = Demo::start().await;
     let promises = Promises { demo };
     promises.both_prometheus_scrape_both_hosts_with_project_labels().await;
-    promises.one_alert_reaches_the_inbox_exactly_once().await;
+    // The first only watches the inbox, for half a minute.
+    tokio::join!(promises.one_alert_reaches_the_inbox_exactly_once(), async {
+        tenants::a_developer_of_one_project_sees_that_project_and_nothing_of_another(
+            &promises.demo,
+        )
+        .await;
+        safety::changes_that_break_something_undo_themselves(&promises.demo).await;
+    });
     promises.who_would_be_told_is_who_was_told().await;
     promises.an_imported_rule_for_all_hosts_tells_the_people_of_each().await;
     promises.an_alertmanager_that_missed_a_beginning_does_not_swallow_the_end().await;

@@ -1,6 +1,7 @@
 //! Signing in by a directory: a real `slapd` of Debian, over TLS and StartTLS.
 
 use crate::harness::{
+    needs,
     node::{Node, Plan, admin_token},
     wait::eventually,
 };
@@ -97,6 +98,8 @@ fn urls() -> [String; 2] {
 
 impl Directory {
     fn start(dir: &Path) -> Self {
+        needs::installed("/usr/sbin/slapd");
+        needs::installed("ldapadd");
         let ca = certificate(dir);
         fs::create_dir_all(dir.join("db")).unwrap();
         let shown = dir.display();
@@ -123,7 +126,7 @@ impl Directory {
             .stdout(Stdio::null())
             .stderr(fs::File::create(dir.join("slapd.log")).unwrap())
             .spawn()
-            .expect("slapd is missing: scripts/test installs it");
+            .unwrap();
         Self { child, ca }
     }
 

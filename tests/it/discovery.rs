@@ -1,11 +1,11 @@
 //! Other systems that say which targets there are. The same three addresses reach a real Prometheus by being
 //! declared, by HTTP SD, by a table, and by Consul: registered with a public client, read back as a Consul, and
-//! from a real one where `WATCHKEEP_TEST_CONSUL` names its binary. A CMDB that says nonsense takes nothing away.
+//! from a real one. A CMDB that says nonsense takes nothing away.
 
 mod other_prometheus;
 
 use crate::harness::{
-    ask, home,
+    ask, home, needs,
     node::{Node, PATIENCE, Plan, admin_token},
     wait::eventually,
 };
@@ -20,7 +20,9 @@ use std::{
     process::{Child, Command, Stdio},
     sync::{Arc, Mutex},
 };
+use tempfile::TempDir;
 
+/// The tests of this file share their addresses: `.config/nextest.toml` runs them one at a time.
 const ADDRESS: &str = "127.0.45.1";
 const CMDB: &str = "127.0.45.9:8000";
 const CONSUL: &str = "127.0.45.8:8500";
@@ -33,28 +35,30 @@ const CLIENT: &str = "py-consul==1.8.0";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_same_targets_are_found_on_every_way_and_nonsense_removes_none() {
-    let dir = home();
-    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_programs();
-    let node = plan.start();
-    let admin = admin_token(&[&node]).await;
-    let http = crate::harness::http().build().unwrap();
-    let site = Site { node, admin, http, cmdb: Cmdb::start().await };
-
-    site.declares().await;
-    let mut jobs = vec!["declared", "sd", "catalogue", "table"];
-    if site.registers_with_python(dir.path()).await {
-        jobs.push("python");
-    }
-    let consul = site.asks_a_real_consul(dir.path()).await;
-    if consul.is_some() {
-        jobs.push("real");
-    }
-    site.has_the_same_targets(&jobs).await;
-    let other = OtherPrometheus::start(dir.path(), &site.node, &site.admin);
+    let site = Site::start().await;
+    site.has_the_same_targets(&["declared", "sd", "catalogue", "table"]).await;
+    let other = OtherPrometheus::start(site.dir.path(), &site.node, &site.admin, None);
     other.finds(&site.http, &TARGETS).await;
     drop(other);
     site.loses_nothing_to_nonsense().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn public_clients_of_consul_register_and_find_targets() {
+    let prometheus = needs::path("WATCHKEEP_TEST_PROMETHEUS", "a Prometheus that knows Consul");
+    let site = Site::start().await;
+    site.registers_with_python(site.dir.path()).await;
+    site.has_the_same_targets(&["declared", "python"]).await;
+    let other = OtherPrometheus::start(site.dir.path(), &site.node, &site.admin, Some(&prometheus));
+    other.finds(&site.http, &TARGETS).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn targets_are_read_from_a_real_consul() {
+    let program = needs::path("WATCHKEEP_TEST_CONSUL", "the binary of Consul");
+    let site = Site::start().await;
+    let _consul = site.asks_a_real_consul(&program).await;
+    site.has_the_same_targets(&["real"]).await;
 }
 
 struct Site {
@@ -62,6 +66,8 @@ struct Site {
     admin: String,
     http: reqwest::Client,
     cmdb: Cmdb,
+    /// Removed after the node has ended.
+    dir: TempDir,
 }
 
 /// Answers with whatever it was told to.
@@ -88,6 +94,18 @@ fn table(targets: &[&str]) -> String {
 }
 
 impl Site {
+    async fn start() -> Self {
+        let dir = home();
+        let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
+        plan.add_unpacked_programs();
+        let node = plan.start();
+        let admin = admin_token(&[&node]).await;
+        let http = crate::harness::http().build().unwrap();
+        let site = Self { node, admin, http, cmdb: Cmdb::start().await, dir };
+        site.declares().await;
+        site
+    }
+
     async fn call(&self, method: &str, path: &str, body: Value) -> Result<Value, String> {
         let (status, answer) = self.node.call(&self.admin, method, path, body).await?;
         if status < 300 { Ok(answer) } else { Err(format!("{path}: {status} {answer}")) }
@@ -123,8 +141,8 @@ impl Site {
         self.put("sources/cmdb", cmdb).await;
     }
 
-    /// A public client, unchanged. Whether there was one.
-    async fn registers_with_python(&self, dir: &Path) -> bool {
+    /// A public client, unchanged.
+    async fn registers_with_python(&self, dir: &Path) {
         let home = dir.join("python");
         let run = |program: &Path, args: &[&str]| {
             let done = Command::new(program).args(args).output();
@@ -134,10 +152,7 @@ impl Site {
         let python = home.join("bin/python");
         let install = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check", CLIENT];
         if !made || !run(&python, &install) {
-            println!(
-                "SKIP a client of Consul: there is no python3 with venv, or {CLIENT} cannot be had"
-            );
-            return false;
+            needs::skip(&format!("python3 with venv, and {CLIENT} from PyPI"));
         }
         // Of one project, which has no target of that job yet.
         let token = json!({"name": "ci", "role": "operator", "scope": ["project=\"shop\""]});
@@ -152,19 +167,14 @@ impl Site {
             .output();
         let done = script.unwrap();
         assert!(done.status.success(), "{done:?}");
-        true
     }
 
-    async fn asks_a_real_consul(&self, dir: &Path) -> Option<Consul> {
-        let Some(program) = std::env::var_os("WATCHKEEP_TEST_CONSUL") else {
-            println!("left out: a real Consul; WATCHKEEP_TEST_CONSUL names no binary");
-            return None;
-        };
+    async fn asks_a_real_consul(&self, program: &Path) -> Consul {
         let (host, port) = CONSUL.split_once(':').unwrap();
         let child = Command::new(program)
             .args(["agent", "-dev", "-bind", host, "-client", host, "-http-port", port])
             .args(["-dns-port=-1", "-grpc-port=-1"])
-            .current_dir(dir)
+            .current_dir(self.dir.path())
             .stdout(Stdio::null())
             .stderr(Stdio::null())
             .spawn();
@@ -185,7 +195,7 @@ impl Site {
         let spec = json!({"type": "consul", "url": format!("http://{CONSUL}"), "project": "shop",
             "interval": "5s"});
         self.put("sources/real", spec).await;
-        Some(consul)
+        consul
     }
 
     /// Addresses by job that the real Prometheus has.

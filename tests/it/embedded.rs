@@ -1,22 +1,18 @@
 //! A program that has a node inside, through the documented surface of the library: its components run, and
 //! it ends in order.
 
-use crate::harness::{bundle, home, node::PATIENCE, processes::pids, wait::eventually};
+use crate::harness::{bundle, home, needs, node::PATIENCE, processes::pids, wait::eventually};
 use serde_json::Value;
 use std::{
     fs,
     io::{BufRead as _, BufReader},
-    path::PathBuf,
     process::{Command, Stdio},
 };
 use watchkeep::demo::api::Api;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_program_with_a_node_inside_runs_its_components_and_ends_in_order() {
-    let Some(example) = std::env::var_os("WATCHKEEP_TEST_EMBEDDED").map(PathBuf::from) else {
-        println!("SKIP the embedded node: WATCHKEEP_TEST_EMBEDDED names no program that has one");
-        return;
-    };
+    let example = needs::path("WATCHKEEP_TEST_EMBEDDED", "the example `embedded`");
     let dir = home();
     let [data, key, conf] = ["data", "secret.key", "conf"].map(|name| dir.path().join(name));
     let text = format!(

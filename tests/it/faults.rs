@@ -5,7 +5,7 @@ mod self_watch;
 use crate::harness::{
     component::broken_exporter,
     disk::SmallDisk,
-    home,
+    home, needs,
     node::{Node, PATIENCE, Plan, admin_token, formation_token},
     program,
     wait::{always, eventually},
@@ -33,8 +33,7 @@ async fn a_full_disk_stops_one_node_with_a_clear_word_and_it_catches_up_once_the
     let dir = home();
     let [one, two, mut three] = Plan::three(dir.path(), "127.0.20");
     let Some(disk) = SmallDisk::mount(&three.data(), 24) else {
-        eprintln!("SKIP a_full_disk_…: no mount namespace of its own is permitted here");
-        return;
+        needs::skip("permission to mount a tmpfs in a namespace");
     };
     three.command = disk.command(program());
     let first_password = disk.seen("initial-admin-password");
@@ -250,7 +249,7 @@ async fn a_component_that_ends_at_its_start_is_shown_with_its_last_words_and_the
     fs::create_dir_all(plan.data()).unwrap();
     fs::rename(broken_exporter(dir.path(), "blackbox_exporter"), plan.data().join("newer.wkb"))
         .unwrap();
-    plan.add_programs();
+    plan.add_unpacked_programs();
     let node = plan.start();
     let token = admin_token(&[&node]).await;
     let fault = eventually("the fault with its reason", PATIENCE, || async {

@@ -144,11 +144,7 @@ fn ends_after(authority: &Authority, left: Duration) -> Issued {
 #[tokio::test]
 async fn alertmanagers_take_up_a_renewed_certificate_without_a_restart() {
     let dir = tempfile::tempdir().unwrap();
-    let program = Component::unpack(&dir.path().join("library"), "alertmanager");
-    if !program.can_run() {
-        println!("SKIP gossip: this build of Alertmanager needs a mount namespace, and so root");
-        return;
-    }
+    let program = Component::of_bundle("alertmanager");
     let authority = Authority::create(CLUSTER).unwrap();
     let place = |address| Alertmanager::new(dir.path().join(address), address, &authority);
     let [mut first, mut second] = ADDRESSES.map(place);

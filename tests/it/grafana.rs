@@ -4,8 +4,8 @@
 
 use crate::harness::{
     demo::kill,
-    grafana::{packed, stand_in},
-    home,
+    grafana::packed,
+    home, needs,
     node::{Node, PATIENCE, Plan, admin_token},
     processes::pids,
     wait::eventually,
@@ -22,16 +22,13 @@ const AWAY: Duration = Duration::from_secs(30);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn people_go_on_with_their_dashboards_when_the_node_of_grafana_dies() {
-    let Some(stand_in) = stand_in() else {
-        println!("SKIP Grafana: WATCHKEEP_TEST_GRAFANA names no program that stands in for it");
-        return;
-    };
+    let stand_in = needs::grafana();
     let dir = home();
     let grafana = packed(dir.path(), &stand_in);
     let taken = TcpListener::bind(format!("{NET}.3:8430")).unwrap();
     let mut nodes = Vec::new();
     for mut plan in Plan::three(dir.path(), NET) {
-        plan.add_programs();
+        plan.add_unpacked_programs();
         fs::create_dir_all(plan.data()).unwrap();
         symlink(&grafana, plan.data().join("grafana.wkb")).unwrap();
         nodes.push(plan.start());

@@ -19,8 +19,8 @@ use std::{
 use watchkeep::{demo::inbox::Inbox, model::heartbeat::ALERT};
 
 const NET: &str = "127.0.74";
-/// Two minutes, and what a busy machine takes.
-const IN_TIME: Duration = Duration::from_secs(480);
+/// The promise, with the real timers. They add up to 80 s: the rest is the margin for a slow machine.
+const IN_TIME: Duration = Duration::from_secs(120);
 /// An alert that leads to nobody.
 const STANDING: &str = "Standing";
 
@@ -77,7 +77,7 @@ impl Site {
     async fn start(dir: &Path, n: u8) -> Self {
         let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
         let mut plan = Plan::new(&dir.join(format!("n{n}")), &format!("{NET}.{n}"));
-        plan.add_programs();
+        plan.add_unpacked_programs();
         let node = plan.start();
         let token = admin_token(&[&node]).await;
         let site = Self { node, token, inbox };

@@ -45,7 +45,7 @@ impl Story {
         let dir = tempfile::tempdir().unwrap();
         std::fs::set_permissions(dir.path(), std::fs::Permissions::from_mode(0o755)).unwrap();
         let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-        plan.add_programs();
+        plan.add_unpacked_programs();
         let node = plan.start();
         let admin = admin_token(&[&node]).await;
         let http = crate::harness::http().build().unwrap();

@@ -4,9 +4,10 @@
 use crate::{
     chaos::net::{Middle, N_NODES, Net},
     harness::{
+        needs,
         node::formation_token,
         nodes::{end_all, end_leftovers},
-        program,
+        program, service,
         wait::eventually,
     },
 };
@@ -36,9 +37,10 @@ pub struct Machines {
 }
 
 impl Machines {
-    /// With the programs of `bundle`; says what is missing where this machine does not let us.
-    pub async fn start(bundle: Option<PathBuf>) -> Result<Self, String> {
-        let net = Net::new(Middle::Bridge)?;
+    /// With the programs of `bundle`.
+    pub async fn start(bundle: Option<PathBuf>) -> Self {
+        needs::namespaces();
+        let net = Net::new(Middle::Bridge).unwrap();
         let dir = tempfile::tempdir().unwrap();
         fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
         let token_file = formation_token(dir.path(), "token");
@@ -66,7 +68,7 @@ impl Machines {
             machines.children.push(child);
         }
         machines.token = machines.first_token().await;
-        Ok(machines)
+        machines
     }
 
     fn home(&self, n: usize) -> PathBuf {
@@ -81,7 +83,7 @@ impl Machines {
     fn run(&self, n: usize) -> Child {
         let (home, installed) = (self.home(n), self.installed(n));
         let log = fs::File::options().create(true).append(true).open(home.join("log")).unwrap();
-        Command::new("nsenter")
+        service("nsenter")
             .arg(format!("--net={}", self.net.namespace_file(n).display()))
             .arg("--")
             .arg(if installed.exists() { installed } else { program() })

@@ -1,7 +1,6 @@
 //! Everything that crosses a module, in one binary: each further one would link the world again.
 //!
-//! Tests begin in the order of their names. Long ones are called so that none of them is among the last: `binary`,
-//! `alert_storm`.
+//! `.config/nextest.toml` says which of them run by default, how many at once, and for how long at most.
 #![allow(
     unreachable_pub,
     missing_docs,

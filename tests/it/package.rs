@@ -1,6 +1,7 @@
 //! What `watchkeep install` makes, in the hands of those that it is made for: dpkg, rpm, bash.
 
 use crate::harness::{
+    needs,
     node::{PATIENCE, Plan, admin_token},
     program,
     wait::eventually,
@@ -25,6 +26,7 @@ fn package(dir: &Path, name: &str) -> std::path::PathBuf {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn dpkg_unpacks_the_package_and_its_program_does_its_work() {
+    needs::installed("dpkg-deb");
     let (dir, root) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let deb = package(dir.path(), "watchkeep.deb");
     let field = |name: &str| run(Command::new("dpkg-deb").arg("-f").arg(&deb).arg(name));
@@ -50,7 +52,7 @@ async fn runs_prometheus_and_has_the_portal(dir: &Path, installed: &Path) {
     fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).unwrap();
     let mut plan = Plan::new(&dir.join("node"), "127.0.70.1");
     plan.command = vec![installed.into()];
-    plan.add_programs();
+    plan.add_unpacked_programs();
     let node = plan.start();
     let admin = admin_token(&[&node]).await;
     eventually("Prometheus to run", PATIENCE, || async {
@@ -89,7 +91,7 @@ fn is_installed_and_leaves_its_configuration_when_it_goes(deb: &Path) {
     let output = command.arg(root.path()).arg(deb).output().unwrap();
     let said = String::from_utf8_lossy(&output.stdout);
     if !said.contains("mounted\n") {
-        return println!("SKIP dpkg: this machine lets us mount nothing: {output:?}");
+        needs::skip(&format!("permission to mount an overlay in a namespace: {output:?}"));
     }
     assert!(output.status.success(), "{output:?}");
     for line in ["install ok installed\n", "watchkeep ", "/etc/watchkeep/watchkeep.toml\n"] {
@@ -100,6 +102,7 @@ fn is_installed_and_leaves_its_configuration_when_it_goes(deb: &Path) {
 
 #[test]
 fn rpm_finds_all_sums_of_the_package_right() {
+    needs::installed("rpm");
     let dir = tempfile::tempdir().unwrap();
     let file = package(dir.path(), "watchkeep.rpm");
     let data = tempfile::tempdir().unwrap();

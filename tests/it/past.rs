@@ -7,6 +7,7 @@ use crate::{
     harness::{
         ask,
         demo::kill,
+        needs,
         node::{Node, PATIENCE},
         processes::{pids, pids_of_part},
         wait::{always, eventually},
@@ -39,13 +40,7 @@ const AN_HOUR_MS: u64 = 60 * 60 * 1000;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn fifteen_days_are_kept_in_order_while_nodes_die() {
-    let given = |name| std::env::var_os(name).filter(|it| !it.is_empty()).map(PathBuf::from);
-    let (Some(_), Some(thanos), Some(s3)) =
-        (given("WATCHKEEP_TEST_LONG"), given("WATCHKEEP_TEST_THANOS"), given("WATCHKEEP_TEST_S3"))
-    else {
-        println!("SKIP fifteen past days: for scripts/test --long, with Thanos and an S3 server");
-        return;
-    };
+    let (thanos, s3) = (needs::thanos(), needs::s3_server());
     let dir = tempfile::tempdir().unwrap();
     let root = dir.path().join("s3");
     let service = Service::start(&s3, &root, "127.0.68.9");
@@ -94,7 +89,7 @@ impl Past {
             self.answers(n).await;
             self.draws(n).await;
         }
-        service.has_whole_blocks(dir);
+        service.has_whole_blocks();
     }
 
     async fn has_all_programs(&self, service: &Service) {

@@ -79,10 +79,7 @@ fn run(machine: &Machine, programs: &Path, script: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_lines_for_three_machines_make_a_cluster_that_monitors() {
-    let Some(wire) = Wire::lay() else {
-        println!("left out: network namespaces need root");
-        return;
-    };
+    let wire = Wire::lay();
     let dir = tempfile::tempdir().unwrap();
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
     let programs = programs(dir.path());

@@ -31,7 +31,7 @@ async fn a_centre_sees_its_regions_and_says_when_one_is_lost() {
     let dir = home();
     let start = |name: &str, address: &str| {
         let mut plan = Plan::new(&dir.path().join(name), address);
-        plan.add_programs();
+        plan.add_unpacked_programs();
         if address == EU {
             plan.public = String::new();
         }

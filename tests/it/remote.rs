@@ -34,11 +34,11 @@ const SERIES: &str = r#"up{job="watchkeep",component="prometheus"}"#;
 async fn nothing_is_missing_in_a_storage_that_was_away_for_a_while() {
     let dir = home();
     let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    plan.add_programs();
+    plan.add_unpacked_programs();
     let node = plan.start();
     let admin = admin_token(&[&node]).await;
     let http = crate::harness::http().build().unwrap();
-    let program = Component::unpack(&dir.path().join("library"), "prometheus");
+    let program = Component::of_bundle("prometheus");
     let mut storage = Storage { program, home: dir.path().join("storage"), child: None };
     let site = Site { node, admin, http };
 

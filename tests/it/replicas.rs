@@ -29,7 +29,7 @@ async fn questions_are_answered_and_one_replica_at_a_time_restarts() {
     let dir = home();
     let mut nodes = Vec::new();
     for mut plan in Plan::three(dir.path(), NET) {
-        plan.add_programs();
+        plan.add_unpacked_programs();
         nodes.push(plan.start());
     }
     let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;

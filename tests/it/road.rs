@@ -4,7 +4,7 @@
 //! `join`, `shards`, `regions` and `storage` are the short forms of its steps.
 
 use crate::harness::{
-    home,
+    home, needs,
     node::{Node, PATIENCE, Plan, admin_token},
     program,
     steady::{COUNTER, Steady, is_whole, now},
@@ -27,11 +27,7 @@ const WIDEST: f64 = 6.5;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_past_is_whole_after_every_step_there_and_back() {
-    let given = |name| std::env::var_os(name).filter(|it| !it.is_empty()).map(PathBuf::from);
-    let (Some(_), Some(thanos)) = (given("WATCHKEEP_TEST_LONG"), given("WATCHKEEP_TEST_THANOS"))
-    else {
-        return println!("SKIP the road: for scripts/test --long, with Thanos");
-    };
+    let thanos = needs::thanos();
     let dir = home();
     let mut road = Road::begin(dir.path(), &thanos).await;
     road.is_at("single").await;
@@ -75,7 +71,7 @@ impl Road {
     /// One machine, which has Thanos for later.
     async fn begin(dir: &Path, thanos: &Path) -> Self {
         let (mut plan, began) = (Plan::new(&dir.join("n1"), &format!("{NET}.1")), now());
-        plan.add_programs();
+        plan.add_unpacked_programs();
         fs::create_dir_all(plan.data()).unwrap();
         symlink(thanos, plan.data().join("thanos.wkb")).unwrap();
         let node = plan.start();

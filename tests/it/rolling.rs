@@ -43,7 +43,7 @@ async fn machines_join_and_versions_come_and_go_while_an_alert_stays_known() {
     let dir = home();
     let mut nodes = Vec::new();
     for mut plan in Plan::three(dir.path(), NET) {
-        plan.add_programs();
+        plan.add_unpacked_programs();
         nodes.push(plan.start());
     }
     let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
@@ -197,7 +197,7 @@ impl Story {
     }
 
     async fn newer_programs_start_one_by_one(&self) {
-        let bundled = versions::bundled(&self.dir, "alertmanager");
+        let bundled = versions::bundled("alertmanager");
         let minor: Vec<&str> = bundled.split('.').take(2).collect();
         let newer = format!("{}.90", minor.join("."));
         let alertmanager = versions::another(&self.dir, "alertmanager", &newer, None);
@@ -267,7 +267,7 @@ impl Story {
         let said = bundle(&["back", "prometheus", "--data-dir", &node]);
         assert!(said.contains("from 3.5.91 to 3.5.90"), "{said}");
         self.both_run("3.5.90").await;
-        let first = versions::bundled(&self.dir, "prometheus");
+        let first = versions::bundled("prometheus");
         self.while_it_stays_known(async {
             bundle(&["back", "prometheus", "--to", &first, "--data-dir", &node]);
             self.both_run(&first).await;

@@ -17,9 +17,9 @@ const LATER: Duration = Duration::from_secs(300);
 /// Scrape interval of the demo.
 const INTERVAL: f64 = 5.0;
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn changes_that_break_something_undo_themselves() {
-    let safety = Site { demo: Demo::start().await };
+/// Runs on the demo of `cluster`, and touches scrape jobs of its own alone.
+pub async fn changes_that_break_something_undo_themselves(demo: &Demo) {
+    let safety = Site { demo };
     safety.twelve_targets_of_one_job_and_four_of_another().await;
     safety.losing_half_of_the_targets_is_undone_on_all_nodes().await;
     safety.the_fault_stays_until_it_is_dismissed().await;
@@ -29,8 +29,8 @@ async fn changes_that_break_something_undo_themselves() {
     safety.no_scrape_of_the_other_job_was_missed().await;
 }
 
-struct Site {
-    demo: Demo,
+struct Site<'a> {
+    demo: &'a Demo,
 }
 
 /// Something to scrape; lives as long as the test.
@@ -42,7 +42,7 @@ async fn exporter() -> String {
     address
 }
 
-impl Site {
+impl Site<'_> {
     async fn declare(&self, kind: &str, plural: &str, name: &str, spec: Value) {
         let (status, answer) = self.demo.put(0, plural, name, kind, spec).await.unwrap();
         assert!(status < 300, "{kind}/{name}: {status} {answer}");

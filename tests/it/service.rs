@@ -2,7 +2,7 @@
 //! stop ends them. What systemd would send is read from the unit, so that the two cannot disagree.
 
 use crate::harness::{
-    ask, bundle, home,
+    ask, bundle, home, needs,
     node::{Node, PATIENCE, Plan, admin_token},
     processes::pids,
     program,
@@ -77,13 +77,14 @@ fn systemd_takes_the_unit_of_hosts() {
 }
 
 fn taken_by_systemd(name: &str, unit: &str) {
+    needs::installed("systemd-analyze");
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join(name);
     // The program must be there for systemd to be content.
     let unit = unit.replace("/usr/local/bin/watchkeep", &program().display().to_string());
     fs::write(&file, unit).unwrap();
     let verify = Command::new("systemd-analyze").arg("verify").arg(&file).output();
-    let verify = verify.expect("systemd-analyze is missing: scripts/test installs it");
+    let verify = verify.unwrap();
     let said = String::from_utf8_lossy(&verify.stderr).into_owned();
     assert!(verify.status.success(), "{said}");
     // Known since systemd 254, and only ignored before.

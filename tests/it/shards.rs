@@ -5,9 +5,10 @@
 use crate::harness::{
     ask,
     demo::kill,
+    needs,
     node::{Node, PATIENCE, Plan, admin_token},
     processes::pids,
-    program,
+    program, unpacked,
     wait::eventually,
 };
 use serde_json::{Value, json};
@@ -28,10 +29,7 @@ const N_TARGETS: usize = 12;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_shards_are_scraped_in_pairs_and_seen_as_one() {
-    let Some(thanos) = std::env::var_os("WATCHKEEP_TEST_THANOS").map(PathBuf::from) else {
-        println!("SKIP shards: WATCHKEEP_TEST_THANOS names no bundle with Thanos");
-        return;
-    };
+    let thanos = needs::thanos();
     let dir = tempfile::tempdir().unwrap();
     let site = Site::start(dir.path(), NET).await;
     site.takes(&thanos).await;
@@ -122,7 +120,7 @@ impl Site {
         fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).unwrap();
         let mut nodes = Vec::new();
         for mut plan in Plan::three(dir, net) {
-            plan.add_programs();
+            plan.add_unpacked_programs();
             nodes.push(plan.start());
         }
         let admin = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
@@ -145,6 +143,7 @@ impl Site {
 
     /// Waits until every node runs what is in it: before that, shards are read in another way.
     async fn takes(&self, thanos: &Path) {
+        self.nodes.iter().for_each(|node| unpacked::provide(thanos, &node.plan.data()));
         eventually("the bundle to be taken", PATIENCE, || async {
             self.run(&["bundle", "import", "--allow-unsigned"], thanos)
         })

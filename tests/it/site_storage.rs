@@ -1,28 +1,26 @@
 //! The site's own S3: what Prometheus has no more is kept by real Garages on the nodes themselves, and is
-//! answered whichever of them is lost: one in every run, each in turn with `WATCHKEEP_TEST_LONG`.
+//! answered whichever of them is lost: one in every run, each in turn with `WATCHKEEP_TEST_LONG`. The first to
+//! be lost is the one that runs Compact, and there are never two of those.
 
 use crate::{
-    harness::{demo::kill, node::PATIENCE, processes::pids, wait::eventually},
+    harness::{
+        demo::kill,
+        is_long, needs,
+        node::PATIENCE,
+        processes::{pids, pids_of_part},
+        wait::{always, eventually},
+    },
     storage::{AGE_S, before, give_to_prometheus, made},
     thanos::Site,
 };
 use serde_json::{Value, json};
-use std::{
-    fs,
-    path::{Path, PathBuf},
-};
+use std::{fs, path::Path, time::Duration};
 
 const NET: &str = "127.0.67";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_nodes_keep_it_themselves_and_one_of_them_may_be_lost() {
-    let bundle = |variable| std::env::var_os(variable).map(PathBuf::from);
-    let (Some(thanos), Some(garage)) =
-        (bundle("WATCHKEEP_TEST_THANOS"), bundle("WATCHKEEP_TEST_GARAGE"))
-    else {
-        println!("SKIP the site's own S3: WATCHKEEP_TEST_THANOS and _GARAGE name no bundles");
-        return;
-    };
+    let (thanos, garage) = (needs::thanos(), needs::garage());
     let dir = tempfile::tempdir().unwrap();
     let mut site = Site::start_with(dir.path(), NET, &[&thanos, &garage]).await;
     // Prometheus gets other flags for it. The second one is restarted when the first one has its state back, which
@@ -41,18 +39,45 @@ async fn the_nodes_keep_it_themselves_and_one_of_them_may_be_lost() {
         // Store looks for new blocks every five minutes, and at its start.
         pids(&node.plan.home, "thanos").into_iter().for_each(kill);
     }
-    let is_long = std::env::var("WATCHKEEP_TEST_LONG").is_ok_and(|long| !long.is_empty());
-    for lost in if is_long { 0..3 } else { 0..1 } {
-        // The control plane first: it would start the others again.
+    tokio::select! {
+        () = loses_nodes(&mut site, at) => {}
+        () = never_two_compacts(dir.path()) => unreachable!(),
+    }
+}
+
+async fn loses_nodes(site: &mut Site, at: u64) {
+    let first = compacts_elsewhere(site, None).await;
+    for lost in (first..).map(|n| n % 3).take(if is_long() { 3 } else { 1 }) {
+        // The control plane alone at first: its Compact has to end by itself, before another node starts one.
         site.loses(lost);
+        compacts_elsewhere(site, Some(lost)).await;
         pids(&site.nodes[lost].plan.home, "").into_iter().for_each(kill);
         let other = (lost + 1) % 3;
-        keeps(&site, other, 2).await;
-        takes_more(&site, other).await;
-        answers(&site, other, at).await;
+        keeps(site, other, 2).await;
+        takes_more(site, other).await;
+        answers(site, other, at).await;
         site.gets_back(lost);
-        keeps(&site, other, 3).await;
+        keeps(site, other, 3).await;
     }
+}
+
+/// Waits until a node other than `lost` runs Compact, and returns that node.
+async fn compacts_elsewhere(site: &Site, lost: Option<usize>) -> usize {
+    eventually("a node to run Compact", PATIENCE, || async {
+        let runs =
+            |n: &usize| !pids_of_part(&site.nodes[*n].plan.home, "thanos", "compact").is_empty();
+        (0..3).filter(|n| Some(*n) != lost).find(runs).ok_or_else(|| "none does".to_owned())
+    })
+    .await
+}
+
+/// Never returns; panics when two nodes below `dir` run Compact at once.
+async fn never_two_compacts(dir: &Path) {
+    always("one Compact at a time", Duration::from_hours(1), || async {
+        let all = pids_of_part(dir, "thanos", "compact");
+        if all.len() < 2 { Ok(()) } else { Err(format!("{all:?}")) }
+    })
+    .await;
 }
 
 /// Waits until so many nodes keep their part, as `n` sees it.

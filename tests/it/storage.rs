@@ -4,11 +4,12 @@
 mod faults;
 
 use crate::harness::{
-    ask, bundle, can_be_run,
+    ask, bundle,
     demo::kill,
-    grafana, home,
+    grafana, home, needs,
     node::{Node, PATIENCE, Plan, admin_token},
     processes::pids,
+    unpacked,
     wait::eventually,
 };
 use serde_json::{Value, json};
@@ -21,7 +22,6 @@ use std::{
     time::{SystemTime, UNIX_EPOCH},
 };
 use tempfile::TempDir;
-use watchkeep::bundle::{Library, Trust};
 
 /// Twice as long as Prometheus keeps anything.
 pub const AGE_S: u64 = 30 * 24 * 60 * 60;
@@ -30,7 +30,7 @@ const RATES: &str = r#"rate(process_cpu_seconds_total{job="watchkeep"}[10s])"#;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_prometheus_has_no_more_is_answered_from_a_folder() {
-    let Some(site) = Site::start("127.0.49.1").await else { return };
+    let site = Site::start("127.0.49.1").await;
     let folder = site.dir.path().join("store");
     let place = json!({"type": "directory", "directory": folder});
     let settings = json!({"storage": {"place": place}, "prometheus": timing()});
@@ -44,11 +44,8 @@ async fn what_prometheus_has_no_more_is_answered_from_a_folder() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_prometheus_has_no_more_is_answered_from_a_bucket() {
-    let Some(program) = std::env::var_os("WATCHKEEP_TEST_S3").map(PathBuf::from) else {
-        println!("SKIP a bucket: WATCHKEEP_TEST_S3 names no S3 server (scripts/s3 builds one)");
-        return;
-    };
-    let Some(site) = Site::start("127.0.49.2").await else { return };
+    let program = needs::s3_server();
+    let site = Site::start("127.0.49.2").await;
     let root = site.dir.path().join("s3");
     let (host, blocks) = ("127.0.49.9", root.join(BLOCKS));
     let service = Service::start(&program, &root, host);
@@ -58,7 +55,7 @@ async fn what_prometheus_has_no_more_is_answered_from_a_bucket() {
     let mut settings = service.settings();
     settings["prometheus"] = timing();
     site.keeps_it(settings, &blocks).await;
-    service.has_whole_blocks(site.dir.path());
+    service.has_whole_blocks();
 
     site.is_impatient().await;
     drop(service);
@@ -124,9 +121,9 @@ impl Service {
     }
 
     /// Thanos' own check finds nothing wrong in any block, nor two for the same time.
-    pub fn has_whole_blocks(&self, dir: &Path) {
-        let thanos = std::env::var_os("WATCHKEEP_TEST_THANOS").map(PathBuf::from).unwrap();
-        let program = unpacked(&dir.join("checker"), &thanos, "thanos", "thanos");
+    pub fn has_whole_blocks(&self) {
+        let thanos = needs::thanos();
+        let program = &unpacked::component(&thanos, "thanos").programs["thanos"];
         let config = json!({"type": "S3", "prefix": "site-a", "config": {"bucket": "metrics",
             "endpoint": self.endpoint(), "insecure": true, "region": "us-east-1",
             "access_key": "watchkeep", "secret_key": SECRET}});
@@ -150,15 +147,6 @@ impl Drop for Service {
     }
 }
 
-/// A program of a component, unpacked from a bundle.
-fn unpacked(dir: &Path, bundle: &Path, component: &str, program: &str) -> PathBuf {
-    let library = Library::open(dir, Trust::release_and(Vec::new(), true)).unwrap();
-    library.import(bundle, false).unwrap();
-    let program = library.install(component).unwrap().unwrap().programs[program].clone();
-    can_be_run(&program);
-    program
-}
-
 /// When it was so many seconds ago.
 pub fn before(seconds: u64) -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs() - seconds
@@ -172,7 +160,7 @@ pub fn made(dir: &Path, at: u64) -> PathBuf {
 
 /// The blocks that promtool makes of samples in the text format of OpenMetrics.
 pub fn made_of(dir: &Path, samples: &str) -> Vec<PathBuf> {
-    let promtool = unpacked(&dir.join("builds"), &bundle(), "prometheus", "promtool");
+    let promtool = &unpacked::component(&bundle(), "prometheus").programs["promtool"];
     let (text, blocks) = (dir.join("long-ago.txt"), dir.join("made"));
     fs::write(&text, samples).unwrap();
     let made = Command::new(promtool)
@@ -210,24 +198,18 @@ struct Site {
 }
 
 impl Site {
-    /// One node with real Thanos; none where that is missing.
-    async fn start(address: &str) -> Option<Self> {
-        let Some(thanos) = std::env::var_os("WATCHKEEP_TEST_THANOS").map(PathBuf::from) else {
-            println!("SKIP long-term storage: WATCHKEEP_TEST_THANOS names no bundle with Thanos");
-            return None;
-        };
+    /// One node with real Thanos, and the stand-in for Grafana.
+    async fn start(address: &str) -> Self {
+        let (thanos, grafana) = (needs::thanos(), needs::grafana());
         let dir = home();
         let mut plan = Plan::new(&dir.path().join("n1"), address);
-        plan.add_programs();
-        fs::create_dir_all(plan.data()).unwrap();
-        symlink(&thanos, plan.data().join("thanos.wkb")).unwrap();
-        if let Some(grafana) = grafana::stand_in() {
-            let packed = grafana::packed(dir.path(), &grafana);
-            symlink(packed, plan.data().join("grafana.wkb")).unwrap();
-        }
+        plan.add_unpacked_programs();
+        plan.add_unpacked(&thanos);
+        let packed = grafana::packed(dir.path(), &grafana);
+        symlink(packed, plan.data().join("grafana.wkb")).unwrap();
         let node = plan.start();
         let admin = admin_token(&[&node]).await;
-        Some(Self { node, admin, dir })
+        Self { node, admin, dir }
     }
 
     /// With these settings blocks arrive in a folder, and are answered from there.
@@ -260,12 +242,11 @@ impl Site {
         })
         .await;
         let token = Some(self.admin.as_str());
-        let mut ways =
-            vec![(format!("{here}:10904"), None), (format!("{here}:8420/prometheus"), token)];
-        if grafana::stand_in().is_some() {
-            let source = "api/datasources/proxy/uid/prometheus";
-            ways.push((format!("{here}:8430/{source}"), token));
-        }
+        let ways = [
+            (format!("{here}:10904"), None),
+            (format!("{here}:8420/prometheus"), token),
+            (format!("{here}:8430/api/datasources/proxy/uid/prometheus"), token),
+        ];
         for (way, token) in ways {
             eventually(&format!("the same numbers from {way}"), PATIENCE, || async {
                 let same = self.rates(&way, token, at).await?;

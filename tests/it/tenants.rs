@@ -16,14 +16,13 @@ const OWN_ADDRESS: &str = "127.0.0.11";
 /// What marks the other one: its name, and the address and host of its target.
 const OTHERS: [&str; 3] = ["payments", "127.0.0.12", "sample-2"];
 
-struct Developer {
-    demo: Demo,
+struct Developer<'a> {
+    demo: &'a Demo,
     token: String,
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_developer_of_one_project_sees_that_project_and_nothing_of_another() {
-    let demo = Demo::start().await;
+/// Runs on the demo of `cluster`, before any other scenario has declared something there.
+pub async fn a_developer_of_one_project_sees_that_project_and_nothing_of_another(demo: &Demo) {
     let new = json!({
         "name": "shop-dev", "role": "developer", "scope": [format!("project=\"{OWN}\"")]
     });
@@ -37,7 +36,7 @@ async fn a_developer_of_one_project_sees_that_project_and_nothing_of_another() {
     developer.has_its_rules_confined().await;
 }
 
-impl Developer {
+impl Developer<'_> {
     async fn ask(&self, n: usize, method: &str, path: &str, form: Option<&str>) -> (u16, String) {
         let url = format!("{}{path}", self.demo.ready.nodes[n].url);
         let mut request = self.demo.http.request(method.parse().unwrap(), url);

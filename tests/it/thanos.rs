@@ -4,6 +4,7 @@
 use crate::harness::{
     ask,
     demo::kill,
+    needs,
     node::{Node, PATIENCE, Plan, admin_token},
     processes::pids,
     wait::eventually,
@@ -15,8 +16,8 @@ use rustls::{
 use serde_json::{Value, json};
 use std::{
     fs,
-    os::unix::fs::{PermissionsExt as _, symlink},
-    path::{Path, PathBuf},
+    os::unix::fs::PermissionsExt as _,
+    path::Path,
     sync::Arc,
     time::{SystemTime, UNIX_EPOCH},
 };
@@ -58,10 +59,7 @@ const PATHS: [&str; 22] = [
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_graph_has_no_hole_where_one_prometheus_was_down() {
-    let Some(thanos) = std::env::var_os("WATCHKEEP_TEST_THANOS").map(PathBuf::from) else {
-        println!("SKIP Thanos: WATCHKEEP_TEST_THANOS names no bundle with it");
-        return;
-    };
+    let thanos = needs::thanos();
     let dir = tempfile::tempdir().unwrap();
     let mut site = Site::start(dir.path(), NET, Some(&thanos)).await;
     site.declares_two_projects().await;
@@ -126,11 +124,8 @@ impl Site {
         fs::set_permissions(dir, fs::Permissions::from_mode(0o755)).unwrap();
         let mut nodes = Vec::new();
         for mut plan in Plan::three(dir, net) {
-            plan.add_programs();
-            fs::create_dir_all(plan.data()).unwrap();
-            for (n, more) in bundles.iter().enumerate() {
-                symlink(more, plan.data().join(format!("more-{n}.wkb"))).unwrap();
-            }
+            plan.add_unpacked_programs();
+            bundles.iter().for_each(|more| plan.add_unpacked(more));
             nodes.push(plan.start());
         }
         let admin = admin_token(&nodes.iter().collect::<Vec<_>>()).await;

@@ -4,12 +4,12 @@
 use crate::harness::{
     bundle, grafana,
     machine::{Machine, Running, Wire},
+    needs,
     node::formation_token,
     program,
     wait::eventually,
 };
 use std::{
-    fmt::Write as _,
     fs,
     os::unix::fs::PermissionsExt as _,
     path::{Path, PathBuf},
@@ -24,8 +24,8 @@ const PATIENCE: Duration = Duration::from_secs(300);
 
 struct Site {
     programs: PathBuf,
-    /// A bundle with the program that takes Grafana's place, where there is one.
-    grafana: Option<PathBuf>,
+    /// A bundle with the program that takes Grafana's place.
+    grafana: PathBuf,
     nodes: Vec<Machine>,
     /// Somebody who only knows the one address.
     desk: Machine,
@@ -33,10 +33,7 @@ struct Site {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_portal_answers_at_one_address_whoever_leads() {
-    let Some(wire) = Wire::lay() else {
-        println!("left out: network namespaces need root");
-        return;
-    };
+    let wire = Wire::lay();
     let dir = tempfile::tempdir().unwrap();
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
     let site = Site::on(&wire, dir.path());
@@ -112,7 +109,7 @@ impl Site {
         let node = |n: usize| wire.machine(dir, &format!("mon{n}"), &format!("10.0.0.{n}"));
         let nodes: Vec<Machine> = (1..=3).map(node).collect();
         let desk = wire.machine(dir, "desk", "10.0.0.50");
-        let grafana = grafana::stand_in().map(|program| grafana::packed(dir, &program));
+        let grafana = grafana::packed(dir, &needs::grafana());
         Self { programs, grafana, nodes, desk }
     }
 
@@ -126,10 +123,8 @@ impl Site {
         );
         let file = machine.home.join("watchkeep.toml");
         fs::write(&file, conf).unwrap();
-        let mut line = format!("watchkeep up --allow-unsigned --conf {}", file.display());
-        if let Some(bundle) = &self.grafana {
-            write!(line, " --bundle {}", bundle.display()).unwrap();
-        }
+        let (conf, bundle) = (file.display(), self.grafana.display());
+        let line = format!("watchkeep up --allow-unsigned --conf {conf} --bundle {bundle}");
         machine.start(&self.programs, &line)
     }
 
@@ -195,7 +190,7 @@ impl Site {
         if !output.status.success() {
             return Err(format!("8421: {output:?}"));
         }
-        if self.grafana.is_some() { self.says(8430, "/", "HTTP/1.") } else { Ok(()) }
+        self.says(8430, "/", "HTTP/1.")
     }
 
     fn says(&self, port: u16, path: &str, wanted: &str) -> Result<(), String> {

@@ -10,7 +10,7 @@ mod values;
 use crate::{
     chaos::rng::Rng,
     harness::{
-        bundle,
+        bundle, is_long,
         wait::{always, eventually},
     },
     machines::{Machines, N_MACHINES},
@@ -55,16 +55,13 @@ const FAULTS: [Fault; 6] = [
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_episode_is_told_once_when_it_begins_and_once_when_it_ends() {
     let _ = rustls::crypto::ring::default_provider().install_default();
-    let long = std::env::var("WATCHKEEP_TEST_LONG").is_ok_and(|long| !long.is_empty());
+    let long = is_long();
     let span = Duration::from_secs(if long { 1_200 } else { 120 });
     let seed = std::env::var("WATCHKEEP_TEST_SEED").ok().and_then(|seed| seed.parse().ok());
     let seed =
         seed.unwrap_or_else(|| SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs());
     println!("the same faults again with WATCHKEEP_TEST_SEED={seed}");
-    let mut machines = match Machines::start(Some(bundle())).await {
-        Ok(machines) => machines,
-        Err(why) => return println!("skipped: there can be no network namespaces here: {why}"),
-    };
+    let mut machines = Machines::start(Some(bundle())).await;
     let here = machines.outside();
     let inbox = Inbox::start(format!("{here}:0").parse().unwrap()).await.unwrap();
     let values = Values::serve(here).await;

@@ -28,15 +28,8 @@ const WIDEST: f64 = 1.9;
 /// A binary that does not get healthy is gone after so long.
 const BAD: Duration = Duration::from_secs(30);
 
-fn is_long() -> bool {
-    std::env::var("WATCHKEEP_TEST_LONG").is_ok_and(|long| !long.is_empty())
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ten_exchanges_lose_no_sample_no_alert_and_no_write() {
-    if !is_long() {
-        return println!("SKIP ten exchanges: for scripts/test --long");
-    }
     let dir = tempfile::tempdir().unwrap();
     let story = Story::start(dir.path(), "127.0.64").await;
     let steady = Steady::serve("127.0.64.9".parse().unwrap()).await;
@@ -118,9 +111,6 @@ fn place(node: &Node) -> u64 {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn whoever_dies_at_whatever_step_the_upgrade_comes_to_its_end() {
-    if !is_long() {
-        return println!("SKIP a death at every step: for scripts/test --long");
-    }
     let dir = tempfile::tempdir().unwrap();
     let mut story = Story::start(dir.path(), "127.0.65").await;
     let newer = story.newer();

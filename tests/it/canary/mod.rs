@@ -96,7 +96,7 @@ impl Story {
         let nodes: Vec<Node> = Plan::three(dir.path(), NET)
             .map(|mut plan| {
                 plan.conf.push_str("profile = \"fast\"\n");
-                plan.add_programs();
+                plan.add_unpacked_programs();
                 plan.start()
             })
             .into();

@@ -22,8 +22,8 @@ pub struct OtherPrometheus {
 }
 
 impl OtherPrometheus {
-    /// It looks for the targets of the scrape job `declared`.
-    pub fn start(dir: &Path, node: &Node, token: &str) -> Self {
+    /// It looks for the targets of the scrape job `declared`. Without `with_consul` it is the bundle's program.
+    pub fn start(dir: &Path, node: &Node, token: &str, with_consul: Option<&Path>) -> Self {
         let (home, own) = (dir.join("other"), format!("{}:8420", node.plan.address));
         fs::create_dir_all(&home).unwrap();
         let file = node.plan.data().join("components/prometheus/targets/declared.json");
@@ -34,7 +34,7 @@ impl OtherPrometheus {
             json!({"job_name": "http", "http_sd_configs": [sd]}),
         ];
         let mut jobs = vec!["file", "http"];
-        let mut command = match std::env::var_os("WATCHKEEP_TEST_PROMETHEUS") {
+        let mut command = match with_consul {
             Some(program) => {
                 let sd = json!({"server": own, "token": token, "services": ["declared"],
                     "refresh_interval": "1s"});
@@ -42,7 +42,7 @@ impl OtherPrometheus {
                 jobs.push("consul");
                 Command::new(program)
             }
-            None => Component::unpack(&home.join("library"), "prometheus").command(),
+            None => Component::of_bundle("prometheus").command(),
         };
         let config = json!({ "scrape_configs": configs }).to_string();
         fs::write(home.join("prometheus.yml"), config).unwrap();

@@ -6,7 +6,7 @@ use crate::harness::{
     ask,
     demo::kill,
     disk::SmallDisk,
-    home,
+    home, needs,
     node::{Node, PATIENCE, Plan},
     program,
     wait::eventually,
@@ -43,11 +43,10 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     site.an_admin_makes_the_rules_impatient().await;
 
     site.fires("WatchkeepCertificateEnding", r#""certificate":"public""#).await;
-    if let Some(disk) = &site.disk {
-        disk.fill_but(20);
-        site.fires("WatchkeepDiskFilling", &format!(r#""node":"{NET}.3""#)).await;
-        disk.free();
-    }
+
+    site.disk.fill_but(20);
+    site.fires("WatchkeepDiskFilling", &format!(r#""node":"{NET}.3""#)).await;
+    site.disk.free();
     // The alerts so far went to a channel that takes them, one that refuses them and one that is
     // out of order.
     site.the_default_receiver_was_told_of("WatchkeepCertificateEnding").await;
@@ -108,14 +107,13 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     let fired = site.fired.lock().unwrap().clone();
     let is_shown = |rule: &&String| fired.contains(*rule) || WITH_THANOS.contains(&rule.as_str());
     let silent: Vec<_> = site.rules.iter().filter(|rule| !is_shown(rule)).collect();
-    let no_disk = site.disk.is_none().then(|| "WatchkeepDiskFilling".to_owned());
-    assert_eq!(silent, no_disk.iter().collect::<Vec<_>>(), "a rule that nobody has seen fire");
+    assert!(silent.is_empty(), "rules that never fired: {silent:?}");
 }
 
 struct Site {
     nodes: Vec<Node>,
-    /// Of the third node; `None` where this machine permits none.
-    disk: Option<SmallDisk>,
+    /// Of the third node.
+    disk: SmallDisk,
     token: String,
     http: reqwest::Client,
     /// Takes, refuses and fails, by the path.
@@ -160,19 +158,18 @@ impl Site {
         let mut plans = Plan::three(dir, NET);
         let (cert, key) = old_certificate(dir);
         plans[0].public = format!("cert = {cert:?}\nkey = {key:?}\n");
-        let disk = SmallDisk::mount(&plans[2].data(), 2000);
-        match &disk {
-            Some(disk) => plans[2].command = disk.command(program()),
-            None => eprintln!("SKIP WatchkeepDiskFilling: no mount namespace is permitted here"),
-        }
+        let Some(disk) = SmallDisk::mount(&plans[2].data(), 2000) else {
+            needs::skip("permission to mount a tmpfs in a namespace");
+        };
+        plans[2].command = disk.command(program());
         let mut nodes = Vec::new();
         for mut plan in plans {
-            plan.add_programs();
+            plan.add_unpacked_programs();
             nodes.push(plan.start());
         }
         let mut passwords: Vec<PathBuf> =
             nodes.iter().map(|node| node.plan.data().join("initial-admin-password")).collect();
-        passwords.extend(disk.as_ref().map(|disk| disk.seen("initial-admin-password")));
+        passwords.push(disk.seen("initial-admin-password"));
         let token = eventually("the first account", PATIENCE, || async {
             let mut read = passwords.iter().filter_map(|file| fs::read_to_string(file).ok());
             let password = read.next().ok_or("no password")?;
@@ -304,8 +301,8 @@ impl Site {
             for node in &self.nodes {
                 let url = format!("http://{}:9090/api/v1/alerts", node.plan.address);
                 let home = node.plan.data();
-                let inside = self.disk.as_ref().map(|disk| disk.seen(""));
-                for data in std::iter::once(&home).chain(&inside) {
+                let inside = self.disk.seen("");
+                for data in [&home, &inside] {
                     let Ok(answer) = ask(&self.http, data, &url).send().await else { continue };
                     let Ok(answer) = answer.json::<Value>().await else { continue };
                     seen.extend(answer["data"]["alerts"].as_array().into_iter().flatten().cloned());

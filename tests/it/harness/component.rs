@@ -1,13 +1,13 @@
 //! A program of the bundle, run without a node around it.
 
-use super::{bundle, can_be_run, program};
+use super::{bundle, can_be_run, needs, program, unpacked};
 use std::{
     fs,
     os::unix::fs::PermissionsExt as _,
     path::{Path, PathBuf},
     process::Command,
 };
-use watchkeep::bundle::{Library, Trust};
+use watchkeep::bundle::{Installed, Library, Trust};
 
 /// An unpacked program, and what it expects at fixed places: where that is, where it looks for it.
 pub struct Component {
@@ -16,27 +16,31 @@ pub struct Component {
 }
 
 impl Component {
+    /// From the copy that all tests share.
+    pub fn of_bundle(name: &str) -> Self {
+        Self::of(unpacked::component(&bundle(), name), name)
+    }
+
     /// Unpacks `name` below `dir`.
     pub fn unpack(dir: &Path, name: &str) -> Self {
         let library = Library::open(dir, Trust::release_and(Vec::new(), true)).unwrap();
         library.import(&bundle(), false).unwrap();
-        let mut installed = library.install(name).unwrap().unwrap();
+        Self::of(library.install(name).unwrap().unwrap(), name)
+    }
+
+    fn of(mut installed: Installed, name: &str) -> Self {
         let path = installed.programs.remove(name).unwrap();
         can_be_run(&path);
         let binds = installed.binds.into_iter().map(|bind| (bind.source, bind.target)).collect();
         Self { path, binds }
     }
 
-    /// Whether it can be run: folders at fixed places need a mount namespace, and so root.
-    pub fn can_run(&self) -> bool {
-        self.binds.is_empty() || rustix::process::geteuid().is_root()
-    }
-
     /// A command for it that sees its folders where it looks for them, and nobody else does.
     pub fn command(&self) -> Command {
-        if self.binds.is_empty() || !self.can_run() {
+        if self.binds.is_empty() {
             return Command::new(&self.path);
         }
+        needs::root();
         let mut script = String::from("set -e\n");
         for (source, target) in &self.binds {
             let (source, target) = (source.display(), target.display());

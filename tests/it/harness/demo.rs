@@ -1,20 +1,18 @@
 //! A running demo: three real nodes, real programs.
 
-use super::{bundle, node::again_without_leader, nodes::await_end, program, wait::eventually};
+use super::{
+    bundle, node::again_without_leader, nodes::await_end, program, service, wait::eventually,
+};
 use rustix::process::{Pid, Signal, kill_process};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::{
     fs,
     path::PathBuf,
-    process::{Child, Command, Stdio},
+    process::{Child, Stdio},
     time::Duration,
 };
 use tempfile::TempDir;
-use tokio::sync::{Mutex, MutexGuard};
-
-/// All demos have the same addresses, so there is one at a time.
-static ADDRESSES: Mutex<()> = Mutex::const_new(());
 
 #[derive(Debug, Clone, Deserialize)]
 pub struct NodeInfo {
@@ -39,18 +37,16 @@ pub struct Ready {
     pub inbox_ready: bool,
 }
 
-/// Stops the demo when dropped.
+/// Stops the demo when dropped. Its addresses are fixed, so one test has all scenarios that need it.
 pub struct Demo {
     child: Child,
     dir: TempDir,
     pub ready: Ready,
     pub http: reqwest::Client,
-    _addresses: MutexGuard<'static, ()>,
 }
 
 impl Demo {
     pub async fn start() -> Self {
-        let addresses = ADDRESSES.lock().await;
         let _ = rustls::crypto::ring::default_provider().install_default();
         let dir = tempfile::tempdir().unwrap();
         // The components' user must be able to reach its folders.
@@ -58,7 +54,7 @@ impl Demo {
             .unwrap();
         let ready_file = dir.path().join("ready.json");
         let log = fs::File::create(dir.path().join("demo.log")).unwrap();
-        let mut child = Command::new(program())
+        let mut child = service(program())
             .arg("demo")
             .arg("--bundle")
             .arg(bundle())
@@ -87,7 +83,7 @@ impl Demo {
         })
         .await;
         let http = crate::harness::http().timeout(Duration::from_secs(60)).build().unwrap();
-        Self { child, dir, ready, http, _addresses: addresses }
+        Self { child, dir, ready, http }
     }
 
     /// Stops it as Ctrl-C does, and looks for files and processes of it.

@@ -2,6 +2,7 @@
 //! lines from a manual run on them as they stand. Nothing on the wire leads out, and nothing of it
 //! is left when they are dropped.
 
+use super::{needs, service};
 use std::{
     ffi::OsStr,
     fs::{self, File},
@@ -56,10 +57,10 @@ impl Drop for Holder {
 }
 
 impl Wire {
-    /// `None` where namespaces cannot be made: without root.
-    pub fn lay() -> Option<Self> {
+    pub fn lay() -> Self {
+        needs::namespaces();
         let script = "ip link set lo up\nip link add wire type bridge\nip link set wire up";
-        Some(Self { hub: Holder::start(&["--net"], script, &[])? })
+        Self { hub: Holder::start(&["--net"], script, &[]).expect("a bridge in a namespace") }
     }
 
     /// A machine called `name` with this address, whose folders are below `dir`.
@@ -106,8 +107,11 @@ impl Machine {
 
     /// `script` in a shell of this machine, in its home folder, with `programs` first on the path.
     pub fn shell(&self, programs: &Path, script: &str) -> Command {
+        self.enter(Command::new("nsenter"), programs, script)
+    }
+
+    fn enter(&self, mut command: Command, programs: &Path, script: &str) -> Command {
         let path = std::env::var("PATH").unwrap_or_default();
-        let mut command = Command::new("nsenter");
         command
             .args(["-t", &self.holder.pid(), "-n", "-m", "-u", "--", "sh", "-c"])
             .arg(format!("cd \"$HOME\" || exit 9\n{script}"))
@@ -125,7 +129,7 @@ impl Machine {
     /// Starts `script`, which goes on; what it says is in `log` of the home folder.
     pub fn start(&self, programs: &Path, script: &str) -> Running {
         let log = File::create(self.home.join("log")).unwrap();
-        let mut command = self.shell(programs, &format!("exec {script}"));
+        let mut command = self.enter(service("nsenter"), programs, &format!("exec {script}"));
         command.stdout(log.try_clone().unwrap()).stderr(log);
         Running(command.spawn().unwrap())
     }

@@ -6,17 +6,20 @@ pub mod demo;
 pub mod disk;
 pub mod grafana;
 pub mod machine;
+pub mod needs;
 pub mod node;
 pub mod nodes;
 pub mod patient;
 pub mod processes;
 pub mod steady;
+pub mod unpacked;
 pub mod versions;
 pub mod wait;
 pub mod webhook;
 pub mod writer;
 
 use std::{
+    ffi::OsStr,
     fs,
     io::ErrorKind,
     os::unix::fs::PermissionsExt as _,
@@ -42,7 +45,22 @@ pub fn program() -> PathBuf {
         .map_or_else(|| PathBuf::from(env!("CARGO_BIN_EXE_watchkeep")), PathBuf::from)
 }
 
-/// A copy of it that can be run at once. Were it written by this process, children that other tests start at
+/// A command that runs `program` in a session of its own, as a service manager would, and ends it with the test.
+///
+/// Linux may share the processor among sessions (sched(7), "autogroup"), and each supervised program has its own:
+/// all nodes in the test runner's session would together get the share of one exporter, and miss their heartbeats.
+pub fn service(program: impl AsRef<OsStr>) -> Command {
+    let mut command = Command::new("setpriv");
+    command.args(["--pdeathsig", "TERM", "--", "setsid", "--"]).arg(program);
+    command
+}
+
+/// Whether tests that can be scaled run at their full size.
+pub fn is_long() -> bool {
+    std::env::var_os("WATCHKEEP_TEST_LONG").is_some_and(|long| !long.is_empty())
+}
+
+/// A copy of the program under test that can be run at once. Were it written by this process, children that other tests start at
 /// this moment would hold it open, and it would be busy.
 pub fn copy_program(to: &Path) {
     let copied = Command::new("cp").arg(program()).arg(to).status().unwrap();
@@ -68,9 +86,7 @@ pub fn home() -> TempDir {
 
 /// The bundle with the real programs.
 pub fn bundle() -> PathBuf {
-    let path = std::env::var_os("WATCHKEEP_TEST_BUNDLE")
-        .map(PathBuf::from)
-        .expect("WATCHKEEP_TEST_BUNDLE names no bundle: run scripts/test, which makes one");
+    let path = needs::path("WATCHKEEP_TEST_BUNDLE", "the bundle of components");
     assert!(path.is_file(), "{} is missing: run scripts/test", path.display());
     path
 }

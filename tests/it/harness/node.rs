@@ -1,12 +1,12 @@
 //! One node as a process of its own, started the way a test says, with everything it wrote.
 
-use super::{bundle, nodes::await_end, program, wait::eventually};
+use super::{bundle, nodes::await_end, program, service, unpacked, wait::eventually};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use std::{
     ffi::OsString,
     fs,
-    os::unix::fs::PermissionsExt as _,
+    os::unix::fs::{PermissionsExt as _, symlink},
     path::{Path, PathBuf},
     process::{Child, Command, ExitStatus, Stdio},
     time::{Duration, Instant},
@@ -30,6 +30,8 @@ pub struct Plan {
     pub args: Vec<OsString>,
     /// What is run: the program under test, or something that leads to it.
     pub command: Vec<OsString>,
+    /// Timers that are shorter than the real ones, as `Timings::parse` reads them.
+    pub timings: &'static str,
 }
 
 pub struct Node {
@@ -48,10 +50,23 @@ impl Plan {
             public: "tls = \"off\"\n".into(),
             args: Vec::new(),
             command: vec![program().into()],
+            timings: "",
         }
     }
 
-    /// The node runs the real programs.
+    /// The node runs the real programs, which it finds unpacked.
+    pub fn add_unpacked_programs(&mut self) {
+        unpacked::provide(&bundle(), &self.data());
+        self.add_programs();
+    }
+
+    /// The node finds one more bundle in its data directory, and its programs unpacked.
+    pub fn add_unpacked(&self, bundle: &Path) {
+        unpacked::provide(bundle, &self.data());
+        symlink(bundle, self.data().join(bundle.file_name().unwrap())).unwrap();
+    }
+
+    /// The node runs the real programs, which it has to unpack.
     pub fn add_programs(&mut self) {
         self.args = vec!["--bundle".into(), bundle().into(), "--allow-unsigned".into()];
     }
@@ -97,11 +112,12 @@ impl Plan {
         fs::write(self.home.join("watchkeep.toml"), conf).unwrap();
         let log = fs::File::options().create(true).append(true).open(self.home.join("log"));
         let log = log.unwrap();
-        let child = Command::new(&self.command[0])
+        let child = service(&self.command[0])
             .args(&self.command[1..])
             .args(["up", "--conf"])
             .arg(self.home.join("watchkeep.toml"))
             .args(&self.args)
+            .envs((!self.timings.is_empty()).then_some(("WATCHKEEP_TEST_TIMINGS", self.timings)))
             .stdin(Stdio::null())
             .stdout(log.try_clone().unwrap())
             .stderr(log)

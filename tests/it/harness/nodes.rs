@@ -1,6 +1,6 @@
 //! Plain nodes on NET.1 and up, without components unless the first one is given a bundle.
 
-use super::{bundle, program, wait::eventually};
+use super::{bundle, program, service, wait::eventually};
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs,
@@ -136,7 +136,7 @@ fn start_one(dir: &Path, n: u8, all: &[String], bundled: bool) -> Child {
 
 fn run(home: &Path) -> Child {
     let log = fs::File::options().create(true).append(true).open(home.join("log")).unwrap();
-    Command::new(program())
+    service(program())
         .args(["up", "--conf"])
         .arg(home.join("watchkeep.toml"))
         .stdin(Stdio::null())

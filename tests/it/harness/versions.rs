@@ -1,6 +1,6 @@
 //! Another version of a program, made of the one in the bundle: there is only one of each.
 
-use super::bundle;
+use super::{bundle, unpacked::library};
 use std::{
     collections::BTreeMap,
     fs::{self, File},
@@ -8,19 +8,19 @@ use std::{
     path::{Path, PathBuf},
 };
 use watchkeep::bundle::{
-    Item, Library, Manifest, Trust,
+    Item, Library, Manifest,
     pack::{self, PackFile},
     sum, wkb,
 };
 
 /// The bundle's own version of `name`.
-pub fn bundled(dir: &Path, name: &str) -> String {
-    item(&library(dir), name).version
+pub fn bundled(name: &str) -> String {
+    item(&library(&bundle()), name).version
 }
 
 /// Writes a bundle with `name` alone, called `version`: the same program, or `script` in its place.
 pub fn another(dir: &Path, name: &str, version: &str, script: Option<&str>) -> PathBuf {
-    let library = library(dir);
+    let library = library(&bundle());
     let installed = library.install(name).unwrap().unwrap();
     let mut files = BTreeMap::new();
     collect(&installed.dir, &installed.dir, &mut files);
@@ -47,13 +47,6 @@ pub fn another(dir: &Path, name: &str, version: &str, script: Option<&str>) -> P
     let manifest = Manifest::new(vec![item]).unwrap();
     wkb::write(&bundle, &manifest, &BTreeMap::from([(sha256, blob)])).unwrap();
     bundle
-}
-
-fn library(dir: &Path) -> Library {
-    let trust = Trust::release_and(Vec::new(), true);
-    let library = Library::open(&dir.join("versions"), trust).unwrap();
-    library.import(&bundle(), false).unwrap();
-    library
 }
 
 fn item(library: &Library, name: &str) -> Item {

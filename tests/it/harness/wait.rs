@@ -6,6 +6,9 @@ use tokio::time::Instant;
 /// From the end of one look to the next at least, and at most.
 const REST: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(1)];
 
+/// A longer wait is logged, so that the output of a test shows where its time went.
+const NOTABLE: Duration = Duration::from_secs(2);
+
 /// Whoever looks for long, by a program of its own say, keeps the machine from what is waited for: two thirds of the
 /// time belong to that.
 async fn rest_after(look: Instant) {
@@ -18,11 +21,17 @@ pub async fn eventually<T, F>(what: &str, limit: Duration, mut condition: impl F
 where
     F: Future<Output = Result<T, String>>,
 {
-    let deadline = Instant::now() + limit;
+    let began = Instant::now();
+    let deadline = began + limit;
     loop {
         let look = Instant::now();
         match condition().await {
-            Ok(found) => return found,
+            Ok(found) => {
+                if began.elapsed() >= NOTABLE {
+                    eprintln!("{:.0?} of {limit:?} for {what}", began.elapsed());
+                }
+                return found;
+            }
             Err(complaint) if Instant::now() >= deadline => {
                 panic!("waited {limit:?} for {what}: {complaint}")
             }

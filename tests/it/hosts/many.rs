@@ -1,17 +1,17 @@
 //! Twenty hosts and three nodes: one action for all of them, what becomes of one that is cut off, killed and started
-//! again, and a version that does not work. With the real sshd where there is one.
-//! Minutes, and gigabytes of memory: with `WATCHKEEP_TEST_LONG` alone.
+//! again, and a version that does not work. With the real sshd.
+//! Minutes, and gigabytes of memory.
 
 use super::site::{PATIENCE, Site, run};
 use crate::harness::{
     component::broken_exporter,
     machine::Machine,
+    needs,
     wait::{always, eventually},
 };
 use serde_json::Value;
 use std::{
     fs,
-    path::Path,
     time::{Duration, Instant},
 };
 use watchkeep::{base::clock::now_unix_ms, model::UnixMs};
@@ -35,11 +35,9 @@ spec: {program: apache_exporter, matchers: ['host=~"h.*"']}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_action_reaches_twenty_hosts_and_each_heals_alone() {
-    if !std::env::var("WATCHKEEP_TEST_LONG").is_ok_and(|long| !long.is_empty()) {
-        println!("left out: twenty hosts are for scripts/test --long");
-        return;
-    }
-    let Some(site) = Site::for_many("127-many", 3).await else { return };
+    needs::installed(SSHD);
+    needs::installed("ssh-keygen");
+    let site = Site::for_many("127-many", 3).await;
     let hosts: Vec<Machine> = (1..=HOSTS)
         .map(|n| site.host(&format!("h{n:02}"), &format!("10.0.0.{}", 20 + n)))
         .collect();
@@ -67,10 +65,6 @@ async fn one_action_reaches_twenty_hosts_and_each_heals_alone() {
 
 /// Starts an sshd on each host that knows the node's key; how the node signs in to them.
 fn reached_by_ssh(site: &Site, hosts: &[Machine]) -> Vec<String> {
-    if !Path::new(SSHD).exists() {
-        println!("with a STAND-IN for ssh: {SSHD} is missing");
-        return (1..=hosts.len()).map(|n| format!("root@h{n:02}")).collect();
-    }
     fs::remove_file(site.programs.join("ssh")).unwrap();
     let home = site.node.home.display();
     let client = format!(

@@ -10,7 +10,7 @@ use std::{fs, io::Write as _};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
-    let Some(site) = Site::up("127-line").await else { return };
+    let site = Site::up("127-line").await;
     let db1 = site.host("db1", "10.0.0.11");
     run(
         &site.node,
@@ -89,7 +89,7 @@ async fn a_machine_becomes_a_host_by_one_line_and_stops_being_one_by_another() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn many_machines_become_hosts_over_ssh_and_each_has_its_line() {
-    let Some(site) = Site::up("127-ssh").await else { return };
+    let site = Site::up("127-ssh").await;
     let hosts = [site.host("db2", "10.0.0.12"), site.host("db3", "10.0.0.13")];
     let bare = site.host("bare", "10.0.0.14");
     // Neither systemd nor OpenRC.
@@ -230,7 +230,7 @@ async fn a_bad_disk_is_named(site: &Site, host: &Machine, place: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_declared_exporter_runs_where_it_was_wanted_and_says_how_it_does() {
-    let Some(site) = Site::up("127-exporter").await else { return };
+    let site = Site::up("127-exporter").await;
     let db4 = site.host("db4", "10.0.0.15");
     let place = "/var/lib/watchkeep-agent";
     run(&db4, &site.programs, &format!("mkdir {place}; mount -t tmpfs -o size=300m none {place}"));

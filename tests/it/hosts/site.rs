@@ -116,22 +116,19 @@ pub fn run(machine: &Machine, programs: &Path, script: &str) -> String {
 }
 
 impl Site {
-    /// A node that answers; `None` where this machine lets nobody make others.
-    pub async fn up(name: &str) -> Option<Self> {
+    /// A node that answers.
+    pub async fn up(name: &str) -> Self {
         Self::start(name, 1, link_program).await
     }
 
     /// The same for many hosts, with so many nodes: 10.0.0.1 and up. Each host gets a copy of the program that its
     /// node runs, and has it in memory.
-    pub async fn for_many(name: &str, n_nodes: usize) -> Option<Self> {
+    pub async fn for_many(name: &str, n_nodes: usize) -> Self {
         Self::start(name, n_nodes, strip_program).await
     }
 
-    async fn start(name: &str, n_nodes: usize, put_program: fn(&Path)) -> Option<Self> {
-        let Some(wire) = Wire::lay() else {
-            println!("left out: network namespaces need root");
-            return None;
-        };
+    async fn start(name: &str, n_nodes: usize, put_program: fn(&Path)) -> Self {
+        let wire = Wire::lay();
         let dir = tempfile::Builder::new().prefix(name).tempdir().unwrap();
         fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
         let (programs, machines) = (dir.path().join("bin"), dir.path().join("machines"));
@@ -177,7 +174,7 @@ impl Site {
         })
         .await;
         let networks = Mutex::default();
-        Some(Self { dir, wire, node, others: nodes, programs, _running: running, networks })
+        Self { dir, wire, node, others: nodes, programs, _running: running, networks }
     }
 
     /// A machine that is no host yet, with folders of its own for what an installation changes.

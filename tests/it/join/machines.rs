@@ -1,7 +1,7 @@
 //! Machines with addresses of their own: network namespaces on one switch, which nothing leaves.
 //! Needs root and `ip`, as the tests of supervised programs do.
 
-use crate::harness::program;
+use crate::harness::{needs, program};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use std::{
@@ -33,6 +33,7 @@ fn ip(line: &str) {
 
 impl Machines {
     pub fn new(name: &str, n_machines: u8) -> Self {
+        needs::namespaces();
         let dir = tempfile::tempdir().unwrap();
         fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
         let tag = format!("wk-{name}-{}", std::process::id());

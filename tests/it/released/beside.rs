@@ -7,7 +7,7 @@
 
 use super::{RELEASES, open_folder};
 use crate::harness::{
-    ask,
+    ask, is_long, needs,
     node::{Node, PATIENCE, Plan, admin_token},
     nodes::end_leftovers,
     program,
@@ -18,7 +18,7 @@ use crate::harness::{
 use rustix::process::{Signal, kill_process};
 use serde_json::{Value, json};
 use std::{
-    env, fs,
+    fs,
     os::unix::fs::PermissionsExt as _,
     path::{Path, PathBuf},
     process::Command,
@@ -43,7 +43,7 @@ async fn older_releases_run_beside_this_binary_and_the_way_back_is_open() {
     let mut older = packed_releases();
     older.pop();
     if older.is_empty() {
-        panic!("SKIPPED: needs more than one release in {VARIABLE}");
+        needs::skip(&format!("more than one release in {VARIABLE}"));
     }
     for release in older {
         runs_beside(&release, "127.0.71").await;
@@ -52,9 +52,7 @@ async fn older_releases_run_beside_this_binary_and_the_way_back_is_open() {
 
 /// Their binaries, oldest first. A release that has no fixture yet is newer than all that have one.
 fn packed_releases() -> Vec<PathBuf> {
-    let Some(folder) = env::var_os(VARIABLE).filter(|folder| !folder.is_empty()) else {
-        panic!("SKIPPED: needs {VARIABLE}, a folder of releases");
-    };
+    let folder = needs::path(VARIABLE, "a folder of releases");
     let entries = fs::read_dir(&folder).unwrap_or_else(|error| panic!("{folder:?}: {error}"));
     let mut releases: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
     releases.sort_by_key(|release| {
@@ -78,9 +76,10 @@ async fn runs_beside(release: &Path, net: &'static str) {
 
 fn unpack(release: &Path, dir: &Path) -> PathBuf {
     let path = dir.join("watchkeep-released");
+    needs::installed("zstd");
     // By another process: one that this one has written may be busy for a moment.
     let run = Command::new("zstd").arg("-dq").arg(release).arg("-o").arg(&path).status();
-    assert!(run.expect("zstd is missing: run scripts/test").success(), "{release:?}");
+    assert!(run.unwrap().success(), "{release:?}");
     fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
     path
 }
@@ -220,7 +219,7 @@ impl Trio {
 
     async fn exchange(&mut self, n: usize, binary: PathBuf) {
         let mut node = self.nodes[n].take().unwrap();
-        if !env::var("WATCHKEEP_TEST_LONG").is_ok_and(|long| !long.is_empty()) {
+        if !is_long() {
             // A release that does not know the signal dies of it, and its programs go on all the same.
             kill_process(node.pid(), Signal::USR2).unwrap();
             node.ended().await;

@@ -6,6 +6,7 @@
 mod beside;
 
 use crate::harness::{
+    needs,
     node::{Node, PATIENCE, Plan},
     program,
     wait::eventually,
@@ -44,6 +45,7 @@ impl Release {
 /// A node that nobody reaches but over its socket: a notification that is still to be sent in the
 /// data names an address where another test may listen.
 fn alone(home: &Path) -> Plan {
+    needs::installed("ip");
     let mut plan = Plan::new(home, "127.0.0.1");
     let user: &[&str] =
         if rustix::process::geteuid().is_root() { &[] } else { &["--user", "--map-root-user"] };

@@ -141,7 +141,7 @@ async fn no_exporter_and_no_job_makes_series_another_projects() {
     let dir = tempfile::tempdir().unwrap();
     let state = declared(&exporter().await);
     let config = rendered(&state, dir.path());
-    let program = Component::unpack(&dir.path().join("bundle"), "prometheus");
+    let program = Component::of_bundle("prometheus");
     let server = &Server::prometheus(&program, &[("prometheus.yml", &config)]).await;
     let series = eventually("every target to be scraped", PATIENCE, || async {
         let form = [("match[]", r#"{__name__=~"stolen|up"}"#.to_owned())];

@@ -11,6 +11,7 @@ mod shown;
 mod tricks;
 mod wire;
 
+use crate::harness::is_long;
 use crate::{chaos::rng::Rng, harness::component::Component};
 use compare::{difference, size};
 use data::{CANARY, PROJECTS, START};
@@ -178,17 +179,12 @@ fn foreign(text: &str, projects: &Projects) -> Option<String> {
 async fn a_confined_query_says_what_the_query_says_of_the_scope_alone() {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let seed = seed();
-    let dir = tempfile::tempdir().unwrap();
-    let servers = &Servers::start(&Component::unpack(dir.path(), "prometheus")).await;
+    let servers = &Servers::start(&Component::of_bundle("prometheus")).await;
     every_part_of_the_language(servers).await;
     what_is_left_out_is_refused(servers).await;
 
     let began = Instant::now();
-    let n_random = if std::env::var("WATCHKEEP_TEST_LONG").is_ok_and(|long| !long.is_empty()) {
-        EXPRESSIONS * 40
-    } else {
-        EXPRESSIONS
-    };
+    let n_random = if is_long() { EXPRESSIONS * 40 } else { EXPRESSIONS };
     let ask = |n: usize| async move {
         let mut rng = Rng::part(seed, n as u64);
         let expression = random(n, &mut rng);

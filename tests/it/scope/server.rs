@@ -6,12 +6,18 @@ use serde_json::Value;
 use std::{
     fs,
     process::{Child, Stdio},
-    sync::atomic::{AtomicU8, Ordering},
+    sync::atomic::{AtomicU16, Ordering},
 };
 use tempfile::TempDir;
 
-/// Each has an address of its own, where nobody else takes its port.
-static N_SERVERS: AtomicU8 = AtomicU8::new(0);
+/// An address where nobody else listens: the host is made of the process id, the port counts this process' servers.
+fn free_address() -> String {
+    static N_SERVERS: AtomicU16 = AtomicU16::new(0);
+    // A process id has 22 bits at most.
+    let [_, high, middle, low] = std::process::id().to_be_bytes();
+    let port = 9090 + N_SERVERS.fetch_add(1, Ordering::Relaxed);
+    format!("127.{}.{middle}.{low}:{port}", 128 + high)
+}
 
 pub struct Server {
     child: Child,
@@ -60,7 +66,7 @@ impl Server {
         for (name, text) in files {
             fs::write(dir.path().join(name), text).unwrap();
         }
-        let address = format!("127.0.32.{}:9090", N_SERVERS.fetch_add(1, Ordering::Relaxed) + 1);
+        let address = free_address();
         let child = program
             .command()
             .current_dir(dir.path())

@@ -56,7 +56,6 @@ async fn exporter(text: &'static str) -> String {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn prometheus_shows_rules_alerts_targets_and_metadata_of_the_scope() {
     let _ = rustls::crypto::ring::default_provider().install_default();
-    let dir = tempfile::tempdir().unwrap();
     let own = exporter("# HELP shared own words\n# TYPE shared gauge\nshared 1\n").await;
     let other =
         exporter("# HELP shared canary\n# TYPE shared gauge\nshared 1\n# HELP canary x\n# TYPE canary gauge\ncanary 1\n")
@@ -72,7 +71,7 @@ async fn prometheus_shows_rules_alerts_targets_and_metadata_of_the_scope() {
          \x20 relabel_configs: [{{action: drop, source_labels: [project], regex: a.b}}]\n"
     );
     let files = [("prometheus.yml", config.as_str()), ("rules.yml", RULES)];
-    let program = Component::unpack(dir.path(), "prometheus");
+    let program = Component::of_bundle("prometheus");
     let server = &Server::prometheus(&program, &files).await;
     let see = |path: &'static str, query: &'static str| async move {
         see(server, &PROMETHEUS, path, query).await.unwrap()["data"].clone()
@@ -120,12 +119,7 @@ async fn prometheus_shows_rules_alerts_targets_and_metadata_of_the_scope() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn alertmanager_shows_alerts_groups_and_silences_of_the_scope() {
     let _ = rustls::crypto::ring::default_provider().install_default();
-    let dir = tempfile::tempdir().unwrap();
-    let program = Component::unpack(dir.path(), "alertmanager");
-    if !program.can_run() {
-        println!("SKIP real Alertmanager: this build needs a mount namespace, and so root");
-        return;
-    }
+    let program = Component::of_bundle("alertmanager");
     let config = "route: {receiver: none, group_by: [severity]}\nreceivers: [{name: none}]\n";
     let server = &Server::alertmanager(&program, config).await;
     let alert = |name: &str, project: Option<&str>| {

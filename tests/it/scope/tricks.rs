@@ -145,9 +145,8 @@ const TRICKS: &[(&str, &str, Option<&str>, End)] = &[
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_trick_shows_another_project() {
     let _ = rustls::crypto::ring::default_provider().install_default();
-    let dir = tempfile::tempdir().unwrap();
     let series: Vec<_> = data::series().into_iter().map(|(_, series)| series).collect();
-    let whole = Server::with(&Component::unpack(dir.path(), "prometheus"), &series).await;
+    let whole = Server::with(&Component::of_bundle("prometheus"), &series).await;
     let mut wrong = Vec::new();
     for (path, query, form, expected) in TRICKS {
         let found = play(&whole, path, query, *form).await;

@@ -1,15 +1,12 @@
 //! A folder shown at another place is seen by the program alone.
 
 use super::{runner, shell};
+use crate::harness::needs;
 use std::path::Path;
 use watchkeep::model::process::{Bind, RunAs, RunOnce};
 use watchkeep::supervise::SuperviseError;
 
 const NOBODY: RunAs = RunAs { uid: 65534, gid: 65534 };
-
-fn is_root() -> bool {
-    rustix::process::geteuid().is_root()
-}
 
 /// A folder with one file, readable for everybody.
 fn source() -> tempfile::TempDir {
@@ -87,10 +84,7 @@ async fn an_exec_that_fails_is_the_launchers_failure_and_not_the_programs() {
 
 #[tokio::test]
 async fn root_gives_up_user_groups_and_privileges_for_good() {
-    if !is_root() {
-        eprintln!("SKIP root_gives_up_user_groups_and_privileges_for_good: needs root");
-        return;
-    }
+    needs::root();
     let run = RunOnce {
         run_as: Some(NOBODY),
         ..shell("grep -E '^(Uid|Gid|Groups|CapEff|CapPrm|NoNewPrivs)' /proc/self/status")
@@ -109,10 +103,7 @@ async fn root_gives_up_user_groups_and_privileges_for_good() {
 /// Becomes a plain user first, then starts the launcher: what happens where we run as one.
 #[tokio::test]
 async fn a_plain_user_can_show_a_folder_too() {
-    if !is_root() {
-        // Then every other test of this file has shown it already.
-        return;
-    }
+    needs::root();
     let source = source();
     let launcher = reachable_launcher(source.path()).await;
     // The launcher's orders: header length, header.

@@ -1,6 +1,7 @@
 //! The life of a process: start, readiness, failure, stop.
 
 use super::{DEADLINE, Place, eventually, idle, kill, ready, script, status, text};
+use crate::harness::needs;
 use std::time::Duration;
 use watchkeep::model::observed::{ProcessState, ProcessStatus};
 use watchkeep::model::process::{Probe, ProcessSpec, RunAs};
@@ -307,10 +308,7 @@ async fn a_storm_of_kills_leaves_no_zombie_and_no_descriptor_behind() {
 
 #[tokio::test]
 async fn root_runs_a_child_as_somebody_else() {
-    if !rustix::process::geteuid().is_root() {
-        eprintln!("SKIP root_runs_a_child_as_somebody_else: needs root");
-        return;
-    }
+    needs::root();
     let place = Place::new();
     let supervisor = place.open().await;
     let nobody = Some(RunAs { uid: 65534, gid: 65534 });

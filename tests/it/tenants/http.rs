@@ -12,7 +12,7 @@ use super::{
 };
 use std::net::SocketAddr;
 
-impl Developer {
+impl Developer<'_> {
     pub(super) async fn plays_tricks_with_http(&self) {
         let before = self.everything_declared().await;
         let mut wrong = Vec::new();
