@@ -23,17 +23,6 @@
 //! without an asynchronous one. Its log are events of `tracing`. What exchanges the binary of a node is left
 //! to the program that it is a part of: `watchkeep upgrade` has no effect on such a node.
 
-use crate::{
-    app::{
-        asked::Asked,
-        conf::{ConfError, ConfFile},
-        options::{NodeOptions, OptionsError},
-        programs,
-    },
-    cli::up::UpArgs,
-    model::cluster::Member,
-    supervise::{launcher, lease, successor},
-};
 use std::{
     error, io,
     path::{Path, PathBuf},
@@ -44,8 +33,17 @@ use std::{
     },
     thread::{self, JoinHandle},
 };
+use watchkeep_app::{
+    asked::Asked,
+    conf::{ConfError, ConfFile},
+    options::{NodeOptions, OptionsError},
+    programs,
+};
+use watchkeep_cli::up::UpArgs;
+use watchkeep_model::cluster::Member;
+use watchkeep_supervise::{launcher, lease, successor};
 
-pub use crate::model::cluster::Ports;
+pub use watchkeep_model::cluster::Ports;
 
 /// Set by [`helper`]: without it a node would start the whole program again in place of its components.
 static HELPS: AtomicBool = AtomicBool::new(false);

@@ -1,10 +1,8 @@
 //! argv → library → exit code; nothing else.
 
-use watchkeep::{
-    app::programs,
-    base::heap,
-    cli::{self, Programs},
-};
+use watchkeep_app::programs;
+use watchkeep_base::heap;
+use watchkeep_cli::{self as cli, Programs};
 
 fn main() -> std::process::ExitCode {
     heap::keep_small();

@@ -7,16 +7,14 @@
 //! however many browsers: its tries stay bounded, also for who got hold of every cookie.
 
 use super::{AccessError, writes::now};
-use crate::{
-    base::unguessable,
-    model::{Revision, UnixMs},
-    peer::data_key::DataKey,
-    store::{Store, StoreError, command::Space},
-};
 use serde::{Deserialize, Serialize};
+use watchkeep_base::unguessable;
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_peer::data_key::DataKey;
+use watchkeep_store::{Store, StoreError, command::Space};
 
 /// For how long a browser is known, in milliseconds.
-pub(crate) const LIFETIME_MS: u64 = 180 * 24 * 3_600_000;
+pub const LIFETIME_MS: u64 = 180 * 24 * 3_600_000;
 /// Counters of an account.
 const SLOTS: u8 = 8;
 const PURPOSE: &str = "device";
@@ -34,7 +32,7 @@ struct Kept {
 
 /// A browser that is known for the account that signs in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Known {
+pub struct Known {
     /// Which of the account's counters.
     pub(super) slot: u8,
 }
@@ -48,7 +46,7 @@ fn credential(store: &Store, user: &str) -> Result<Option<Revision>, StoreError>
 ///
 /// # Errors
 /// The storage failed, or it cannot be sealed.
-pub(crate) fn keep(store: &Store, key: &DataKey, user: &str) -> Result<String, AccessError> {
+pub fn keep(store: &Store, key: &DataKey, user: &str) -> Result<String, AccessError> {
     let [byte] = unguessable::bytes::<1>();
     let kept = Kept {
         v: 1,
@@ -68,7 +66,7 @@ pub(crate) fn keep(store: &Store, key: &DataKey, user: &str) -> Result<String, A
 ///
 /// # Errors
 /// The storage failed.
-pub(crate) fn known(
+pub fn known(
     store: &Store,
     key: &DataKey,
     sealed: Option<&str>,

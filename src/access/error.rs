@@ -1,11 +1,10 @@
 //! Why somebody is refused, or nothing can be said of them.
 
-use crate::store::{StoreError, WriteError};
 use std::error::Error;
+use watchkeep_store::{StoreError, WriteError};
 
 /// Why somebody is refused, or nothing can be said of them. The texts of refusals are for whoever asked.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum AccessError {
     /// A wrong secret, or an id that nobody has: not to be told apart.
     #[error("the token is not valid, or was revoked")]

@@ -6,16 +6,14 @@ use super::{
     audit, own, session, throttle,
     writes::{now, write},
 };
-use crate::{
-    base::shutdown::Shutdown,
-    model::UnixMs,
-    store::{
-        Store, StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use std::time::Duration;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::UnixMs;
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// Between two looks.
 const EVERY: Duration = Duration::from_secs(10 * 60);
@@ -44,7 +42,7 @@ pub async fn run(store: Store, shutdown: Shutdown) {
 }
 
 /// Removes what has ended at `at`; returns how many rows.
-pub(crate) async fn sweep(store: &Store, at: UnixMs) -> Result<usize, StoreError> {
+pub async fn sweep(store: &Store, at: UnixMs) -> Result<usize, StoreError> {
     let session_ended = |_: &Bytes, row: &Bytes| session::has_ended(store, row, at);
     let window_passed = |key: &Bytes, row: &Bytes| Ok(throttle::has_passed(key, row, at));
     let state = store.state();

@@ -4,15 +4,13 @@ use super::{
     AccessError, Origin, outside,
     policy::{self, Belonging},
 };
-use crate::{
-    model::{
-        Kind, UnixMs,
-        cluster::DeclaredState,
-        spec::{self, RoleName},
-    },
-    scope::Access,
-};
 use std::sync::Arc;
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    spec::{self, RoleName},
+};
+use watchkeep_scope::Access;
 
 /// How somebody proved who they are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,18 +35,18 @@ pub struct Identity {
     /// Where the request comes from; put there by who reads it.
     pub origin: Arc<Origin>,
     /// Who vouched for somebody who has no account here.
-    pub(crate) outside: Option<Arc<outside::Person>>,
+    pub outside: Option<Arc<outside::Person>>,
 }
 
 /// Somebody, for as long as nothing about them changes.
-pub(crate) struct Holder {
-    pub(crate) identity: Identity,
+pub struct Holder {
+    pub identity: Identity,
     /// What they showed counts no longer then.
-    pub(crate) until: Option<UnixMs>,
+    pub until: Option<UnixMs>,
 }
 
 /// The account behind a name, while it may sign in.
-pub(crate) fn account(state: &DeclaredState, name: &str) -> Option<spec::User> {
+pub fn account(state: &DeclaredState, name: &str) -> Option<spec::User> {
     let user: spec::User = state.get(Kind::User, name)?.spec_as().ok()?;
     (!user.disabled).then_some(user)
 }
@@ -62,7 +60,7 @@ impl Identity {
 
     /// Somebody for whom a provider or a directory vouches.
     #[must_use]
-    pub(crate) fn vouched(self, outside: Option<Arc<outside::Person>>) -> Self {
+    pub fn vouched(self, outside: Option<Arc<outside::Person>>) -> Self {
         Self { outside, ..self }
     }
 }

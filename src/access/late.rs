@@ -3,9 +3,9 @@
 //! Before it is refused, this node hears what the cluster has acknowledged. Strangers could make it ask
 //! as often as they like: all who come while it asks share the next question.
 
-use crate::store::Store;
 use std::time::Duration;
 use tokio::{sync::Mutex, time::Instant};
+use watchkeep_store::Store;
 
 /// How long a refusal waits for the cluster's word: on a busy machine that takes a while, and who is refused does not
 /// ask again.
@@ -16,11 +16,11 @@ const ALONE_AFTER_MS: u64 = 2_000;
 
 /// When the newest question began.
 #[derive(Default)]
-pub(crate) struct CatchUp(Mutex<Option<Instant>>);
+pub struct CatchUp(Mutex<Option<Instant>>);
 
 impl CatchUp {
     /// Returns once this node has applied what was acknowledged before the call, or cannot say.
-    pub(crate) async fn wait(&self, store: &Store) {
+    pub async fn wait(&self, store: &Store) {
         let came = Instant::now();
         let mut newest = self.0.lock().await;
         if newest.is_some_and(|began| began >= came) {

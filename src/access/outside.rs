@@ -5,15 +5,13 @@
 //! request, so that a mapping that is taken away ends the access at once. History shows them as
 //! `oidc/NAME` and `ldap/NAME`: names of accounts have no slash, so nobody can take one's place.
 
-use crate::{
-    model::{
-        Kind,
-        cluster::DeclaredState,
-        spec::{GroupGrant, Settings, SignInSettings},
-    },
-    scope::Access,
-};
 use serde::{Deserialize, Serialize};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    spec::{GroupGrant, Settings, SignInSettings},
+};
+use watchkeep_scope::Access;
 
 /// Longest name, in bytes.
 const MAX_NAME: usize = 128;
@@ -23,7 +21,7 @@ const MAX_PROOF: usize = 300;
 /// Who vouches.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum Provider {
+pub enum Provider {
     /// An OpenID provider.
     Oidc,
     /// A directory.
@@ -42,7 +40,7 @@ impl Provider {
 
 /// Somebody from outside, as a session keeps them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Person {
+pub struct Person {
     provider: Provider,
     /// The issuer, or the directory's address: a session ends when the settings name another.
     source: String,
@@ -62,19 +60,19 @@ pub(crate) struct Person {
 
 /// What a provider says of somebody.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Vouched {
-    pub(crate) provider: Provider,
-    pub(crate) source: String,
-    pub(crate) subject: String,
-    pub(crate) name: String,
-    pub(crate) title: String,
-    pub(crate) groups: Vec<String>,
-    pub(crate) sign_out: Option<String>,
+pub struct Vouched {
+    pub provider: Provider,
+    pub source: String,
+    pub subject: String,
+    pub name: String,
+    pub title: String,
+    pub groups: Vec<String>,
+    pub sign_out: Option<String>,
 }
 
 impl Person {
     /// `None` when no group of theirs is mapped to a role.
-    pub(crate) fn of(settings: &SignInSettings, vouched: Vouched) -> Option<Self> {
+    pub fn of(settings: &SignInSettings, vouched: Vouched) -> Option<Self> {
         let Vouched { provider, source, subject, name, title, groups, sign_out } = vouched;
         let mut groups: Vec<String> = mapping(settings, provider, &source)
             .iter()
@@ -88,7 +86,7 @@ impl Person {
     }
 
     /// As history shows them.
-    pub(crate) fn actor(&self) -> String {
+    pub fn actor(&self) -> String {
         match self.provider {
             Provider::Oidc => format!("oidc/{}", self.name),
             Provider::Ldap => format!("ldap/{}", self.name),
@@ -96,7 +94,7 @@ impl Person {
     }
 
     /// For people; may be empty.
-    pub(crate) fn title(&self) -> &str {
+    pub fn title(&self) -> &str {
         &self.title
     }
 
@@ -107,18 +105,18 @@ impl Person {
     }
 
     /// What the audit says of them besides their name.
-    pub(crate) fn proof(&self) -> String {
+    pub fn proof(&self) -> String {
         let text = format!("subject {} of {}", self.subject, self.source);
         text.chars().filter(|c| !c.is_control()).take(MAX_PROOF).collect()
     }
 
     /// Where one signs out at the provider.
-    pub(crate) fn sign_out(&self) -> Option<&str> {
+    pub fn sign_out(&self) -> Option<&str> {
         self.sign_out.as_deref()
     }
 
     /// What they may do by the settings as they are; `None` when that is nothing any more.
-    pub(crate) fn access(&self, state: &DeclaredState) -> Option<Access> {
+    pub fn access(&self, state: &DeclaredState) -> Option<Access> {
         let settings = settings(state);
         let grants = mapping(&settings, self.provider, &self.source);
         let mut held = grants.iter().filter(|grant| self.groups.contains(&grant.group)).peekable();
@@ -128,7 +126,7 @@ impl Person {
 }
 
 /// The settings as declared now.
-pub(crate) fn settings(state: &DeclaredState) -> SignInSettings {
+pub fn settings(state: &DeclaredState) -> SignInSettings {
     let settings = state.get(Kind::Settings, "default");
     let settings = settings.and_then(|resource| resource.spec_as::<Settings>().ok());
     settings.unwrap_or_default().sign_in
@@ -150,7 +148,7 @@ fn mapping<'s>(settings: &'s SignInSettings, provider: Provider, source: &str) -
 }
 
 /// Whether history can show a name: letters, digits and `._@+-`, which have one spelling only.
-pub(crate) fn is_name(text: &str) -> bool {
+pub fn is_name(text: &str) -> bool {
     let allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._@+-".contains(&byte);
     (1..=MAX_NAME).contains(&text.len()) && text.bytes().all(allowed)
 }

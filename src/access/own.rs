@@ -3,15 +3,13 @@
 //! outside keep theirs for as long as they use it.
 
 use super::{AccessError, Identity, writes::now};
-use crate::{
-    model::{Kind, UnixMs, cluster::DeclaredState},
-    store::{
-        Store, StoreError,
-        command::{Change, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Space},
+};
 
 /// Rows of people from outside go when they were not written for so long.
 const OUTSIDE_MS: u64 = 400 * 24 * 3_600_000;
@@ -20,28 +18,28 @@ const NEVER: UnixMs = UnixMs(0);
 
 /// An account that keeps something.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Owner {
+pub struct Owner {
     name: String,
     made: UnixMs,
 }
 
 /// One thing that is kept.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Kept<T> {
+pub struct Kept<T> {
     /// When the account was made.
     made: UnixMs,
     /// When this was written.
-    pub(crate) at: UnixMs,
+    pub at: UnixMs,
     /// Until when it is kept; `None` = as long as the account.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     until: Option<UnixMs>,
     /// What.
-    pub(crate) value: T,
+    pub value: T,
 }
 
 impl Owner {
     /// The account behind an identity; `None` for a token or the node's own socket.
-    pub(crate) fn of(state: &DeclaredState, identity: &Identity) -> Option<Self> {
+    pub fn of(state: &DeclaredState, identity: &Identity) -> Option<Self> {
         if let Some(person) = &identity.outside {
             // No name of an account begins so.
             return Some(Self { name: format!("@{}", person.actor()), made: NEVER });
@@ -54,7 +52,7 @@ impl Owner {
     ///
     /// # Errors
     /// [`AccessError::NoAccount`].
-    pub(crate) fn must(state: &DeclaredState, identity: &Identity) -> Result<Self, AccessError> {
+    pub fn must(state: &DeclaredState, identity: &Identity) -> Result<Self, AccessError> {
         Self::of(state, identity)
             .ok_or_else(|| AccessError::NoAccount { actor: identity.actor.clone() })
     }
@@ -68,7 +66,7 @@ impl Owner {
     ///
     /// # Errors
     /// The storage failed.
-    pub(crate) fn read<T: DeserializeOwned>(
+    pub fn read<T: DeserializeOwned>(
         &self,
         store: &Store,
         what: &str,
@@ -79,7 +77,7 @@ impl Owner {
     }
 
     /// The change that keeps `value` for `keep_ms` milliseconds, or as long as the account.
-    pub(crate) fn put<T: Serialize>(&self, what: &str, value: T, keep_ms: Option<u64>) -> Change {
+    pub fn put<T: Serialize>(&self, what: &str, value: T, keep_ms: Option<u64>) -> Change {
         let at = now();
         let until = keep_ms.map(|keep| UnixMs(at.0 + keep));
         let row = Kept { made: self.made, at, until, value };
@@ -88,7 +86,7 @@ impl Owner {
     }
 
     /// The change that forgets it.
-    pub(crate) fn forget(&self, what: &str) -> Change {
+    pub fn forget(&self, what: &str) -> Change {
         Change::DeleteRow(Space::Account, self.key(what))
     }
 }

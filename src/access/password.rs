@@ -1,12 +1,12 @@
 //! Password hashes: argon2id with the crate's default cost (19 MiB, two passes).
 
-use crate::base::redact::Secret;
 use argon2::{
     Argon2, Params,
     password_hash::{PasswordHasher as _, PasswordVerifier as _, phc::PasswordHash},
 };
 use std::{collections::BTreeSet, sync::LazyLock};
 use tokio::sync::Semaphore;
+use watchkeep_base::redact::Secret;
 
 /// Two at a time: each costs 19 MiB for some tens of milliseconds.
 static AT_ONCE: LazyLock<Semaphore> = LazyLock::new(|| Semaphore::new(2));

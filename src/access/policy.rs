@@ -3,10 +3,8 @@
 //! What changing or reading an object needs depends on whose it is: people look after what is
 //! their project's, operators after what is shared.
 
-use crate::{
-    model::{Kind, spec::RoleName},
-    scope::{Access, Owner, Projects},
-};
+use watchkeep_model::{Kind, spec::RoleName};
+use watchkeep_scope::{Access, Owner, Projects};
 
 /// Who may use a route.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -3,20 +3,18 @@
 //! so that one code opens one session, whichever nodes it is sent to.
 
 use super::{AccessError, totp::Shared, writes::now};
-use crate::{
-    model::{Kind, Revision, UnixMs, cluster::DeclaredState},
-    peer::data_key::DataKey,
-    store::{
-        Store,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::error::Error;
+use watchkeep_model::{Kind, Revision, UnixMs, cluster::DeclaredState};
+use watchkeep_peer::data_key::DataKey;
+use watchkeep_store::{
+    Store,
+    command::{Change, Precondition, Space},
+};
 
 /// An account's second factor.
-pub(crate) struct Second {
+pub struct Second {
     key: Bytes,
     revision: Revision,
     row: Row,
@@ -52,7 +50,7 @@ impl Second {
     ///
     /// # Errors
     /// The storage failed, or the row does not open.
-    pub(crate) fn of(
+    pub fn of(
         store: &Store,
         data_key: &DataKey,
         state: &DeclaredState,
@@ -72,12 +70,12 @@ impl Second {
     }
 
     /// Since when it is asked for.
-    pub(crate) fn since(&self) -> UnixMs {
+    pub fn since(&self) -> UnixMs {
         self.row.since
     }
 
     /// The write that uses `code` up; `None` for a code that is wrong, or was used.
-    pub(crate) fn take(&self, code: &str) -> Option<(Precondition, Change)> {
+    pub fn take(&self, code: &str) -> Option<(Precondition, Change)> {
         let last = self.shared.step_of(code, now(), Some(self.row.last))?;
         let row = serde_json::to_vec(&Row { last, ..self.row.clone() }).ok()?;
         let change = Change::PutRow(Space::Credential, self.key.clone(), row.into());
@@ -85,12 +83,12 @@ impl Second {
     }
 
     /// The change that leaves an account without one, whatever is there.
-    pub(crate) fn removal(user: &str) -> Change {
+    pub fn removal(user: &str) -> Change {
         Change::DeleteRow(Space::Credential, key(user))
     }
 
     /// The write that takes it away.
-    pub(crate) fn remove(&self) -> (Precondition, Change) {
+    pub fn remove(&self) -> (Precondition, Change) {
         (self.unchanged(), Change::DeleteRow(Space::Credential, self.key.clone()))
     }
 
@@ -103,7 +101,7 @@ impl Second {
     ///
     /// # Errors
     /// The storage failed, or it cannot be sealed.
-    pub(crate) fn add(
+    pub fn add(
         store: &Store,
         data_key: &DataKey,
         user: &str,

@@ -7,26 +7,24 @@
 
 mod list;
 
-pub(crate) use list::{Selection, Shown, all, handle};
+pub use list::{Selection, Shown, all, handle};
 
 use super::{
     Holder, Identity, Origin, Via, account,
     outside::{self, Person},
     writes::{now, write},
 };
-use crate::{
-    base::unguessable,
-    model::{Revision, UnixMs, cluster::DeclaredState},
-    scope::Access,
-    store::{
-        Store, StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use std::{net::IpAddr, sync::Arc};
+use watchkeep_base::unguessable;
+use watchkeep_model::{Revision, UnixMs, cluster::DeclaredState};
+use watchkeep_scope::Access;
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// A session lives at most so long.
 pub const LIFETIME_MS: u64 = 7 * 24 * 3_600_000;
@@ -60,12 +58,12 @@ struct Row {
 
 /// What the session of an account stands on: when any of it changed, it has ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Grounds {
+pub struct Grounds {
     /// When the credential it was opened with last changed.
-    pub(crate) credential: Revision,
+    pub credential: Revision,
     /// When the account was last disabled; `None` = never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) disabled: Option<Revision>,
+    pub disabled: Option<Revision>,
 }
 
 /// Row within [`Space::Credential`] that is written when an account is disabled: its sessions do
@@ -77,7 +75,7 @@ pub fn disabled_row(user: &str) -> Bytes {
 
 impl Grounds {
     /// Those of an account as it is; `None` = it has no credential.
-    pub(crate) fn of(store: &Store, user: &str) -> Result<Option<Self>, StoreError> {
+    pub fn of(store: &Store, user: &str) -> Result<Option<Self>, StoreError> {
         let last = |row: Option<(Revision, Bytes)>| row.map(|(revision, _)| revision);
         let disabled = last(store.row(Space::Credential, &disabled_row(user))?);
         let credential = last(store.row(Space::Credential, user.as_bytes())?);
@@ -90,7 +88,7 @@ impl Grounds {
 
 /// How long a session of somebody from outside, or of an account, lives at most by the settings as
 /// they are.
-pub(crate) fn lifetime_ms(state: &DeclaredState, is_outside: bool) -> u64 {
+pub fn lifetime_ms(state: &DeclaredState, is_outside: bool) -> u64 {
     if is_outside { outside::session_ms(state).min(LIFETIME_MS) } else { LIFETIME_MS }
 }
 
@@ -127,12 +125,12 @@ fn key(id: &str) -> Bytes {
 }
 
 /// A new session: its id for the cookie, and the change that stores it.
-pub(crate) fn open(user: &str, grounds: Grounds, origin: &Origin) -> (String, Change) {
+pub fn open(user: &str, grounds: Grounds, origin: &Origin) -> (String, Change) {
     open_as(user, grounds, None, origin)
 }
 
 /// As [`open`], for somebody from outside.
-pub(crate) fn open_outside(person: Arc<Person>, origin: &Origin) -> (String, Change) {
+pub fn open_outside(person: Arc<Person>, origin: &Origin) -> (String, Change) {
     open_as(&person.actor(), Grounds::NONE, Some(person), origin)
 }
 
@@ -164,12 +162,12 @@ fn put(id: &str, row: &Row) -> Change {
 }
 
 /// The change that ends a session.
-pub(crate) fn close(id: &str) -> Change {
+pub fn close(id: &str) -> Change {
     Change::DeleteRow(Space::Session, key(id))
 }
 
 /// Who holds a session; `None` when it ended.
-pub(crate) fn find(store: &Store, id: &str) -> Result<Option<Holder>, StoreError> {
+pub fn find(store: &Store, id: &str) -> Result<Option<Holder>, StoreError> {
     let Some((_, row)) = read(store, id)? else { return Ok(None) };
     let state = store.state();
     if row.is_over(now(), &state) || row.is_replaced(store)? {
@@ -187,7 +185,7 @@ fn read(store: &Store, id: &str) -> Result<Option<(Revision, Row)>, StoreError> 
 }
 
 /// Takes note that a session that counts was used; returns at once.
-pub(crate) fn used(store: &Store, id: &str, from: Option<IpAddr>) -> Result<(), StoreError> {
+pub fn used(store: &Store, id: &str, from: Option<IpAddr>) -> Result<(), StoreError> {
     let Some((seen, row)) = read(store, id)? else { return Ok(()) };
     let at = now();
     let from = from.map(|address| address.to_canonical().to_string());
@@ -220,7 +218,7 @@ pub(super) fn has_ended(store: &Store, row: &Bytes, at: UnixMs) -> Result<bool, 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::testing;
+    use watchkeep_store::testing;
 
     #[tokio::test]
     async fn a_use_that_is_recorded_after_the_end_does_not_bring_the_session_back() {

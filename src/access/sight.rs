@@ -1,15 +1,13 @@
 //! What of the declared objects, present and past, somebody may see, kind by kind.
 
 use super::policy::{self, Belonging};
-use crate::{
-    model::{Kind, Resource, cluster::DeclaredState, resource::Key},
-    scope::{Access, Owner, Parts, Projects, declared, owner},
-};
 use std::sync::Arc;
+use watchkeep_model::{Kind, Resource, cluster::DeclaredState, resource::Key};
+use watchkeep_scope::{Access, Owner, Parts, Projects, declared, owner};
 
 /// As of when it was made.
 #[derive(Clone)]
-pub(crate) struct Sight {
+pub struct Sight {
     access: Access,
     whole: Arc<DeclaredState>,
     parts: Parts,
@@ -17,7 +15,7 @@ pub(crate) struct Sight {
 
 impl Sight {
     /// `parts` are those of `whole` that were worked out lately.
-    pub(crate) fn new(access: Access, whole: Arc<DeclaredState>, parts: Parts) -> Self {
+    pub fn new(access: Access, whole: Arc<DeclaredState>, parts: Parts) -> Self {
         Self { access, whole, parts }
     }
 
@@ -32,12 +30,12 @@ impl Sight {
     }
 
     /// Whether all objects of a kind may be seen.
-    pub(crate) fn sees_all(&self, kind: Kind) -> bool {
+    pub fn sees_all(&self, kind: Kind) -> bool {
         self.shared(kind).is_all()
     }
 
     /// Whether an object is, or was, wholly within what may be seen of its kind.
-    pub(crate) fn sees(&self, object: &Resource) -> bool {
+    pub fn sees(&self, object: &Resource) -> bool {
         let (kind, name) = (object.kind, object.name.as_str());
         let is_told = owner::is_for_everybody(kind)
             || Owner::of(kind, name, &object.spec, &self.whole) != Owner::Shared;
@@ -47,13 +45,13 @@ impl Sight {
     }
 
     /// Whether there is such an object now, and it may be seen.
-    pub(crate) fn sees_key(&self, key: &Key) -> bool {
+    pub fn sees_key(&self, key: &Key) -> bool {
         let object = || self.whole.get(key.kind, key.name.as_str());
         self.sees_all(key.kind) || object().is_some_and(|object| self.sees(object))
     }
 
     /// Whether anything of a kind may be seen.
-    pub(crate) fn sees_some(&self, kind: Kind) -> bool {
+    pub fn sees_some(&self, kind: Kind) -> bool {
         match self.projects(kind) {
             Projects::All => true,
             Projects::Only(names) => policy::is_scoped(kind) && !names.is_empty(),
@@ -62,7 +60,7 @@ impl Sight {
 
     /// The declared state as far as its objects of one kind may be seen; the others are those
     /// that may be seen by whoever may see these.
-    pub(crate) fn part(&self, kind: Kind) -> Arc<DeclaredState> {
+    pub fn part(&self, kind: Kind) -> Arc<DeclaredState> {
         let (own, shared) = (self.projects(kind), self.shared(kind));
         let part = self.parts.of(&self.whole, &own);
         if own == shared {

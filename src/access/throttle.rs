@@ -10,17 +10,15 @@ use super::{
     device::Known,
     writes::{now, write},
 };
-use crate::{
-    model::{Revision, UnixMs},
-    store::{
-        Store, WriteError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use std::net::IpAddr;
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    Store, WriteError,
+    command::{Change, Precondition, Space},
+};
 
 /// Failed tries allowed within [`WINDOW_MS`].
 pub const LIMIT: u32 = 10;
@@ -37,18 +35,18 @@ struct Count {
 
 /// A code that has been counted.
 #[derive(Debug)]
-pub(crate) struct CountedCode(Bytes);
+pub struct CountedCode(Bytes);
 
 impl CountedCode {
     /// The change that lets the account begin anew after the right code.
-    pub(crate) fn give_back(&self) -> Change {
+    pub fn give_back(&self) -> Change {
         Change::DeleteRow(Space::Login, self.0.clone())
     }
 }
 
 /// A try that has been counted.
 #[derive(Debug)]
-pub(crate) struct Counted {
+pub struct Counted {
     account: Bytes,
     source: Bytes,
     /// Begin of the source's window that it was counted in.
@@ -57,14 +55,14 @@ pub(crate) struct Counted {
 
 impl Counted {
     /// The change that lets the account, or its browser, begin anew after the right password.
-    pub(crate) fn forgive(&self) -> Change {
+    pub fn forgive(&self) -> Change {
         Change::DeleteRow(Space::Login, self.account.clone())
     }
 
     /// Gives the source its one try back after the right password: not more, else one good account
     /// would free a guesser. What others counted meanwhile stays. Best effort: one that is lost
     /// is a try less.
-    pub(crate) async fn give_back(&self, store: &Store) {
+    pub async fn give_back(&self, store: &Store) {
         for _ in 0..8 {
             let Ok(Some((before, row))) = store.row(Space::Login, &self.source) else {
                 return;
@@ -109,7 +107,7 @@ fn source_text(address: IpAddr) -> String {
 ///
 /// # Errors
 /// [`AccessError::TooManyTries`] beyond the limit, [`AccessError::Write`] without quorum.
-pub(crate) async fn count(
+pub async fn count(
     store: &Store,
     user: &str,
     from: IpAddr,
@@ -143,7 +141,7 @@ pub(crate) async fn count(
 ///
 /// # Errors
 /// As [`count`].
-pub(crate) async fn count_code(store: &Store, user: &str) -> Result<CountedCode, AccessError> {
+pub async fn count_code(store: &Store, user: &str) -> Result<CountedCode, AccessError> {
     let code = key(CODE, user);
     for _ in 0..8 {
         let (before, count) = next(store, &code, now())?;
@@ -189,7 +187,7 @@ pub(super) fn has_passed(key: &Bytes, row: &Bytes, at: UnixMs) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::testing;
+    use watchkeep_store::testing;
 
     #[tokio::test]
     async fn what_one_good_account_gives_back_is_its_own_try_and_not_those_of_others() {

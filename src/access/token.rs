@@ -3,27 +3,25 @@
 //! secret of that length.
 
 use super::{AccessError, Holder, Identity, Via, writes::now};
-pub use crate::model::api_token::{PREFIX, split};
-use crate::{
-    base::{redact::Secret, unguessable},
-    model::{Kind, UnixMs, cluster::DeclaredState, spec},
-    scope::Access,
-    store::{
-        Store,
-        command::{Change, Space},
-    },
-};
 use bytes::Bytes;
 use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
+use watchkeep_base::{redact::Secret, unguessable};
+pub use watchkeep_model::api_token::{PREFIX, split};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec};
+use watchkeep_scope::Access;
+use watchkeep_store::{
+    Store,
+    command::{Change, Space},
+};
 
 /// Row of a token's hash within [`Space::Credential`].
-pub(crate) fn row_key(id: &str) -> Bytes {
+pub fn row_key(id: &str) -> Bytes {
     Bytes::from(format!("token/{id}"))
 }
 
 /// A new token: what its holder gets, and the change that stores its hash.
-pub(crate) fn mint(ca_hash: &str, id: &str) -> (Secret<String>, Change) {
+pub fn mint(ca_hash: &str, id: &str) -> (Secret<String>, Change) {
     let secret = unguessable::text::<32>();
     let hash = Sha256::digest(secret.as_bytes());
     let change =
@@ -32,12 +30,12 @@ pub(crate) fn mint(ca_hash: &str, id: &str) -> (Secret<String>, Change) {
 }
 
 /// A token whose secret is right and whose time is not over.
-pub(crate) struct Proven {
+pub struct Proven {
     /// Its name.
-    pub(crate) id: String,
-    pub(crate) spec: spec::Token,
+    pub id: String,
+    pub spec: spec::Token,
     /// When it ends.
-    pub(crate) until: Option<UnixMs>,
+    pub until: Option<UnixMs>,
 }
 
 /// Who holds a token.
@@ -45,7 +43,7 @@ pub(crate) struct Proven {
 /// # Errors
 /// The token is not valid any more, or never was; [`AccessError::ScreenOnly`] for the link of a screen,
 /// which opens one page alone.
-pub(crate) fn find(store: &Store, token: &str) -> Result<Holder, AccessError> {
+pub fn find(store: &Store, token: &str) -> Result<Holder, AccessError> {
     let state = store.state();
     let Proven { id, spec, until } = proven(store, &state, token)?;
     if spec.wall.is_some() {
@@ -60,11 +58,7 @@ pub(crate) fn find(store: &Store, token: &str) -> Result<Holder, AccessError> {
 ///
 /// # Errors
 /// [`AccessError::UnknownToken`], [`AccessError::ExpiredToken`].
-pub(crate) fn proven(
-    store: &Store,
-    state: &DeclaredState,
-    token: &str,
-) -> Result<Proven, AccessError> {
+pub fn proven(store: &Store, state: &DeclaredState, token: &str) -> Result<Proven, AccessError> {
     let refused = || AccessError::UnknownToken;
     let (_, id, secret) = split(token).ok_or_else(refused)?;
     let stored = store.row(Space::Credential, &row_key(id))?;

@@ -6,15 +6,13 @@ use super::{
     Origin,
     writes::{now, write},
 };
-use crate::{
-    model::{Kind, UnixMs, audit::Verb, resource::Key},
-    store::{
-        Store, StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
+use watchkeep_model::{Kind, UnixMs, audit::Verb, resource::Key};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// Written again at most so often…
 const EVERY_MS: u64 = 3_600_000;
@@ -25,27 +23,27 @@ const ADDRESSES: usize = 8;
 
 /// What is known of a token's use.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub(crate) struct Use {
+pub struct Use {
     /// Last one, at most an hour old.
-    pub(crate) last: UnixMs,
+    pub last: UnixMs,
     /// Source addresses, newest first.
     #[serde(default)]
-    pub(crate) from: Vec<String>,
+    pub from: Vec<String>,
 }
 
 /// Row of a token's use within [`Space::Credential`]; no name has a slash.
-pub(crate) fn row_key(id: &str) -> Bytes {
+pub fn row_key(id: &str) -> Bytes {
     Bytes::from(format!("used/{id}"))
 }
 
 /// What is known of the use of a token.
-pub(crate) fn read(store: &Store, id: &str) -> Result<Option<Use>, StoreError> {
+pub fn read(store: &Store, id: &str) -> Result<Option<Use>, StoreError> {
     let row = store.row(Space::Credential, &row_key(id))?;
     Ok(row.and_then(|(_, row)| serde_json::from_slice(&row).ok()))
 }
 
 /// Takes note that `actor`, a token, was used; returns at once.
-pub(crate) fn seen(store: &Store, actor: &str, origin: &Origin) {
+pub fn seen(store: &Store, actor: &str, origin: &Origin) {
     let Some(id) = actor.strip_prefix("token/") else { return };
     let from = origin.from.clone().unwrap_or_default();
     let Ok(row) = store.row(Space::Credential, &row_key(id)) else { return };

@@ -4,14 +4,12 @@
 //! cannot use it again, through no node. Written with the HMAC that is here anyway; the crate for
 //! it brings a second generation of hashes along.
 
-use crate::{
-    base::{redact::Secret, unguessable},
-    model::UnixMs,
-};
 use data_encoding::BASE32_NOPAD;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use ring::hmac;
 use subtle::ConstantTimeEq as _;
+use watchkeep_base::{redact::Secret, unguessable};
+use watchkeep_model::UnixMs;
 
 /// Length of a step.
 const STEP_MS: u64 = 30_000;
@@ -20,28 +18,28 @@ const SECRET: usize = 20;
 
 /// A secret that an app shares with us.
 #[derive(Debug, Clone)]
-pub(crate) struct Shared(Secret<Vec<u8>>);
+pub struct Shared(Secret<Vec<u8>>);
 
 impl Shared {
-    pub(crate) fn new() -> Self {
+    pub fn new() -> Self {
         Self(Secret::new(unguessable::bytes::<SECRET>().to_vec()))
     }
 
-    pub(crate) fn from_bytes(bytes: Secret<Vec<u8>>) -> Self {
+    pub fn from_bytes(bytes: Secret<Vec<u8>>) -> Self {
         Self(bytes)
     }
 
-    pub(crate) fn bytes(&self) -> &[u8] {
+    pub fn bytes(&self) -> &[u8] {
         self.0.expose()
     }
 
     /// As people type it into an app.
-    pub(crate) fn to_base32(&self) -> Secret<String> {
+    pub fn to_base32(&self) -> Secret<String> {
         Secret::new(BASE32_NOPAD.encode(self.0.expose()))
     }
 
     /// As apps read it from a picture.
-    pub(crate) fn uri(&self, issuer: &str, account: &str) -> Secret<String> {
+    pub fn uri(&self, issuer: &str, account: &str) -> Secret<String> {
         let text = |text: &str| utf8_percent_encode(text, NON_ALPHANUMERIC).to_string();
         let (issuer, account, secret) = (text(issuer), text(account), self.to_base32());
         let secret = secret.expose();
@@ -50,7 +48,7 @@ impl Shared {
 
     /// The step that `code` belongs to at `at`, when it is later than `last`: the number to keep.
     /// All steps are compared whatever comes of it.
-    pub(crate) fn step_of(&self, code: &str, at: UnixMs, last: Option<u64>) -> Option<u64> {
+    pub fn step_of(&self, code: &str, at: UnixMs, last: Option<u64>) -> Option<u64> {
         let typed: String = code.chars().filter(|letter| !letter.is_whitespace()).collect();
         let step_now = at.0 / STEP_MS;
         let steps = step_now.saturating_sub(1)..=step_now + 1;
@@ -65,7 +63,7 @@ impl Shared {
     }
 
     /// The code of a step (RFC 4226, 5.3).
-    pub(crate) fn code(&self, step: u64) -> String {
+    pub fn code(&self, step: u64) -> String {
         let key = hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, self.0.expose());
         let tag = hmac::sign(&key, &step.to_be_bytes());
         let tag = tag.as_ref();

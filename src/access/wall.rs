@@ -5,23 +5,21 @@
 //! Every other way in refuses such a token (`super::token`).
 
 use super::{account, outside, token, writes::now};
-use crate::{
-    model::{
-        Kind, UnixMs,
-        cluster::DeclaredState,
-        spec::{self, RoleName, Wall},
-    },
-    scope::{Access, Projects},
-    store::{
-        Store, StoreError,
-        command::{Change, Space},
-    },
-};
 use bytes::Bytes;
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    spec::{self, RoleName, Wall},
+};
+use watchkeep_scope::{Access, Projects};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Space},
+};
 
 /// What a link may show in the name of who made it; `None` = nothing. Whoever only reads lets nobody
 /// else look.
-pub(crate) fn lent(state: &DeclaredState, spec: &spec::Token, maker: &Access) -> Option<Projects> {
+pub fn lent(state: &DeclaredState, spec: &spec::Token, maker: &Access) -> Option<Projects> {
     let own = maker.within(RoleName::Developer);
     let projects = Access::of_token(state, spec).visible().intersection(&own);
     Some(projects).filter(|projects| projects.names().is_none_or(|names| !names.is_empty()))
@@ -31,7 +29,7 @@ pub(crate) fn lent(state: &DeclaredState, spec: &spec::Token, maker: &Access) ->
 ///
 /// # Errors
 /// The storage failed.
-pub(crate) fn shown(
+pub fn shown(
     store: &Store,
     state: &DeclaredState,
     id: &str,
@@ -59,7 +57,7 @@ pub(crate) fn shown(
 ///
 /// # Errors
 /// The storage failed.
-pub(crate) fn is_live(
+pub fn is_live(
     store: &Store,
     state: &DeclaredState,
     id: &str,
@@ -71,7 +69,7 @@ pub(crate) fn is_live(
 }
 
 /// When an account or a token was made; `None` for who has neither, or is gone.
-pub(crate) fn made(state: &DeclaredState, actor: &str) -> Option<UnixMs> {
+pub fn made(state: &DeclaredState, actor: &str) -> Option<UnixMs> {
     let object = match actor.split_once('/') {
         None => state.get(Kind::User, actor),
         Some(("token", name)) => state.get(Kind::Token, name),
@@ -81,12 +79,12 @@ pub(crate) fn made(state: &DeclaredState, actor: &str) -> Option<UnixMs> {
 }
 
 /// Row of the person from outside who made a link, within [`Space::Credential`].
-pub(crate) fn row_key(id: &str) -> Bytes {
+pub fn row_key(id: &str) -> Bytes {
     Bytes::from(format!("vouched/{id}"))
 }
 
 /// Keeps who made a link, where they have no account here.
-pub(crate) fn vouch(id: &str, person: &outside::Person) -> Change {
+pub fn vouch(id: &str, person: &outside::Person) -> Change {
     let row = serde_json::to_vec(person).unwrap_or_default();
     Change::PutRow(Space::Credential, row_key(id), row.into())
 }

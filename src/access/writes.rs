@@ -1,14 +1,12 @@
 //! Writes in somebody's name, or in that of the system.
 
-use crate::{
-    base::{clock::now_unix_ms, unguessable},
-    model::UnixMs,
-    store::{
-        Store, WriteError,
-        command::{Change, Command, Precondition, Written},
-    },
-};
 use std::time::Duration;
+use watchkeep_base::{clock::now_unix_ms, unguessable};
+use watchkeep_model::UnixMs;
+use watchkeep_store::{
+    Store, WriteError,
+    command::{Change, Command, Precondition, Written},
+};
 
 /// How long a write of somebody who waits for it may wait for a quorum.
 pub const WRITE_DEADLINE: Duration = Duration::from_secs(8);
@@ -17,7 +15,7 @@ pub const WRITE_DEADLINE: Duration = Duration::from_secs(8);
 ///
 /// # Errors
 /// As [`Store::write`].
-pub(crate) async fn write(
+pub async fn write(
     store: &Store,
     actor: &str,
     why: &str,

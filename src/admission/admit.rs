@@ -7,21 +7,21 @@ use super::{
     plan::{Conflict, Plan},
     request::{Delete, Expect, Put, Request},
 };
-use crate::model::{
+use std::{sync::Arc, time::Duration};
+use watchkeep_model::{
     NodeId,
     cluster::DeclaredState,
     metric::{MetricFacts, NoFacts},
     process::RunAs,
 };
-use crate::render::{
+use watchkeep_render::{
     NodeFacts, RenderError,
     routing::{self, Shift},
 };
-use crate::store::{
+use watchkeep_store::{
     Store, StoreError, WriteError,
     command::{Precondition, PreconditionFailed, Written},
 };
-use std::{sync::Arc, time::Duration};
 
 /// How often a write is planned anew because the state moved under it.
 const ATTEMPTS: u128 = 4;
@@ -64,7 +64,6 @@ pub struct Outcome {
 
 /// Why a request has no outcome.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum SubmitError {
     /// It was good, but could not be written.
     #[error("the change was checked but not written")]

@@ -1,13 +1,13 @@
 //! What a change of the declared state does to the programs of the nodes, file by file.
 
-use crate::base::diff::unified;
-use crate::model::{NodeId, cluster::DeclaredState};
-use crate::render::{Component, File, NodeFacts, RenderError, Rendered, render};
 use serde::Serialize;
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
+use watchkeep_base::diff::unified;
+use watchkeep_model::{NodeId, cluster::DeclaredState};
+use watchkeep_render::{Component, File, NodeFacts, RenderError, Rendered, render};
 
 /// Longest difference of one file, in bytes.
 const FILE_MAX: usize = 64 << 10;
@@ -210,9 +210,9 @@ fn compared(path: &str, (before, after): Sides<'_>, budget: &mut usize) -> FileC
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::Kind;
-    use crate::render::tests::fixture;
     use serde_json::json;
+    use watchkeep_model::Kind;
+    use watchkeep_render::fixture;
 
     fn after(change: impl FnOnce(&mut DeclaredState)) -> Vec<Affected> {
         let mut before = fixture::cluster(3);

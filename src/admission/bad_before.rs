@@ -5,9 +5,9 @@ use super::{
     blame,
     checker::{CheckFailure, Checker},
 };
-use crate::model::{NodeId, cluster::DeclaredState, resource::Key};
-use crate::render::{Component, NodeFacts, render};
 use std::collections::BTreeSet;
+use watchkeep_model::{NodeId, cluster::DeclaredState, resource::Key};
+use watchkeep_render::{Component, NodeFacts, render};
 
 /// No more objects than this are left out.
 const MOST: usize = 20;

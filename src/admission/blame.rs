@@ -1,8 +1,8 @@
 //! Whose object is a checker complaining about?
 
 use super::{code::Code, field_error::FieldError};
-use crate::model::{Kind, resource::Key};
-use crate::render::{Component, job_of_pool};
+use watchkeep_model::{Kind, resource::Key};
+use watchkeep_render::{Component, job_of_pool};
 
 /// The objects a complaint can be traced to; may be empty.
 #[must_use]
@@ -88,8 +88,8 @@ fn with_path<'c>(config: &'c str, words: &str) -> Option<(Kind, &'c str)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::NodeId;
-    use crate::render::{render, tests::fixture};
+    use watchkeep_model::NodeId;
+    use watchkeep_render::{fixture, render};
 
     fn prometheus() -> Component {
         let mut state = fixture::cluster(1);

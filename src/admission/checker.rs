@@ -1,12 +1,11 @@
 //! The seam to those who can run the builds' own checkers (`reconcile`).
 
-use crate::model::NodeId;
-use crate::render::{Component, NodeFacts, Trial};
 use futures_util::future::BoxFuture;
+use watchkeep_model::NodeId;
+use watchkeep_render::{Component, NodeFacts, Trial};
 
 /// Why a candidate tree was not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum CheckFailure {
     /// The checker says no.
     #[error("{check}: {words}")]

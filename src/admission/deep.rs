@@ -13,7 +13,10 @@ use super::{
         whose,
     },
 };
-use crate::model::{
+use serde::Deserialize as _;
+use serde_json::Value;
+use std::collections::BTreeSet;
+use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     matcher::{Matcher, Op},
@@ -21,11 +24,8 @@ use crate::model::{
     resource::Key,
     spec::{Inhibition, RuleGroup, RuleTest},
 };
-use crate::render::{routing, rule_test};
-use crate::scope::projects::LABEL as PROJECT;
-use serde::Deserialize as _;
-use serde_json::Value;
-use std::collections::BTreeSet;
+use watchkeep_render::{routing, rule_test};
+use watchkeep_scope::projects::LABEL as PROJECT;
 
 /// Most warnings that one request is answered with.
 const MOST_WARNINGS: usize = 50;
@@ -172,10 +172,9 @@ fn of_rules(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::admission::{Put, Request, plan};
-    use crate::model::{metric::NoFacts, resource::Declared};
-    use crate::render::tests::fixture;
+    use crate::{Put, Request, plan};
     use serde_json::json;
+    use watchkeep_model::{fixture, metric::NoFacts, resource::Declared};
 
     #[test]
     fn settings_that_lose_the_key_of_a_bundle_are_warned_of() {
@@ -186,7 +185,7 @@ mod tests {
             let declared = Declared {
                 kind: Kind::Settings,
                 name: "default".parse().unwrap(),
-                labels: crate::model::label::Labels::new(),
+                labels: watchkeep_model::label::Labels::new(),
                 spec,
             };
             let request = Request { puts: vec![Put::new(declared)], ..Request::default() };
@@ -204,7 +203,7 @@ mod tests {
             let declared = Declared {
                 kind: Kind::Inhibition,
                 name: "x".parse().unwrap(),
-                labels: crate::model::label::Labels::new(),
+                labels: watchkeep_model::label::Labels::new(),
                 spec,
             };
             let request = Request { puts: vec![Put::new(declared)], ..Request::default() };

@@ -1,10 +1,10 @@
 //! What changes in an object, as people read it.
 
-use crate::base::diff;
-use crate::model::{Kind, label::Labels, resource::Key};
-use crate::render::yaml;
 use serde::Serialize;
 use serde_json::Value;
+use watchkeep_base::diff;
+use watchkeep_model::{Kind, label::Labels, resource::Key};
+use watchkeep_render::yaml;
 
 #[derive(Serialize)]
 struct Shown<'a> {

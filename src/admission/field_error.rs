@@ -1,9 +1,9 @@
 //! One thing that is wrong, and where.
 
 use super::code::Code;
-use crate::model::resource::Key;
 use serde::Serialize;
 use std::fmt;
+use watchkeep_model::resource::Key;
 
 /// One thing that is wrong with what was declared.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -24,7 +24,7 @@ pub struct FieldError {
 
 impl FieldError {
     /// An error without a place in a text.
-    pub(super) fn new(path: impl Into<String>, code: Code, message: impl Into<String>) -> Self {
+    pub fn new(path: impl Into<String>, code: Code, message: impl Into<String>) -> Self {
         Self { path: path.into(), code, message: message.into(), line: None, column: None }
     }
 }

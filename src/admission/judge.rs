@@ -11,10 +11,12 @@ use super::{
     request::{Put, Request},
     shards, site_storage,
 };
-use crate::model::{Kind, Name, NodeId, cluster::DeclaredState, resource::Key};
-use crate::render::{NOT_READ, NodeFacts, Placement, RenderError, Rendered, render, surely_same};
-use crate::store::command::Space;
 use std::{collections::BTreeSet, sync::Arc};
+use watchkeep_model::{Kind, Name, NodeId, cluster::DeclaredState, resource::Key};
+use watchkeep_render::{
+    NOT_READ, NodeFacts, Placement, RenderError, Rendered, render, surely_same,
+};
+use watchkeep_store::command::Space;
 
 impl Admission {
     /// Plans and checks. With `partial`, objects that the checkers refuse are left out, too.

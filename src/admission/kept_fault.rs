@@ -4,13 +4,13 @@
 //! Written together with what they tell of, so that the index of a row is the index of that
 //! write: an object with a newer revision has been changed since.
 
-use crate::model::{UnixMs, cluster::DeclaredState, resource::Key};
-use crate::store::{
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, resource::Key};
+use watchkeep_store::{
     Store, StoreError,
     command::{Change, Space},
 };
-use bytes::Bytes;
-use serde::{Deserialize, Serialize};
 
 /// A change that undid itself.
 pub const UNDONE: &str = "WK-3018";
@@ -89,8 +89,7 @@ fn row_key(code: &str, object: &str) -> Bytes {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::Kind;
-    use crate::render::tests::fixture;
+    use watchkeep_model::{Kind, fixture};
 
     #[test]
     fn a_fault_stands_until_its_object_is_changed_or_is_there_again() {

@@ -2,11 +2,9 @@
 //! Whoever has a scope needs an expression that we can read, and is refused before it comes here.
 
 use super::{admit::Admission, request::Request};
-use crate::{
-    model::{Kind, cluster::DeclaredState, promql},
-    render::expressions,
-};
 use std::collections::BTreeSet;
+use watchkeep_model::{Kind, cluster::DeclaredState, promql};
+use watchkeep_render::expressions;
 
 /// So many are asked about one by one, when not all of them are good.
 const MOST: usize = 20;

@@ -9,16 +9,16 @@ use super::{
     field_error::FieldError,
     request::{Delete, Expect, Put, Request},
 };
-use crate::model::{
-    Resource, Revision,
-    cluster::DeclaredState,
-    resource::{Declared, Key},
-};
-use crate::store::command::Command;
 use selection::Selection;
 pub use selection::no_role;
 use serde::Serialize;
 use std::sync::Arc;
+use watchkeep_model::{
+    Resource, Revision,
+    cluster::DeclaredState,
+    resource::{Declared, Key},
+};
+use watchkeep_store::command::Command;
 
 /// What happens to an object.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]

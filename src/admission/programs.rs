@@ -1,16 +1,14 @@
 //! Exporters that hosts can run: those out of the cluster's bundles.
 
-use crate::{
-    bundle::{
-        Accepted, Item,
-        catalog::{self, Form},
-        manifest::ItemKind,
-        version,
-    },
-    model::spec::HOST_EXPORTER,
-    store::{Store, StoreError, command::Space},
-};
 use std::collections::BTreeMap;
+use watchkeep_bundle::{
+    Accepted, Item,
+    catalog::{self, Form},
+    manifest::ItemKind,
+    version,
+};
+use watchkeep_model::spec::HOST_EXPORTER;
+use watchkeep_store::{Store, StoreError, command::Space};
 
 /// More than there ever are.
 const ROWS: usize = 100_000;
@@ -68,7 +66,7 @@ fn of_items(items: impl Iterator<Item = Item>) -> Vec<Program> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::manifest::{Arch, Install, Source};
+    use watchkeep_bundle::manifest::{Arch, Install, Source};
 
     #[test]
     fn what_bundles_have_is_listed_once_with_the_newest_first() {

@@ -1,12 +1,12 @@
 //! What somebody wants changed.
 
 use super::document::Places;
-use crate::model::{
+use std::collections::BTreeSet;
+use watchkeep_model::{
     Kind, Name, Revision, UnixMs,
     resource::{Declared, Key},
 };
-use crate::store::command::Change;
-use std::collections::BTreeSet;
+use watchkeep_store::command::Change;
 
 /// What must be true of an object before it is changed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]

@@ -1,11 +1,11 @@
 //! JSON Schemas of the kinds. Tests only: they hold the committed schemas, which are served, against it.
 
-use crate::model::{Kind, spec};
 use schemars::{Schema, schema_for};
 use serde_json::{Value, json};
+use watchkeep_model::{Kind, spec};
 
 /// JSON Schema (2020-12) of a whole object of `kind`, envelope and spec.
-pub(crate) fn schema(kind: Kind) -> Value {
+pub fn schema(kind: Kind) -> Value {
     let spec = spec_schema(kind);
     let dialect = spec.get("$schema").cloned();
     let mut spec = spec.to_value();

@@ -6,16 +6,14 @@ use super::{
     field_error::{FieldError, Findings},
     rules::apart,
 };
-use crate::{
-    model::{
-        Kind,
-        cluster::DeclaredState,
-        resource::Key,
-        shard::{MOST, Shard, Spread},
-        spec::{RuleGroup, Settings, Target},
-    },
-    render::{NodeFacts, entry, thanos},
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    resource::Key,
+    shard::{MOST, Shard, Spread},
+    spec::{RuleGroup, Settings, Target},
 };
+use watchkeep_render::{NodeFacts, entry, thanos};
 
 /// The setting, below the spec of the settings object.
 const SETTING: &str = "prometheus/shards";

@@ -1,10 +1,8 @@
 //! What the site's own S3 needs: as many nodes as copies, from the beginning. Pure.
 
 use super::{code::Code, field_error::FieldError};
-use crate::{
-    model::{Kind, cluster::DeclaredState, resource::Key},
-    render::{garage, settings},
-};
+use watchkeep_model::{Kind, cluster::DeclaredState, resource::Key};
+use watchkeep_render::{garage, settings};
 
 /// Refuses to begin with it where a node that is lost would take something along, or nothing could be
 /// written at all. Later the settings can be changed whatever has become of the nodes.
@@ -37,8 +35,8 @@ pub(super) fn without_nodes(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::tests::fixture::{cluster, put};
     use serde_json::json;
+    use watchkeep_model::fixture::{cluster, put};
 
     #[test]
     fn it_begins_on_one_node_or_on_three_and_outlives_the_loss_of_one() {

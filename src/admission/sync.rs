@@ -11,15 +11,15 @@
 //! is theirs until the source says the same.
 
 use super::{Delete, Expect, Put};
-use crate::model::{
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use std::collections::BTreeMap;
+use watchkeep_model::{
     Kind, Name,
     cluster::DeclaredState,
     label::Labels,
     resource::{Declared, Key},
 };
-use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
-use std::collections::BTreeMap;
 
 /// What a source says of one object. What it leaves out it says nothing of.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -211,8 +211,8 @@ pub fn may_remove(removed: usize, all: usize, most_percent: u8) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::tests::fixture;
     use serde_json::json;
+    use watchkeep_model::fixture;
 
     fn said(labels: Value, spec: Value) -> Said {
         Said {

@@ -1,8 +1,8 @@
 //! Undoing what was written, as a new request like any other: checked, guarded, in the history.
 
 use super::request::{Delete, Expect, Put, Request};
-use crate::model::{Resource, resource::Declared};
-use crate::store::HistoryEntry;
+use watchkeep_model::{Resource, resource::Declared};
+use watchkeep_store::HistoryEntry;
 
 /// A request that brings every object of `entries` back to what it was before, in the name and
 /// for the reason of `named`. Unless `force`, an object that changed again since is a conflict.

@@ -1,17 +1,15 @@
 //! Which version of a component is to run, where that is not the newest: rows that name the ones
 //! that were left. The nodes follow them, one replica at a time.
 
-use crate::{
-    bundle::{
-        Accepted, BundleError, Item, catalog,
-        left::{self, BackError, Left, Way},
-    },
-    store::{
-        Store, StoreError,
-        command::{Change, Space},
-    },
-};
 use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_bundle::{
+    Accepted, BundleError, Item, catalog,
+    left::{self, BackError, Left, Way},
+};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Space},
+};
 
 /// More than there ever are.
 const ROWS: usize = 100_000;
@@ -29,7 +27,6 @@ pub enum Goal {
 
 /// Why it cannot.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum VersionError {
     /// The cluster does not have it.
     #[error(transparent)]

@@ -1,18 +1,16 @@
 //! A machine becomes a host: with a token, once.
 
 use super::kept::Kept;
-use crate::{
-    base::backoff::Backoff,
-    model::Name,
-    peer::{
-        host::{Enrol, EnrolClient, Enrolled, Papers},
-        join::NodeToken,
-        resolve::Endpoint,
-    },
-};
 use anyhow::{anyhow, bail};
 use std::{net::IpAddr, path::Path, time::Duration};
 use tokio::time::{sleep, timeout};
+use watchkeep_base::backoff::Backoff;
+use watchkeep_model::Name;
+use watchkeep_peer::{
+    host::{Enrol, EnrolClient, Enrolled, Papers},
+    join::NodeToken,
+    resolve::Endpoint,
+};
 
 /// As whom a machine enrols.
 #[derive(Debug, Clone)]

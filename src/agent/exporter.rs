@@ -1,10 +1,6 @@
 //! How an exporter runs on a host: on loopback, behind the scrape port.
 
 use super::plan::Order;
-use crate::{
-    bundle::Installed,
-    model::process::{Probe, ProcessSpec, RunAs},
-};
 use data_encoding::HEXLOWER;
 use sha2::{Digest as _, Sha256};
 use std::{
@@ -13,6 +9,8 @@ use std::{
     path::{Path, PathBuf},
     time::Duration,
 };
+use watchkeep_bundle::Installed;
+use watchkeep_model::process::{Probe, ProcessSpec, RunAs};
 
 const MEMORY: u64 = 128 << 20;
 /// Those that people declare may have much to say of a large database.

@@ -1,6 +1,5 @@
 //! What this machine is, from the kernel's tables and the system's own files. Blocking.
 
-use crate::model::host::{Disk, Report};
 use data_encoding::HEXLOWER;
 use procfs::{
     CpuInfo, Current as _, Meminfo,
@@ -8,6 +7,7 @@ use procfs::{
 };
 use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, fs};
+use watchkeep_model::host::{Disk, Report};
 
 const RELEASES: [&str; 2] = ["/etc/os-release", "/usr/lib/os-release"];
 const MACHINE_IDS: [&str; 2] = ["/etc/machine-id", "/var/lib/dbus/machine-id"];

@@ -9,11 +9,6 @@
 
 mod label;
 
-use crate::{
-    base::atomic_file,
-    model::process::{RunOnce, RunOutput},
-    supervise,
-};
 use anyhow::{Context as _, bail};
 use std::{
     collections::BTreeMap,
@@ -22,6 +17,9 @@ use std::{
     path::{Path, PathBuf},
     time::Duration,
 };
+use watchkeep_base::atomic_file;
+use watchkeep_model::process::{RunOnce, RunOutput};
+use watchkeep_supervise as supervise;
 
 /// Where the program is.
 pub const PROGRAM: &str = "/usr/local/bin/watchkeep";

@@ -2,10 +2,6 @@
 //! so that an agent that dies while it enrols asks again as the same host.
 
 use super::plan::Plan;
-use crate::{
-    base::{atomic_file, redact::Secret},
-    peer::host::{HostKey, Papers},
-};
 use anyhow::Context as _;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -13,6 +9,8 @@ use std::{
     fs, io,
     path::{Path, PathBuf},
 };
+use watchkeep_base::{atomic_file, redact::Secret};
+use watchkeep_peer::host::{HostKey, Papers};
 
 /// The file and what is in it. Blocking.
 pub(super) struct Kept {

@@ -4,7 +4,6 @@
 //! takes time, so it is done only when a socket is there that was not.
 
 use super::packages::Packages;
-use crate::model::host::{Listening, Package};
 use procfs::{
     FromBufReadSI as _, ProcResult, current_system_info,
     net::{TcpNetEntries, TcpNetEntry},
@@ -16,6 +15,7 @@ use std::{
     io::{self, BufRead, BufReader},
     net::{IpAddr, Ipv4Addr},
 };
+use watchkeep_model::host::{Listening, Package};
 
 const TABLES: [&str; 2] = ["/proc/net/tcp", "/proc/net/tcp6"];
 /// From here on the kernel gives out ports by itself. They change, and say nothing of what runs.

@@ -6,7 +6,6 @@
 
 mod rpm;
 
-use crate::{model::host::Package, pack::is_packaged};
 use procfs::process::Process;
 use std::{
     collections::BTreeMap,
@@ -16,6 +15,8 @@ use std::{
     path::{Path, PathBuf},
     time::SystemTime,
 };
+use watchkeep_model::host::Package;
+use watchkeep_pack::is_packaged;
 
 const DPKG: &str = "var/lib/dpkg/status";
 /// Which files are in a package of dpkg.
@@ -155,7 +156,7 @@ fn each_line(path: &Path, mut take: impl FnMut(&str)) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::atomic_file;
+    use watchkeep_base::atomic_file;
 
     fn put(root: &Path, path: &str, text: &str) {
         let path = root.join(path);

@@ -1,20 +1,18 @@
 //! What a host is told to run, and the paths on which it asks.
 
-use crate::{
-    base::redact::Secret,
-    bundle::{Arch, Item},
-    model::spec::HOST_EXPORTER,
-};
 use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize, Serializer};
 use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, sync::Arc};
+use watchkeep_base::redact::Secret;
+use watchkeep_bundle::{Arch, Item};
+use watchkeep_model::spec::HOST_EXPORTER;
 
 /// `GET`: the plan, held back while it is the one in `If-None-Match`. `?arch=amd64&declared=true`
 pub(super) const PLAN: &str = "/host/v1/plan";
 /// `POST` with the public key: a new certificate for it.
 pub(super) const CERTIFICATE: &str = "/host/v1/certificate";
-/// `POST` of a [`Report`](crate::model::host::Report): how the host is.
+/// `POST` of a [`Report`](watchkeep_model::host::Report): how the host is.
 pub(super) const REPORT: &str = "/host/v1/report";
 /// `GET`: the time of the node that answers, for comparing clocks.
 pub(super) const CLOCK: &str = "/host/v1/clock";
@@ -142,7 +140,7 @@ impl Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::manifest::{Install, ItemKind, Source};
+    use watchkeep_bundle::manifest::{Install, ItemKind, Source};
 
     fn order(variable: &str, trouble: Option<&str>) -> Order {
         let variables = BTreeMap::from([("REDIS_PASSWORD".to_owned(), variable.to_owned().into())]);

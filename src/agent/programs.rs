@@ -5,16 +5,6 @@ use super::{
     plan::{Hidden, Order, Plan},
     talk,
 };
-use crate::{
-    base::private_file,
-    bundle::{self, Accepted, Installed, Item, Library, Trust},
-    model::{
-        process::{ProcessSpec, RunAs},
-        spec::Asked,
-    },
-    peer::{blob, host::HostClient, local_http::LocalTarget, scrape_port::ScrapeTable},
-    supervise::{Config, SuperviseError, Supervisor},
-};
 use anyhow::{Context as _, bail};
 use axum::body::Body;
 use std::{
@@ -23,6 +13,14 @@ use std::{
     io::ErrorKind,
     path::{Path, PathBuf},
 };
+use watchkeep_base::private_file;
+use watchkeep_bundle::{self as bundle, Accepted, Installed, Item, Library, Trust};
+use watchkeep_model::{
+    process::{ProcessSpec, RunAs},
+    spec::Asked,
+};
+use watchkeep_peer::{blob, host::HostClient, local_http::LocalTarget, scrape_port::ScrapeTable};
+use watchkeep_supervise::{Config, SuperviseError, Supervisor};
 
 /// Versions of an exporter that stay on the host.
 const KEPT_VERSIONS: usize = 2;
@@ -61,7 +59,7 @@ pub(super) struct Place {
     pub(super) secrets: Vec<Hidden>,
 }
 
-/// All of them, by name: no object has that of [`HOST_EXPORTER`](crate::model::spec::HOST_EXPORTER).
+/// All of them, by name: no object has that of [`HOST_EXPORTER`](watchkeep_model::spec::HOST_EXPORTER).
 pub(super) type Places = BTreeMap<String, Place>;
 
 impl Programs {

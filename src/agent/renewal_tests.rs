@@ -1,14 +1,5 @@
 use super::*;
-use crate::{
-    agent::plan::PLAN,
-    base::{clock::now_unix_ms, eventually::PATIENCE, redact::Secret},
-    peer::{
-        ca::{self, Authority, Role},
-        cert,
-        host::HostKey,
-        testing::{CLUSTER, HOST, authority, node_identity, own_loopback, papers, serve_hosts},
-    },
-};
+use crate::plan::PLAN;
 use axum::{
     Json, Router,
     routing::{get, post},
@@ -17,6 +8,13 @@ use rustls_pki_types::{CertificateDer, ServerName};
 use std::net::IpAddr;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
+use watchkeep_base::{clock::now_unix_ms, eventually::PATIENCE, redact::Secret};
+use watchkeep_peer::{
+    ca::{self, Authority, Role},
+    cert,
+    host::HostKey,
+    testing::{CLUSTER, HOST, authority, node_identity, own_loopback, papers, serve_hosts},
+};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 const PORT: u16 = 8422;

@@ -9,16 +9,14 @@ use super::{
     states::{self, Processes, States},
     talk,
 };
-use crate::{
-    base::{backoff::Backoff, clock::now_unix_ms, random, selinux},
-    model::{UnixMs, host::Report},
-    peer::{host::HostClient, scrape_port::ScrapePort},
-};
 use std::{convert::Infallible, net::IpAddr, path::Path, sync::Arc, time::Duration};
 use tokio::{
     sync::watch,
     time::{Instant, sleep},
 };
+use watchkeep_base::{backoff::Backoff, clock::now_unix_ms, random, selinux};
+use watchkeep_model::{UnixMs, host::Report};
+use watchkeep_peer::{host::HostClient, scrape_port::ScrapePort};
 
 /// Between two looks at the machine.
 const LOOK: Duration = Duration::from_secs(30);

@@ -12,19 +12,6 @@ use super::{
     reporter::{Addresses, Reporter, Sources},
     talk,
 };
-use crate::{
-    base::{backoff::Backoff, shutdown::Shutdown},
-    model::process::RunAs,
-    peer::{
-        host::{HostClient, Papers},
-        join::NodeToken,
-        port_clash::{self, BindError},
-        resolve::Endpoint,
-        scrape_port::{OwnMetrics, ScrapePort},
-        tls::Identity,
-    },
-    supervise::lasting::{Lasting, Left},
-};
 use anyhow::{Context as _, anyhow, bail};
 use poll::PlanAnswer;
 use std::{
@@ -35,6 +22,17 @@ use std::{
     time::Duration,
 };
 use tokio::{net::TcpListener, sync::watch, time::sleep};
+use watchkeep_base::{backoff::Backoff, shutdown::Shutdown};
+use watchkeep_model::process::RunAs;
+use watchkeep_peer::{
+    host::{HostClient, Papers},
+    join::NodeToken,
+    port_clash::{self, BindError},
+    resolve::Endpoint,
+    scrape_port::{OwnMetrics, ScrapePort},
+    tls::Identity,
+};
+use watchkeep_supervise::lasting::{Lasting, Left};
 
 /// Everything settled.
 pub struct Options {

@@ -2,8 +2,8 @@
 //! file that they cannot read. It is taken out before anybody hears it.
 
 use super::plan::Hidden;
-use crate::base::redact;
 use serde_json::Value;
+use watchkeep_base::redact;
 
 /// Settings whose values stand beside a password and are none.
 const PLAIN: [&str; 6] = ["user", "username", "host", "port", "socket", "database"];

@@ -5,17 +5,15 @@ use super::{
     programs::{Place, Places},
     spoken,
 };
-use crate::{
-    base::{clock::now_unix_ms, selinux},
-    model::{
-        UnixMs,
-        host::{ExporterReport, ExporterState, LOG_LINES},
-        observed::{ProcessState, ProcessStatus},
-    },
-    peer::port_clash,
-    supervise,
-};
 use std::{collections::BTreeMap, path::Path};
+use watchkeep_base::{clock::now_unix_ms, selinux};
+use watchkeep_model::{
+    UnixMs,
+    host::{ExporterReport, ExporterState, LOG_LINES},
+    observed::{ProcessState, ProcessStatus},
+};
+use watchkeep_peer::port_clash;
+use watchkeep_supervise as supervise;
 
 /// What a program says whose port somebody else has.
 const IN_USE: &str = "address already in use";
@@ -125,7 +123,7 @@ pub(super) fn add_logs(reports: &mut BTreeMap<String, ExporterReport>, places: &
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::atomic_file;
+    use watchkeep_base::atomic_file;
 
     fn process(state: ProcessState, since: u64, error: Option<&str>) -> Processes {
         let status = ProcessStatus {

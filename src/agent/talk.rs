@@ -1,11 +1,11 @@
 //! Questions of a host to a node, and answers that are one.
 
-use crate::peer::host::HostClient;
 use anyhow::{anyhow, bail};
 use axum::body::{Body, to_bytes};
 use bytes::Bytes;
 use http::{Method, Request, Response};
 use hyper::body::Incoming;
+use watchkeep_peer::host::HostClient;
 
 /// A plan is a few kilobytes.
 const ANSWER_MAX: usize = 1 << 20;

@@ -9,7 +9,6 @@
 //! and for another program that the process goes on as. Invariant: whoever asks for all to end gets that,
 //! also after something else was asked for.
 
-use crate::{base::shutdown::Shutdown, supervise::lasting::Lasting};
 use std::{
     path::PathBuf,
     sync::{
@@ -18,6 +17,8 @@ use std::{
     },
 };
 use tokio::signal::unix::{Signal, SignalKind, signal};
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_supervise::lasting::Lasting;
 
 /// Told once, read by whoever ends the node. Cheap to clone.
 #[derive(Debug, Clone, Default)]

@@ -5,23 +5,6 @@
 //! many try, one set of rows and one account come of it.
 
 use super::first::{self, First, Given};
-use crate::{
-    access::password,
-    base::{atomic_file, clock::now_unix_ms, redact::Secret, shutdown::Shutdown},
-    model::{
-        Kind, Name, UnixMs,
-        audit::{Note, Verb},
-        cluster::Member,
-        resource::Key,
-        spec,
-        standing::FORMATION_TOKEN_ID,
-    },
-    peer::formation::{Formed, Origin},
-    store::{
-        Store, WriteError,
-        command::{Change, Command, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use std::{
     io,
@@ -29,6 +12,21 @@ use std::{
     time::Duration,
 };
 use tokio::time::timeout;
+use watchkeep_access::password;
+use watchkeep_base::{atomic_file, clock::now_unix_ms, redact::Secret, shutdown::Shutdown};
+use watchkeep_model::{
+    Kind, Name, UnixMs,
+    audit::{Note, Verb},
+    cluster::Member,
+    resource::Key,
+    spec,
+    standing::FORMATION_TOKEN_ID,
+};
+use watchkeep_peer::formation::{Formed, Origin};
+use watchkeep_store::{
+    Store, WriteError,
+    command::{Change, Command, Precondition, Space},
+};
 
 /// File with its password, removed at the first change.
 pub const PASSWORD_FILE: &str = "initial-admin-password";
@@ -40,7 +38,6 @@ const DEADLINE: Duration = Duration::from_secs(10);
 
 /// Why the first rows could not be written by this node.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum BootError {
     /// The password file.
     #[error("cannot write {PASSWORD_FILE}")]
@@ -261,7 +258,8 @@ pub async fn own_member_row(store: &Store, me: &Member, shutdown: &Shutdown) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{membership, store::testing};
+    use watchkeep_membership as membership;
+    use watchkeep_store::testing;
 
     #[tokio::test]
     async fn the_password_of_who_lost_the_race_to_form_the_cluster_does_not_stay_in_a_file() {

@@ -1,19 +1,16 @@
 //! The programs this machine can run: what bundles brought, unpacked.
 
 use super::{conf::BundleConf, notes::Notes, sources::Sources};
-use crate::{
-    base::error_chain::ErrorChain,
-    bundle::{BundleError, Installed, Library, PublicKey, Trust},
-    render::{Build, known},
-};
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
 };
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_bundle::{BundleError, Installed, Library, PublicKey, Trust};
+use watchkeep_render::{Build, known};
 
 /// Why a node's components cannot be had.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ComponentsError {
     /// `--trust`
     #[error("`{text}` is not a public key (`watchkeep bundle keygen` makes a pair)")]

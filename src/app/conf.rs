@@ -5,16 +5,12 @@
 mod base_path;
 mod first;
 mod place;
+#[cfg(test)]
+mod samples_tests;
 
 pub use base_path::BasePath;
 pub use first::{FirstConf, PasswordHash};
 
-use crate::{
-    base::text_file,
-    model::cluster::Ports,
-    render::{ALERTMANAGER, known},
-    web::proxies::Proxies,
-};
 use http::Uri;
 use serde::Deserialize;
 use std::{
@@ -22,6 +18,10 @@ use std::{
     net::IpAddr,
     path::{Path, PathBuf},
 };
+use watchkeep_base::text_file;
+use watchkeep_model::cluster::Ports;
+use watchkeep_render::{ALERTMANAGER, known};
+use watchkeep_web::proxies::Proxies;
 
 /// The file as written, every key optional.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
@@ -201,7 +201,6 @@ pub struct BrandConf {
 
 /// Why a conf file was refused.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ConfError {
     /// It cannot be read.
     #[error("cannot read the conf file {path}")]
@@ -270,8 +269,10 @@ mod tests {
     fn a_file_that_another_program_saved_is_the_same() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("watchkeep.toml");
-        for bytes in text_file::tests::saved("cluster_name = \"Zürich\"\n[ports]\npublic = 1\n") {
-            crate::base::atomic_file::write(&path, &bytes, 0o600).unwrap();
+        for bytes in watchkeep_base::testing::as_windows_saves(
+            "cluster_name = \"Zürich\"\n[ports]\npublic = 1\n",
+        ) {
+            watchkeep_base::atomic_file::write(&path, &bytes, 0o600).unwrap();
             let conf = ConfFile::read(&path, true).unwrap();
             assert_eq!((conf.cluster_name.as_deref(), conf.ports.public), (Some("Zürich"), 1));
         }

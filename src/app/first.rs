@@ -14,18 +14,6 @@
 //! people have declared by then is theirs.
 
 use super::conf::{FirstConf, PasswordHash};
-use crate::{
-    access::password,
-    admission::{self, Admission, Put, Request, SubmitError, document},
-    base::{atomic_file, clock::now_unix_ms, random, shutdown::Shutdown, text_file},
-    cli::{apply, check},
-    model::{Kind, Name, Revision, UnixMs, cluster::DeclaredState, resource::Declared},
-    render::NodeFacts,
-    store::{
-        Store, WriteError,
-        command::{Change, Space},
-    },
-};
 use anyhow::{Context as _, anyhow, bail};
 use bytes::Bytes;
 use serde_json::{Map, Value, json};
@@ -37,6 +25,16 @@ use std::{
     time::Duration,
 };
 use tokio::sync::watch;
+use watchkeep_access::password;
+use watchkeep_admission::{self as admission, Admission, Put, Request, SubmitError, document};
+use watchkeep_base::{atomic_file, clock::now_unix_ms, random, shutdown::Shutdown, text_file};
+use watchkeep_cli::{apply, check};
+use watchkeep_model::{Kind, Name, Revision, UnixMs, cluster::DeclaredState, resource::Declared};
+use watchkeep_render::NodeFacts;
+use watchkeep_store::{
+    Store, WriteError,
+    command::{Change, Space},
+};
 
 /// Exists while settings and resources are still to be declared.
 const PENDING: &str = "run/first.pending";
@@ -58,7 +56,7 @@ pub struct Given<'a> {
 
 /// The same, read.
 #[derive(Debug)]
-pub(super) struct First {
+pub struct First {
     /// Hash of the first account's password, where it was given.
     pub(super) password_hash: Option<PasswordHash>,
     puts: Vec<Put>,

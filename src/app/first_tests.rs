@@ -1,14 +1,12 @@
 use super::*;
-use crate::{
-    admission::{CheckFailure, Checker},
-    app::conf::ConfFile,
-    bundle::SecretKey,
-    membership::{self, rows},
-    model::NodeId,
-    render::{Component, tests::fixture},
-    store::testing,
-};
+use crate::conf::ConfFile;
 use futures_util::future::BoxFuture;
+use watchkeep_admission::{CheckFailure, Checker};
+use watchkeep_bundle::SecretKey;
+use watchkeep_membership::{self as membership, rows};
+use watchkeep_model::NodeId;
+use watchkeep_render::{Component, fixture};
+use watchkeep_store::testing;
 
 fn given(conf: Option<&FirstConf>) -> Given<'_> {
     Given { conf, trust: &[] }

@@ -6,22 +6,6 @@ use super::{
     metrics, node,
     options::{self, OptionsError},
 };
-use crate::{
-    agent::{
-        self, Who,
-        install::{Machine, PROGRAM},
-    },
-    base::selinux,
-    cli::{agent::HostArgs, exit::Stop, output, terminal},
-    model::{Name, cluster::Ports, standing::HOST_ROLE},
-    peer::{
-        join::NodeToken,
-        port_clash::{self, BindError},
-        resolve::Endpoint,
-    },
-    supervise::lasting::Lasting,
-    upgrade::{files::Files, host::Follower},
-};
 use anyhow::{Context as _, anyhow, bail};
 use std::{
     fs,
@@ -31,6 +15,20 @@ use std::{
     time::Duration,
 };
 use tokio::sync::watch;
+use watchkeep_agent::{
+    self as agent, Who,
+    install::{Machine, PROGRAM},
+};
+use watchkeep_base::selinux;
+use watchkeep_cli::{agent::HostArgs, exit::Stop, output, terminal};
+use watchkeep_model::{Name, cluster::Ports, standing::HOST_ROLE};
+use watchkeep_peer::{
+    join::NodeToken,
+    port_clash::{self, BindError},
+    resolve::Endpoint,
+};
+use watchkeep_supervise::lasting::Lasting;
+use watchkeep_upgrade::{files::Files, host::Follower};
 
 /// For being let in, and for coming up.
 const PATIENCE: Duration = Duration::from_secs(60);

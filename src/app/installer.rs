@@ -2,13 +2,11 @@
 //! is no agent, and nobody gets it.
 
 use super::listeners::PublicListener;
-use crate::{
-    bundle::{Arch, embed},
-    web::deps::{Installer, Program},
-};
 use futures_util::future::BoxFuture;
 use std::{io, sync::Arc};
 use tokio::sync::OnceCell;
+use watchkeep_bundle::{Arch, embed};
+use watchkeep_web::deps::{Installer, Program};
 
 /// Leads to the running program also after its file was replaced.
 const OWN: &str = "/proc/self/exe";
@@ -58,7 +56,7 @@ impl Installer for OwnProgram {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::sum;
+    use watchkeep_bundle::sum;
 
     #[test]
     fn the_own_program_has_a_length_and_a_sum() {

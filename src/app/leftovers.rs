@@ -2,11 +2,9 @@
 //! ends before it came to work ends them as well, when they are to end.
 
 use super::machine::DataDir;
-use crate::{
-    base::error_chain::ErrorChain,
-    model::NodeId,
-    supervise::{Config, SuperviseError, Supervisor},
-};
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_model::NodeId;
+use watchkeep_supervise::{Config, SuperviseError, Supervisor};
 
 /// Takes hold of what runs; nothing is started or stopped by that.
 ///

@@ -1,19 +1,6 @@
 //! Certificates and ports of a formed node: what components need to be reached and to reach.
 
 use super::{machine, options::NodeOptions};
-use crate::{
-    base::{atomic_file, error_chain::ErrorChain, redact::Secret, text_file},
-    model::{cluster::Member, process::RunAs},
-    peer::{
-        ca::{Issued, Role},
-        cert,
-        formation::Formed,
-        identity::{IdentityError, ensure_certificate},
-        tls::{self, TlsError},
-    },
-    render::CertificatePaths,
-    web::listener::PublicTls,
-};
 use rustls::{
     ServerConfig,
     pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject as _},
@@ -24,10 +11,20 @@ use std::{
     sync::Arc,
 };
 use tokio::sync::watch;
+use watchkeep_base::{atomic_file, error_chain::ErrorChain, redact::Secret, text_file};
+use watchkeep_model::{cluster::Member, process::RunAs};
+use watchkeep_peer::{
+    ca::{Issued, Role},
+    cert,
+    formation::Formed,
+    identity::{IdentityError, ensure_certificate},
+    tls::{self, TlsError},
+};
+use watchkeep_render::CertificatePaths;
+use watchkeep_web::listener::PublicTls;
 
 /// Why a certificate cannot be used or made.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ListenerError {
     /// Own files.
     #[error(transparent)]
@@ -134,7 +131,7 @@ impl PublicListener {
             (Some(cert), Some(key)) => (given(cert, key)?, true),
             _ => {
                 let names = [options.listen.to_string(), machine::loopback(options).to_string()];
-                let issued = crate::peer::ca::self_signed("Watchkeep", &names)
+                let issued = watchkeep_peer::ca::self_signed("Watchkeep", &names)
                     .map_err(IdentityError::from)?;
                 (server_config(&issued, None)?, false)
             }
@@ -182,9 +179,9 @@ impl PublicListener {
 
 fn server_config(issued: &Issued, ca_pem: Option<&str>) -> Result<Shown, ListenerError> {
     let mut chain =
-        vec![crate::peer::ca::parse_certificate(&issued.cert_pem).map_err(IdentityError::from)?];
+        vec![watchkeep_peer::ca::parse_certificate(&issued.cert_pem).map_err(IdentityError::from)?];
     if let Some(ca) = ca_pem {
-        chain.push(crate::peer::ca::parse_certificate(ca).map_err(IdentityError::from)?);
+        chain.push(watchkeep_peer::ca::parse_certificate(ca).map_err(IdentityError::from)?);
     }
     build(chain, tls::private_key(issued)?)
 }

@@ -2,15 +2,13 @@
 //! in no other place but their memory and ours.
 
 use super::machine;
-use crate::{
-    base::basic_auth,
-    model::process::{LOGIN_FILE, LOGIN_USER},
-    peer::local_port::ensure_token,
-    render,
-};
 use anyhow::Context as _;
 use http::HeaderValue;
 use std::path::Path;
+use watchkeep_base::basic_auth;
+use watchkeep_model::process::{LOGIN_FILE, LOGIN_USER};
+use watchkeep_peer::local_port::ensure_token;
+use watchkeep_render as render;
 
 /// Both ends of it.
 pub(super) struct Login {

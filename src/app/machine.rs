@@ -4,7 +4,6 @@ pub mod address;
 pub mod ping;
 
 use super::options::NodeOptions;
-use crate::{base::atomic_file, model::process::RunAs};
 use rustix::fs::{FlockOperation, flock};
 use sha2::{Digest as _, Sha256};
 use std::{
@@ -15,6 +14,8 @@ use std::{
     path::{Path, PathBuf},
     time::{Duration, Instant},
 };
+use watchkeep_base::atomic_file;
+use watchkeep_model::process::RunAs;
 
 /// User and group of the components when we run as root: a number that no distribution hands
 /// out, so that nothing else on the machine belongs to it.
@@ -34,7 +35,6 @@ pub struct DataDir {
 
 /// Why the data directory cannot be used.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum MachineError {
     /// Missing rights, a full disk.
     #[error("cannot use {path}")]

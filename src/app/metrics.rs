@@ -3,19 +3,17 @@
 mod machine;
 
 use super::status::StatusSource;
-use crate::{
-    admission::kept_fault,
-    discovery::rows::HELD,
-    notify,
-    store::Store,
-    telemetry::metrics::{Family, Metrics, configs, processes, refusals, to_f64},
-    web::api::status::has_quorum,
-};
 pub use machine::Machine;
 use std::sync::{
     Arc,
     atomic::{AtomicU64, Ordering},
 };
+use watchkeep_admission::kept_fault;
+use watchkeep_api_cluster::status::has_quorum;
+use watchkeep_discovery::rows::HELD;
+use watchkeep_notify as notify;
+use watchkeep_store::Store;
+use watchkeep_telemetry::metrics::{Family, Metrics, configs, processes, refusals, to_f64};
 
 /// The text of `/metrics`, made when asked.
 #[must_use]

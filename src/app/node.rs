@@ -26,30 +26,6 @@ use super::{
     serve::Node,
     swap,
 };
-use crate::{
-    base::shutdown::Shutdown,
-    model::{
-        NodeId,
-        cluster::{FEATURE_LEVEL, Member, Ports},
-    },
-    peer::{
-        client::PeerClient,
-        data_key::KeyFile,
-        formation::{self, Formation, Formed, Plan},
-        identity::NodeDir,
-        place::{self, Before, Place, Told},
-        resolve::Endpoint,
-        server::PeerServer,
-        token::Token,
-    },
-    reconcile::virtual_ip,
-    render::ALERTMANAGER,
-    store::{self, Store},
-    supervise,
-    telemetry::kept,
-    upgrade::trial,
-    web::{self, Front, brand::Brand},
-};
 use anyhow::Context as _;
 use std::{
     fs::File,
@@ -62,6 +38,28 @@ use tokio::{
     sync::watch,
     task::{JoinHandle, JoinSet},
 };
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::{
+    NodeId,
+    cluster::{FEATURE_LEVEL, Member, Ports},
+};
+use watchkeep_peer::{
+    client::PeerClient,
+    data_key::KeyFile,
+    formation::{self, Formation, Formed, Plan},
+    identity::NodeDir,
+    place::{self, Before, Place, Told},
+    resolve::Endpoint,
+    server::PeerServer,
+    token::Token,
+};
+use watchkeep_reconcile::virtual_ip;
+use watchkeep_render::ALERTMANAGER;
+use watchkeep_store::{self as store, Store};
+use watchkeep_supervise as supervise;
+use watchkeep_telemetry::kept;
+use watchkeep_upgrade::trial;
+use watchkeep_web::{self as web, Front, brand::Brand};
 
 /// The signals that end a node, in the order of its stop.
 #[derive(Clone)]
@@ -156,9 +154,10 @@ fn show(
         },
         status,
     );
-    let router = web::router::build(&front).router;
-    let socket = web::socket::bind(&web::socket::path_for(&data.path, own_uid), own_uid)
-        .context("cannot make the socket for the command line")?;
+    let router = watchkeep_api::build(&front).router;
+    let socket =
+        web::socket::bind(&watchkeep_protocol::socket::path_for(&data.path, own_uid), own_uid)
+            .context("cannot make the socket for the command line")?;
     let mut tasks = JoinSet::new();
     tasks.spawn(web::listener::serve(
         listener,

@@ -1,15 +1,13 @@
 //! What is wrong with the node itself rather than with one of its components: shown among its
 //! faults until it is taken back.
 
-use crate::{
-    base::clock::now_unix_ms,
-    model::{UnixMs, observed::Fault},
-};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, PoisonError},
 };
 use tokio::sync::watch;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{UnixMs, observed::Fault};
 
 /// Notes by object (`bundle/NAME`). Cheap to clone.
 #[derive(Debug, Clone)]

@@ -4,34 +4,34 @@ use super::{
     conf::{BrandConf, NotifyConf},
     machine,
 };
-use crate::{
-    base::{error_chain::ErrorChain, redact::Secret},
-    model::{UnixMs, heartbeat::RECEIVER, process::RunOnce, resource::Declared},
-    notify::{
-        Inbound, Notify,
-        alert::Fingerprint,
-        book::Episode,
-        delivery::DeliveryId,
-        outgoing::{Lookup, NO_SUCH_NAME, Outside},
-        program::{Programs, Ran, Run},
-        push::{Push, PushError, Pushed},
-        receipt::{self, Filter},
-        secret::{Seal, SecretError},
-        tally::Tally,
-        trial::{TestError, TestResult, Tried},
-    },
-    peer::{
-        data_key::DataKey,
-        formation::Formed,
-        local_port::{Incoming, NotifyHandler},
-        resolve::{self, ResolveError},
-    },
-    store::command::{Change, Precondition},
-    supervise::{Runner, SuperviseError},
-    web::deps,
-};
 use futures_util::{StreamExt as _, TryStreamExt as _, future::BoxFuture};
 use std::{path::PathBuf, sync::Arc, time::Duration};
+use watchkeep_base::{error_chain::ErrorChain, redact::Secret};
+use watchkeep_channel::alert::Fingerprint;
+use watchkeep_egress::{
+    outgoing::{Lookup, NO_SUCH_NAME, Outside},
+    program::{Programs, Ran, Run},
+};
+use watchkeep_model::{UnixMs, heartbeat::RECEIVER, process::RunOnce, resource::Declared};
+use watchkeep_notify::{
+    Inbound, Notify,
+    book::Episode,
+    delivery::DeliveryId,
+    push::{Push, PushError, Pushed},
+    receipt::{self, Filter},
+    secret::{Seal, SecretError},
+    tally::Tally,
+    trial::{TestError, TestResult, Tried},
+};
+use watchkeep_peer::{
+    data_key::DataKey,
+    formation::Formed,
+    local_port::{Incoming, NotifyHandler},
+    resolve::{self, ResolveError},
+};
+use watchkeep_store::command::{Change, Precondition};
+use watchkeep_supervise::{Runner, SuperviseError};
+use watchkeep_web::deps;
 
 /// A program of a channel that takes too long is asked to end, and killed after this.
 const GRACE: Duration = Duration::from_secs(5);

@@ -1,14 +1,13 @@
 //! Starts what watches Prometheus: which metrics there are, and what its alerts do.
 
-use crate::{
-    base::shutdown::Shutdown,
-    health::{Cluster, Replicas},
-    model::NodeId,
-    observe::{metadata::Metadata, prometheus::Prometheus, rules::Watcher},
-    store::Store,
-};
 use std::sync::Arc;
 use tokio::task::JoinSet;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_health::Replicas;
+use watchkeep_model::NodeId;
+use watchkeep_observe::{metadata::Metadata, prometheus::Prometheus, rules::Watcher};
+use watchkeep_peer::cluster::Cluster;
+use watchkeep_store::Store;
 
 /// Both run until the end.
 pub(super) fn start(

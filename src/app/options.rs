@@ -7,18 +7,16 @@ use super::{
     },
     first::Given,
 };
-use crate::{
-    bundle::{BundleError, PublicKey},
-    cli::up::UpArgs,
-    model::cluster::{Member, Ports},
-    store::Profile,
-};
 use std::{
     env,
     net::{IpAddr, Ipv4Addr},
     path::{Path, PathBuf},
     sync::mpsc::Sender,
 };
+use watchkeep_bundle::{BundleError, PublicKey};
+use watchkeep_cli::up::UpArgs;
+use watchkeep_model::cluster::{Member, Ports};
+use watchkeep_store::Profile;
 
 /// Everything settled.
 #[derive(Debug, Clone)]
@@ -63,7 +61,6 @@ pub struct NodeOptions {
 
 /// Why the options do not fit together.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum OptionsError {
     /// The conf file.
     #[error(transparent)]
@@ -260,7 +257,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let conf = dir.path().join("w.toml");
         let text = b"listen = \"127.0.0.2\"\n[log]\nlevel = \"debug\"\n";
-        crate::base::atomic_file::write(&conf, text, 0o600).unwrap();
+        watchkeep_base::atomic_file::write(&conf, text, 0o600).unwrap();
         let mut given = flags(dir.path());
         given.conf = Some(conf);
         given.log = Some("warn".into());
@@ -289,9 +286,9 @@ mod tests {
     #[test]
     fn a_trusted_key_may_be_a_file_and_nonsense_is_refused_before_the_start() {
         let dir = tempfile::tempdir().unwrap();
-        let key = crate::bundle::SecretKey::generate().unwrap().public().to_string();
+        let key = watchkeep_bundle::SecretKey::generate().unwrap().public().to_string();
         let file = dir.path().join("release.key.pub");
-        crate::base::atomic_file::write(&file, format!("{key}\n").as_bytes(), 0o644).unwrap();
+        watchkeep_base::atomic_file::write(&file, format!("{key}\n").as_bytes(), 0o644).unwrap();
         let mut given = flags(dir.path());
         given.trust = vec![file.display().to_string(), key.clone()];
         assert_eq!(NodeOptions::settle(given).unwrap().bundle.trust, [key.clone(), key]);

@@ -2,17 +2,15 @@
 //! the start and names the port and who holds it. After an upgrade some are open already.
 
 use super::{machine, options::NodeOptions};
-use crate::{
-    model::cluster::Ports,
-    peer::port_clash::{self, BindError},
-    render::known,
-    supervise::lasting::{Lasting, Left},
-};
 use std::{
     io,
     net::{IpAddr, SocketAddr},
 };
 use tokio::net::TcpListener;
+use watchkeep_model::cluster::Ports;
+use watchkeep_peer::port_clash::{self, BindError};
+use watchkeep_render::known;
+use watchkeep_supervise::lasting::{Lasting, Left};
 
 /// Bound, not yet accepting.
 pub struct Listeners {

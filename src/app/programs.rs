@@ -6,26 +6,6 @@ use super::{
     host, node,
     options::{NodeOptions, OptionsError},
 };
-use crate::{
-    base::{
-        code_pages,
-        disk::{self, MAKE_ROOM},
-        heap, open_files,
-    },
-    cli::{
-        DemoArgs,
-        agent::{AgentArgs, AgentCommand},
-        exit::{Exit, Outcome, Stop},
-        recover::{RecoverArgs, Recovery},
-        snapshot::{self, RestoreArgs, RestoredCluster},
-        up::UpArgs,
-    },
-    demo,
-    peer::token::FormationToken,
-    supervise::successor,
-    telemetry::logs,
-    upgrade::files::OWN,
-};
 use std::{
     io,
     net::SocketAddr,
@@ -33,6 +13,24 @@ use std::{
     time::Duration,
 };
 use tokio::runtime::{Builder, Runtime};
+use watchkeep_base::{
+    code_pages,
+    disk::{self, MAKE_ROOM},
+    heap, open_files,
+};
+use watchkeep_cli::{
+    DemoArgs,
+    agent::{AgentArgs, AgentCommand},
+    exit::{Exit, Outcome, Stop},
+    recover::{RecoverArgs, Recovery},
+    snapshot::{self, RestoreArgs, RestoredCluster},
+    up::UpArgs,
+};
+use watchkeep_demo as demo;
+use watchkeep_peer::token::FormationToken;
+use watchkeep_supervise::successor;
+use watchkeep_telemetry::logs;
+use watchkeep_upgrade::files::OWN;
 
 /// For blocking work that nobody waits for any more.
 const LEFTOVERS: Duration = Duration::from_secs(2);

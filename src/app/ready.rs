@@ -1,9 +1,10 @@
 //! The file that says that a node serves: for scripts and tests.
 
-use crate::{base::atomic_file, model::cluster::Member};
 use anyhow::Context as _;
 use serde_json::json;
 use std::path::Path;
+use watchkeep_base::atomic_file;
+use watchkeep_model::cluster::Member;
 
 /// `{node_id, url, pid, data_dir, ports}`
 ///

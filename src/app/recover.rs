@@ -9,25 +9,23 @@ use super::{
     machine::{DataDir, MachineError},
     restore, swap,
 };
-use crate::{
-    base::clock::now_unix_ms,
-    cli::{
-        recover::{RecoverArgs, Recovery},
-        snapshot::RestoredCluster,
-    },
-    model::audit::Verb,
-    peer::{
-        data_key::{DataKey, KeyFile},
-        identity::NodeDir,
-    },
-    store::{self, Kept, Tail},
-};
 use anyhow::{Context as _, anyhow, bail};
 use std::{
     fs,
     os::unix::fs::DirBuilderExt as _,
     path::{Path, PathBuf},
 };
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_cli::{
+    recover::{RecoverArgs, Recovery},
+    snapshot::RestoredCluster,
+};
+use watchkeep_model::audit::Verb;
+use watchkeep_peer::{
+    data_key::{DataKey, KeyFile},
+    identity::NodeDir,
+};
+use watchkeep_store::{self as store, Kept, Tail};
 
 /// Where a new state is made; whatever is in it is thrown away.
 const SCRATCH: &str = "recovery.tmp";

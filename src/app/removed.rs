@@ -1,11 +1,11 @@
 //! What a node does that the cluster has taken out: everything but saying so has ended.
 
-use crate::app::node::Signals;
+use crate::node::Signals;
 use tokio::{sync::watch, task::JoinSet};
 
 /// What people are told.
 #[must_use]
-pub(in crate::app) fn text(by: &str) -> String {
+pub(crate) fn text(by: &str) -> String {
     format!(
         "this node was removed from the cluster (reported by node {by}). Its Raft is shut down and \
          its programs are stopped. To use this machine again, stop this process, move its data \
@@ -17,7 +17,7 @@ pub(in crate::app) fn text(by: &str) -> String {
 ///
 /// # Errors
 /// None so far; for its callers' sake.
-pub(in crate::app) async fn stay(
+pub(crate) async fn stay(
     reason: &str,
     say: &watch::Sender<String>,
     signals: &Signals,

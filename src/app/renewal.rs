@@ -1,17 +1,15 @@
 //! Looks once an hour whether a certificate of this node is due, and renews it.
 
 use super::listeners::{self, PublicListener};
-use crate::{
-    base::{error_chain::ErrorChain, shutdown::Shutdown},
-    model::{cluster::Member, process::RunAs},
-    peer::{
-        formation::Formed,
-        identity::NodeDir,
-        renewal::{Shown, renew},
-    },
-};
 use anyhow::Context as _;
 use std::{path::PathBuf, sync::Arc, time::Duration};
+use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_model::{cluster::Member, process::RunAs};
+use watchkeep_peer::{
+    formation::Formed,
+    identity::NodeDir,
+    renewal::{Shown, renew},
+};
 
 /// A certificate is due for thirty days before it ends.
 const LOOK: Duration = Duration::from_secs(3600);

@@ -5,33 +5,31 @@
 //! Everything is made in a folder beside the data directory and moved there at the end: a crash
 //! leaves the data directory empty.
 
-use crate::{
-    base::{atomic_file, clock::now_unix_ms, redact::Secret, sealed::Opener},
-    cli::snapshot::RestoredCluster,
-    membership::rows,
-    model::{
-        NodeId, UnixMs,
-        audit::{Note, Verb},
-        cluster::{ClusterMeta, Member, Ports},
-    },
-    peer::{
-        ca::Authority,
-        data_key::{DataKey, KeyFile},
-        formation::{self, Record},
-        identity::NodeDir,
-    },
-    store::{
-        self, Backed,
-        command::{Change, Space},
-    },
-    web::api::snapshot::MAGIC,
-};
 use anyhow::{Context as _, anyhow, bail};
 use bytes::Bytes;
 use std::{
     fs::{self, File},
     io::{self, BufReader, Read},
     path::Path,
+};
+use watchkeep_api_cluster::snapshot::MAGIC;
+use watchkeep_base::{atomic_file, clock::now_unix_ms, redact::Secret, sealed::Opener};
+use watchkeep_cli::snapshot::RestoredCluster;
+use watchkeep_membership::rows;
+use watchkeep_model::{
+    NodeId, UnixMs,
+    audit::{Note, Verb},
+    cluster::{ClusterMeta, Member, Ports},
+};
+use watchkeep_peer::{
+    ca::Authority,
+    data_key::{DataKey, KeyFile},
+    formation::{self, Record},
+    identity::NodeDir,
+};
+use watchkeep_store::{
+    self as store, Backed,
+    command::{Change, Space},
 };
 
 /// Restores `file` into `data_dir`, which must be empty or missing. Blocking.
@@ -196,8 +194,8 @@ fn placeholder(id: NodeId) -> Member {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::sealed::{Cost, Sealer};
     use std::io::Write as _;
+    use watchkeep_base::sealed::{Cost, Sealer};
 
     #[test]
     fn a_backup_whose_passphrase_file_had_a_mark_opens_with_the_passphrase() {

@@ -27,39 +27,6 @@ use super::{
     options::NodeOptions,
     renewal::Renewal,
 };
-use crate::{
-    access,
-    admission::Admission,
-    base::shutdown::Shutdown,
-    bundle::{Item, Trust},
-    discovery::{Finder, Puller},
-    garage,
-    health::Replicas,
-    health::daily::Summaries,
-    membership::{Patience, keeper::Keeper, level::Raiser},
-    model::{cluster::Member, rpc::Transport},
-    notify::{Notify, OverStore, Tuning},
-    observe::metadata::Metadata,
-    peer::{
-        cert,
-        client::PeerClient,
-        formation::{Formation, Formed},
-        forward::{Forwarder, Passing},
-        renewal::Shown,
-        server::PeerServer,
-    },
-    reconcile::{
-        caught_up::CaughtUp, checker::Checkers, safety::Safety, spread::Settler, status::Reports,
-    },
-    region::Regions,
-    render::{ALERTMANAGER, known},
-    scope::{Parts, Projects},
-    silence::sync::Syncer,
-    store::Store,
-    supervise::{Supervisor, lasting::Lasting},
-    upgrade::{conductor::Conductor, files::Files},
-    web::{self, Front, deps::Cluster},
-};
 use showing::component_targets;
 use std::sync::Arc;
 use tokio::{
@@ -67,6 +34,36 @@ use tokio::{
     sync::{Notify as Wake, watch},
     task::JoinSet,
 };
+use watchkeep_access as access;
+use watchkeep_admission::Admission;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_bundle::{Item, Trust};
+use watchkeep_discovery::{Finder, Puller};
+use watchkeep_garage as garage;
+use watchkeep_health::{Replicas, daily::Summaries};
+use watchkeep_membership::{Patience, keeper::Keeper, level::Raiser};
+use watchkeep_model::{cluster::Member, rpc::Transport};
+use watchkeep_notify::{Notify, OverStore, Tuning};
+use watchkeep_observe::metadata::Metadata;
+use watchkeep_peer::{
+    cert,
+    client::PeerClient,
+    formation::{Formation, Formed},
+    forward::{Forwarder, Passing},
+    renewal::Shown,
+    server::PeerServer,
+};
+use watchkeep_reconcile::{
+    caught_up::CaughtUp, checker::Checkers, safety::Safety, spread::Settler, status::Reports,
+};
+use watchkeep_region::Regions;
+use watchkeep_render::{ALERTMANAGER, known};
+use watchkeep_scope::{Parts, Projects};
+use watchkeep_silence::sync::Syncer;
+use watchkeep_store::Store;
+use watchkeep_supervise::{Supervisor, lasting::Lasting};
+use watchkeep_upgrade::{conductor::Conductor, files::Files};
+use watchkeep_web::{self as web, Front, deps::Cluster};
 
 /// What a formed node is made of.
 pub(super) struct Node {

@@ -13,24 +13,22 @@ use super::{
     sources::{self, Sources},
     upstream::{self, Upstream},
 };
-use crate::{
-    admission::versions,
-    base::{clock::now_unix_ms, error_chain::ErrorChain, shutdown::Shutdown},
-    bundle::{Accepted, BundleError, Item, Library},
-    model::{
-        Kind, NodeId, UnixMs,
-        audit::{Note, Verb},
-    },
-    peer::{blob::fetch_blob, client::PeerClient},
-    render::NodeFacts,
-    store::{
-        Event, Store,
-        command::{Change, Command},
-    },
-};
 use bytes::Bytes;
 use std::{fs::File, path::PathBuf, sync::Arc, time::Duration};
 use tokio::sync::{Notify, watch};
+use watchkeep_admission::versions;
+use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_bundle::{Accepted, BundleError, Item, Library};
+use watchkeep_model::{
+    Kind, NodeId, UnixMs,
+    audit::{Note, Verb},
+};
+use watchkeep_peer::{blob::fetch_blob, client::PeerClient};
+use watchkeep_render::NodeFacts;
+use watchkeep_store::{
+    Event, Store,
+    command::{Change, Command},
+};
 
 /// Looks again for what could not be had.
 const LOOK_AGAIN: Duration = Duration::from_secs(30);

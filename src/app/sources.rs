@@ -3,14 +3,12 @@
 //! starts, and again when the cluster's trusted keys or those files change.
 
 use super::{components::ComponentsError, conf::BundleConf, notes::Notes};
-use crate::{
-    bundle::{BundleError, Library, PublicKey, Trust, lookup},
-    model::{Kind, cluster::DeclaredState, spec::Settings},
-};
 use std::{
     path::{Path, PathBuf},
     time::SystemTime,
 };
+use watchkeep_bundle::{BundleError, Library, PublicKey, Trust, lookup};
+use watchkeep_model::{Kind, cluster::DeclaredState, spec::Settings};
 
 /// The code of a bundle that is not taken.
 const REFUSED: &str = "WK-3020";

@@ -1,20 +1,18 @@
 //! What this node says of itself.
 
 use super::notes::Notes;
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{
-        NodeId, UnixMs,
-        cluster::FEATURE_LEVEL,
-        observed::{ComponentStatus, Failing, Fault, NodeStatus, ProcessState, ProcessStatus},
-    },
-    notify::{self, metrics::LostInput},
-    reconcile::status::Reports,
-    store::Store,
-    supervise::Supervisor,
-};
 use std::sync::Arc;
 use tokio::sync::watch;
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{
+    NodeId, UnixMs,
+    cluster::FEATURE_LEVEL,
+    observed::{ComponentStatus, Failing, Fault, NodeStatus, ProcessState, ProcessStatus},
+};
+use watchkeep_notify::{self as notify, metrics::LostInput};
+use watchkeep_reconcile::status::Reports;
+use watchkeep_store::Store;
+use watchkeep_supervise::Supervisor;
 
 /// How long lost input is shown after the last time.
 const LOST_SHOWN_MS: u64 = 60 * 60 * 1000;

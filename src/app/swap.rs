@@ -9,12 +9,12 @@
 //! Each step is a rename, and is repeated harmlessly: a node that finds either folder finishes
 //! before it opens anything.
 
-use crate::base::atomic_file::sync_dir;
 use anyhow::Context as _;
 use std::{
     fs, io,
     path::{Path, PathBuf},
 };
+use watchkeep_base::atomic_file::sync_dir;
 
 /// What makes a node this node of this cluster.
 const OWN: [&str; 5] = ["node.json", "formation.json", "raft-log.redb", "state.redb", "snapshots"];
@@ -109,7 +109,7 @@ fn find(data_dir: &Path, stage: &str) -> io::Result<Option<String>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::atomic_file;
+    use watchkeep_base::atomic_file;
 
     fn write(dir: &Path, text: &str) {
         fs::create_dir_all(dir.join("snapshots")).unwrap();

@@ -4,20 +4,18 @@
 //! it, and download themselves only when nothing was announced for a while.
 
 use super::notes::Notes;
-use crate::{
-    base::{backoff::Backoff, error_chain::ErrorChain},
-    bundle::{
-        BundleError, Library,
-        build::fetch_upstream,
-        catalog::{self, Entry},
-    },
-    render::known,
-};
 use std::{
     path::{Path, PathBuf},
     time::Duration,
 };
 use tokio::{runtime::Handle, time::Instant};
+use watchkeep_base::{backoff::Backoff, error_chain::ErrorChain};
+use watchkeep_bundle::{
+    BundleError, Library,
+    build::fetch_upstream,
+    catalog::{self, Entry},
+};
+use watchkeep_render::known;
 
 /// What notes are about, and their code.
 const OBJECT: &str = "upstream";
@@ -126,7 +124,7 @@ impl Upstream {
 
 /// Names of what somebody in the cluster has, for [`Upstream::round`].
 #[must_use]
-pub fn names(announced: &[crate::bundle::Accepted]) -> Vec<String> {
+pub fn names(announced: &[watchkeep_bundle::Accepted]) -> Vec<String> {
     let here = announced.iter().filter(|row| row.item.arch.runs_here());
     here.map(|row| row.item.name.to_string()).collect()
 }

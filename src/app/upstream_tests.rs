@@ -1,15 +1,13 @@
 //! What the cluster lacks, from a server that stands in for upstream.
 
 use super::*;
-use crate::{
-    base::atomic_file,
-    bundle::{Arch, Trust, pack, sum},
-};
 use axum::{Router, extract::Path as UrlPath, http::StatusCode, routing::get};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex},
 };
+use watchkeep_base::atomic_file;
+use watchkeep_bundle::{Arch, Trust, pack, sum};
 
 /// A download site on loopback with two releases; it knows only their exact paths and remembers
 /// what it was asked.

@@ -13,7 +13,7 @@ use procfs::{
 /// # Errors
 /// There is no `/proc`, or the kernel refuses.
 #[allow(unsafe_code, reason = "madvise of a mapping that reads the same before and after")]
-pub(crate) fn let_go() -> ProcResult<()> {
+pub fn let_go() -> ProcResult<()> {
     let Some(MemoryMap { address: (start, end), .. }) = code(Process::myself()?.maps()?) else {
         return Ok(());
     };

@@ -19,7 +19,7 @@ const CONTEXT: usize = 3;
 
 /// Unified diff of two texts; empty when they are equal. `names` stand above it. After `within`
 /// it settles for a coarser difference.
-pub(crate) fn unified(
+pub fn unified(
     (before, after): (&str, &str),
     names: Option<(&str, &str)>,
     within: Option<Duration>,

@@ -1,14 +1,14 @@
-//! Conditions with a deadline, for tests of this crate: none of them sleeps and hopes.
+//! Conditions with a deadline, for tests: none of them sleeps and hopes.
 
 use std::time::Duration;
 use tokio::time::{advance, pause, resume, sleep, timeout};
 
 /// Longer than anything takes, on whatever machine: two thousand tests may run beside each other on two cores.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(180);
+pub const PATIENCE: Duration = Duration::from_secs(180);
 const LOOK: Duration = Duration::from_millis(10);
 
 /// Looks until `holds`; panics with `what` was waited for where that takes too long.
-pub(crate) async fn eventually(what: &str, mut holds: impl FnMut() -> bool) {
+pub async fn eventually(what: &str, mut holds: impl FnMut() -> bool) {
     let held = async {
         while !holds() {
             sleep(LOOK).await;
@@ -20,7 +20,7 @@ pub(crate) async fn eventually(what: &str, mut holds: impl FnMut() -> bool) {
 
 /// Lets so much time pass at once, for all who wait by tokio's clock. Where something real is waited for before and
 /// after, no test has to be quick. Needs a runtime of one thread.
-pub(crate) async fn let_pass(time: Duration) {
+pub async fn let_pass(time: Duration) {
     struct Paused;
     impl Drop for Paused {
         fn drop(&mut self) {
@@ -33,7 +33,7 @@ pub(crate) async fn let_pass(time: Duration) {
 }
 
 /// What comes of `work` when so much time passes at once, as soon as it has come so far that it `waits`.
-pub(crate) async fn out_of_time<T>(
+pub async fn out_of_time<T>(
     time: Duration,
     waits: impl Future,
     work: impl Future<Output = T>,

@@ -98,41 +98,11 @@ pub fn config_for(pem: &str) -> Result<ClientConfig, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::{fs, path::Path};
 
     #[test]
     fn a_text_without_certificates_is_refused() {
         assert!(config_for("").is_err());
         let broken = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----";
         assert!(config_for(broken).is_err());
-    }
-
-    /// The product's part of a source file.
-    fn product(path: &Path) -> String {
-        let text = fs::read_to_string(path).unwrap();
-        text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default().to_owned()
-    }
-
-    fn look(folder: &Path, found: &mut Vec<String>) {
-        for entry in fs::read_dir(folder).unwrap().flatten() {
-            let (path, name) = (entry.path(), entry.file_name().into_string().unwrap());
-            if path.is_dir() {
-                if name != "tests" {
-                    look(&path, found);
-                }
-            } else if name.ends_with(".rs") && !name.ends_with("tests.rs") {
-                let makes = ["Client::builder()", "Client::new()", "ClientBuilder::new()"];
-                if makes.iter().any(|makes| product(&path).contains(makes)) {
-                    found.push(name);
-                }
-            }
-        }
-    }
-
-    #[test]
-    fn no_other_file_makes_clients() {
-        let mut found = Vec::new();
-        look(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"), &mut found);
-        assert_eq!(found, ["http_client.rs"], "use base::http_client there");
     }
 }

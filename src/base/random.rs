@@ -4,7 +4,7 @@
 //! simulation that runs on this one thread can be had again. Secrets take `getrandom` itself.
 
 use std::cell::Cell;
-#[cfg(test)]
+#[cfg(any(test, feature = "test-util"))]
 use std::marker::PhantomData;
 
 thread_local! {
@@ -37,6 +37,13 @@ pub fn next_u64() -> u64 {
     mix(state)
 }
 
+/// A number in `[0, 1)`.
+#[must_use]
+pub fn fraction() -> f64 {
+    let high = u32::try_from(next_u64() >> 32).unwrap_or_default();
+    f64::from(high) / (f64::from(u32::MAX) + 1.0)
+}
+
 /// SplitMix64.
 fn mix(state: u64) -> u64 {
     let mixed = (state ^ (state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -51,7 +58,7 @@ pub fn is_seeded() -> bool {
 }
 
 /// As long as this lives, its thread draws from the seed.
-#[cfg(test)]
+#[cfg(any(test, feature = "test-util"))]
 #[derive(Debug)]
 pub struct Seeded {
     before: Option<u64>,
@@ -61,13 +68,13 @@ pub struct Seeded {
 
 /// Lets `seed` decide everything that this thread draws, until the guard is dropped. For
 /// simulations.
-#[cfg(test)]
+#[cfg(any(test, feature = "test-util"))]
 #[must_use]
 pub fn seeded(seed: u64) -> Seeded {
     Seeded { before: STATE.replace(Some(mix(seed))), _not_send: PhantomData }
 }
 
-#[cfg(test)]
+#[cfg(any(test, feature = "test-util"))]
 impl Drop for Seeded {
     fn drop(&mut self) {
         STATE.set(self.before);

@@ -68,7 +68,7 @@ pub fn labelling(folder: &Path) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::atomic_file;
+    use crate::atomic_file;
 
     fn machine(enforce: Option<&str>) -> tempfile::TempDir {
         let root = tempfile::tempdir().unwrap();

@@ -99,28 +99,14 @@ fn invalid(message: &str) -> io::Error {
 }
 
 #[cfg(test)]
-pub(crate) mod tests {
+mod tests {
     use super::*;
-
-    /// A text as Notepad, PowerShell and other programs of Windows save it.
-    pub(crate) fn saved(text: &str) -> Vec<Vec<u8>> {
-        let lines = text.replace('\n', "\r\n");
-        let wide = |bytes: fn(u16) -> [u8; 2]| lines.encode_utf16().flat_map(bytes).collect();
-        let (little, big): (Vec<u8>, Vec<u8>) = (wide(u16::to_le_bytes), wide(u16::to_be_bytes));
-        vec![
-            lines.clone().into_bytes(),
-            [&b"\xef\xbb\xbf"[..], text.as_bytes()].concat(),
-            [&b"\xff\xfe"[..], &little].concat(),
-            [&b"\xfe\xff"[..], &big].concat(),
-            little,
-            big,
-        ]
-    }
+    use crate::testing::as_windows_saves;
 
     #[test]
     fn a_text_is_the_same_whatever_saved_it() {
         let text = "listen = \"10.0.0.5\"\n# für alle\n";
-        for bytes in saved(text) {
+        for bytes in as_windows_saves(text) {
             assert_eq!(decode(bytes).unwrap(), text);
         }
         assert_eq!(decode(Vec::new()).unwrap(), "");
@@ -144,7 +130,7 @@ pub(crate) mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("a.pem");
         let read = |bytes: &[u8]| {
-            crate::base::atomic_file::write(&path, bytes, 0o600).unwrap();
+            crate::atomic_file::write(&path, bytes, 0o600).unwrap();
             read_pem(&path).map_err(|error| error.to_string())
         };
         let text = read(b"\xef\xbb\xbffriendlyName: M\xfcller\n-----BEGIN X-----\n").unwrap();

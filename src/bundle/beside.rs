@@ -7,12 +7,12 @@ use super::{
     sign::{self, SecretKey, Trust},
     sum,
 };
-use crate::base::atomic_file;
 use std::{
     fs::{self, File},
     io::{ErrorKind, Read as _},
     path::{Path, PathBuf},
 };
+use watchkeep_base::atomic_file;
 
 /// Whether a file begins as bundles do. Blocking.
 ///
@@ -73,7 +73,7 @@ fn read(path: &Path) -> Result<Option<String>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::{BundleError, testing::trusting};
+    use crate::{BundleError, testing::trusting};
 
     #[test]
     fn a_file_is_as_good_as_its_signature() {

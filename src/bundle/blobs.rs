@@ -8,13 +8,13 @@ use super::{
     error::{BundleError, Result, io_error},
     sum,
 };
-use crate::base::atomic_file;
 use rustix::fs::{FlockOperation, flock};
 use std::{
     fs::{self, File},
     io::{Read, Seek, Write},
     path::{Path, PathBuf},
 };
+use watchkeep_base::atomic_file;
 
 const INCOMING: &str = ".incoming-";
 

@@ -5,16 +5,16 @@ use super::{
     manifest::{Arch, ItemKind, TreeBind},
     version,
 };
-use crate::model::Name;
 use rust_embed::RustEmbed;
 use serde::Deserialize;
 use std::{
     cmp::Ordering,
     collections::{BTreeMap, BTreeSet},
 };
+use watchkeep_model::Name;
 
 #[derive(RustEmbed)]
-#[folder = "bundles/"]
+#[folder = "../../bundles/"]
 #[include = "*.toml"]
 #[exclude = "rule-templates.toml"]
 struct Files;
@@ -188,7 +188,7 @@ pub fn entries() -> Result<Vec<Entry>> {
     Ok(entries)
 }
 
-pub(crate) fn parse(file: &str, content: &[u8]) -> Result<Entry> {
+pub fn parse(file: &str, content: &[u8]) -> Result<Entry> {
     let entry: Entry = toml::from_slice(content)
         .map_err(|error| BundleError::Build(format!("bundles/{file}: {error}")))?;
     let bad = entry.upstream.archives.iter().find(|archive| match &archive.sha256 {

@@ -118,10 +118,8 @@ fn find(file: &File) -> io::Result<Option<(u64, u64)>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        base::atomic_file,
-        bundle::testing::{Sample, trusting},
-    };
+    use crate::testing::{Sample, trusting};
+    use watchkeep_base::atomic_file;
 
     #[test]
     fn a_bundle_travels_inside_a_binary_and_a_second_one_replaces_it() {

@@ -7,7 +7,6 @@ use std::{
 
 /// Why a bundle, blob or build was refused. Nothing was changed, except where a variant says so.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum BundleError {
     /// The file system said no.
     #[error("cannot {action} {}", path.display())]

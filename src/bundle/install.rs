@@ -11,10 +11,6 @@ use super::{
     sum,
     unpack::{self, Limits},
 };
-use crate::{
-    base::atomic_file,
-    model::{Name, process::Bind},
-};
 use cap_std::{ambient_authority, fs::Dir};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -22,6 +18,8 @@ use std::{
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
 };
+use watchkeep_base::atomic_file;
+use watchkeep_model::{Name, process::Bind};
 
 const UNPACKING: &str = ".unpacking-";
 const MARKER: &str = "installed.json";

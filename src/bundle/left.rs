@@ -5,12 +5,12 @@
 //! Pure: the rows are read and written by others.
 
 use super::{library::order, manifest::Item, version};
-use crate::model::Name;
 use serde::{Deserialize, Serialize};
 use std::{
     cmp::Ordering,
     collections::{BTreeMap, BTreeSet},
 };
+use watchkeep_model::Name;
 
 /// Begins the keys of the rows, among those of announced items.
 pub const PREFIX: &str = "left/";
@@ -47,7 +47,6 @@ pub struct Way {
 
 /// Why there is no way back.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum BackError {
     /// No bundle brought it.
     #[error("component `{0}` in the cluster")]
@@ -136,7 +135,7 @@ fn once(left: impl Iterator<Item = Left>) -> Vec<Left> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::manifest::{Arch, Install, ItemKind, Source};
+    use crate::manifest::{Arch, Install, ItemKind, Source};
 
     fn item(name: &str, version: &str) -> Item {
         let sha256 = format!("{name}-{version}");

@@ -20,7 +20,6 @@ use super::{
     sign::Trust,
     version, wkb,
 };
-use crate::base::atomic_file;
 pub use intake::ImportReport;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -31,6 +30,7 @@ use std::{
     path::{Path, PathBuf},
     sync::Arc,
 };
+use watchkeep_base::atomic_file;
 
 /// What a node notes, below its data directory, of the programs that run and of those it would
 /// start again. A version that one of them names is in use.

@@ -115,5 +115,5 @@ impl Found {
 }
 
 fn describe(bundle: &str, error: &BundleError) -> String {
-    format!("{bundle} passed over: {}", crate::base::error_chain::ErrorChain(error))
+    format!("{bundle} passed over: {}", watchkeep_base::error_chain::ErrorChain(error))
 }

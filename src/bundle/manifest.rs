@@ -7,12 +7,12 @@ use super::{
     error::{BundleError, Result},
     sum,
 };
-use crate::model::Name;
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
     fmt,
 };
+use watchkeep_model::Name;
 
 /// The list of what is in a bundle. Items are sorted by (name, version, arch) and unique in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -55,7 +55,8 @@ fn append<W: Write>(tar: &mut tar::Builder<W>, path: &str, source: &PackFile) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{base::atomic_file, bundle::unpack};
+    use crate::unpack;
+    use watchkeep_base::atomic_file;
 
     #[test]
     fn the_same_files_give_the_same_bytes_and_come_out_again() {

@@ -4,10 +4,10 @@
 //! `manifest.sig` is text, one line a signer: `ed25519 <key id> <128 hex digits>`.
 
 use super::error::{BundleError, Result};
-use crate::base::{redact::Secret, text_file};
 use data_encoding::HEXLOWER;
 use ed25519_dalek::{Signature, Signer as _, SigningKey, VerifyingKey};
 use std::{fmt, str::FromStr};
+use watchkeep_base::{redact::Secret, text_file};
 
 /// Keys of our own releases. None has been made yet; the first release fills this in.
 const RELEASE_KEYS: &[&str] = &[];
@@ -230,8 +230,8 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("release.key.pub");
         let key = SecretKey::generate().unwrap().public();
-        for bytes in text_file::tests::saved(&format!("{key}\n")) {
-            crate::base::atomic_file::write(&path, &bytes, 0o600).unwrap();
+        for bytes in watchkeep_base::testing::as_windows_saves(&format!("{key}\n")) {
+            watchkeep_base::atomic_file::write(&path, &bytes, 0o600).unwrap();
             assert_eq!(PublicKey::from_text_or_file(path.to_str().unwrap()).unwrap(), key);
         }
     }

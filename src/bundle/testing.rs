@@ -4,15 +4,15 @@ use super::{
     manifest::{Arch, Install, Item, ItemKind, Manifest, Source, TreeBind},
     pack::{self, PackFile},
     sign::{SecretKey, Trust},
-    sum, wkb,
-    wkb::Bundle,
+    sum,
+    wkb::{self, Bundle},
 };
-use crate::base::atomic_file;
 use std::{
     collections::BTreeMap,
     fs::{self, File},
     path::{Path, PathBuf},
 };
+use watchkeep_base::atomic_file;
 
 /// Two items (`hello` 1.10.0 for this machine, `data` 1), unsigned and signed.
 pub(super) struct Sample {

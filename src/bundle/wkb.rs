@@ -253,7 +253,7 @@ fn expect(section: &Section, offset: u64, wanted: &[u8], what: &str) -> Result<(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::testing::{Sample, trusting};
+    use crate::testing::{Sample, trusting};
     use std::fs;
 
     /// Opens and reads all of it: what import does before anything is unpacked.

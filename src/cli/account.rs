@@ -6,13 +6,14 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use crate::{access::password, base::redact::Secret};
 use anyhow::{Context as _, anyhow};
 use clap::{Args, Subcommand};
 use reqwest::Method;
 use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
 use serde_json::{Value, json};
 use std::io::{BufRead as _, IsTerminal as _, Write as _};
+use watchkeep_access::password;
+use watchkeep_base::redact::Secret;
 
 /// Flags of `login`.
 #[derive(Debug, Args)]

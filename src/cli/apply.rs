@@ -6,7 +6,6 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use crate::base::text_file;
 use anyhow::Context as _;
 use clap::Args;
 use reqwest::Method;
@@ -15,6 +14,7 @@ use std::{
     io::Read as _,
     path::{Path, PathBuf},
 };
+use watchkeep_base::text_file;
 
 /// Flags of `apply`.
 #[derive(Debug, Args)]
@@ -226,7 +226,7 @@ fn read(file: &Path) -> Result<String, Stop> {
 }
 
 /// The files of a folder that hold documents, by name.
-pub(crate) fn documents_in(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
+pub fn documents_in(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in std::fs::read_dir(folder)? {
         let path = entry?.path();
@@ -242,8 +242,8 @@ pub(crate) fn documents_in(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::admission::document::parse_yaml;
     use serde_json::json;
+    use watchkeep_admission::document::parse_yaml;
 
     #[test]
     fn files_of_any_program_are_one_text() {
@@ -251,9 +251,9 @@ mod tests {
         let [one, two] = ["a.yaml", "b.yaml"].map(|name| dir.path().join(name));
         let text = "kind: project\nname: shop\nspec:\n  title: |\n    Für\n    alle\n";
         let expected = parse_yaml(&[text, text].join("\n---\n"));
-        for bytes in text_file::tests::saved(text) {
+        for bytes in watchkeep_base::testing::as_windows_saves(text) {
             for path in [&one, &two] {
-                crate::base::atomic_file::write(path, &bytes, 0o600).unwrap();
+                watchkeep_base::atomic_file::write(path, &bytes, 0o600).unwrap();
             }
             let Ok(read) = read_all(&[dir.path().to_owned()]) else { panic!("{bytes:?}") };
             assert_eq!(parse_yaml(&read), expected);

@@ -7,7 +7,6 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use crate::model::audit::{AuditFileHead, Walk, hex, parse_hex, parse_line};
 use anyhow::{Context as _, anyhow};
 use clap::{Args, Subcommand};
 use reqwest::Method;
@@ -19,6 +18,7 @@ use std::{
     path::{Path, PathBuf},
 };
 use tokio::io::AsyncWriteExt as _;
+use watchkeep_model::audit::{AuditFileHead, Walk, hex, parse_hex, parse_line};
 
 /// `watchkeep audit …`
 #[derive(Debug, Args)]

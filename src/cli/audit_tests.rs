@@ -1,5 +1,5 @@
 use super::*;
-use crate::model::audit::{End, GENESIS, line, link};
+use watchkeep_model::audit::{End, GENESIS, line, link};
 
 /// An export of five records, and what its head is.
 fn exported(dir: &Path) -> (PathBuf, Vec<String>, String) {
@@ -16,7 +16,7 @@ fn exported(dir: &Path) -> (PathBuf, Vec<String>, String) {
 
 fn verdict(path: &Path, lines: &[String], head: Option<&str>) -> Value {
     std::fs::File::create(path).unwrap();
-    crate::base::atomic_file::write(path, lines.join("\n").as_bytes(), 0o600).unwrap();
+    watchkeep_base::atomic_file::write(path, lines.join("\n").as_bytes(), 0o600).unwrap();
     verify_file(path, head).unwrap()
 }
 
@@ -47,7 +47,7 @@ fn what_is_no_export_or_no_head_is_said() {
     let (path, lines, _) = exported(dir.path());
     verdict(&path, &lines, None);
     assert!(matches!(verify_file(&path, Some("12")), Err(Stop::Usage(_))));
-    crate::base::atomic_file::write(&path, b"{}\n", 0o600).unwrap();
+    watchkeep_base::atomic_file::write(&path, b"{}\n", 0o600).unwrap();
     assert!(verify_file(&path, None).is_err());
     assert!(verify_file(&dir.path().join("none"), None).is_err());
 }

@@ -6,16 +6,14 @@ use super::{
     exit::{Exit, Outcome},
     output::{self, Format},
 };
-use crate::{
-    admission::{self, FieldError, Put, Request, document, rules},
-    model::{
-        UnixMs,
-        cluster::{ClusterMeta, DeclaredState},
-    },
-};
 use clap::Args;
 use serde_json::json;
 use std::{collections::BTreeMap, path::PathBuf};
+use watchkeep_admission::{self as admission, FieldError, Put, Request, document, rules};
+use watchkeep_model::{
+    UnixMs,
+    cluster::{ClusterMeta, DeclaredState},
+};
 
 /// Flags of `check`.
 #[derive(Debug, Args)]
@@ -33,7 +31,7 @@ pub(super) struct CheckArgs {
 }
 
 /// A cluster in which nothing is declared.
-pub(crate) fn nothing() -> DeclaredState {
+pub fn nothing() -> DeclaredState {
     let meta = ClusterMeta {
         cluster_id: String::new(),
         name: String::new(),

@@ -5,10 +5,10 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use crate::package::{self, Layout, complete};
 use clap::Args;
 use serde_json::json;
 use std::path::{Path, PathBuf};
+use watchkeep_package::{self as package, Layout, complete};
 
 /// Leads to the running program.
 const OWN: &str = "/proc/self/exe";
@@ -95,8 +95,8 @@ pub(super) fn complete(args: &CompleteArgs) -> Outcome {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::package::Content;
     use clap::Parser as _;
+    use watchkeep_package::Content;
 
     fn built() -> clap::Command {
         let mut command = super::super::command();

@@ -6,10 +6,10 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use crate::admission::parse_duration;
 use clap::{Args, Subcommand};
 use reqwest::Method;
 use serde_json::{Value, json};
+use watchkeep_admission::parse_duration;
 
 /// Flags of `members level`.
 #[derive(Debug, Args)]

@@ -6,9 +6,11 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use crate::{model::language::Language, pack, web::codes};
 use clap::Args;
 use serde_json::json;
+use watchkeep_model::language::Language;
+use watchkeep_pack as pack;
+use watchkeep_protocol::codes;
 
 /// One page in both languages; it begins with its title.
 pub(super) struct Page {

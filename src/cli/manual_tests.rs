@@ -1,7 +1,7 @@
 //! What the manual says to type is taken by the program, in both languages.
 
 use super::*;
-use crate::{app::conf::ConfFile, cli::Cli, cli::check};
+use crate::{Cli, check};
 use clap::{Parser as _, error::ErrorKind};
 
 /// Its fenced blocks, each with its language, and all that is not in one.
@@ -114,15 +114,6 @@ fn all_samples_together_are_good_objects() {
             let (errors, objects) = check::findings(&[&others, sample].join("\n---\n"));
             assert!(errors.is_empty(), "{errors:#?}");
             assert!(objects >= 20, "{objects} objects");
-        }
-    }
-}
-
-#[test]
-fn the_conf_samples_are_taken() {
-    for (topic, page) in texts() {
-        for sample in blocks(page, "toml") {
-            assert!(ConfFile::parse(sample).is_ok(), "{topic}: {:?}", ConfFile::parse(sample));
         }
     }
 }

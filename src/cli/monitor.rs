@@ -8,12 +8,12 @@ use super::{
     manual,
     output::{self, Format},
 };
-use crate::base::{redact::Secret, text_file};
 use anyhow::Context as _;
 use clap::Args;
 use reqwest::Method;
 use serde_json::{Map, Value, json};
 use std::{collections::BTreeMap, path::Path};
+use watchkeep_base::{redact::Secret, text_file};
 
 const PACKS: &str = "/api/v1/packs";
 
@@ -265,7 +265,7 @@ mod tests {
         assert!(refused(values(mysqld, &args)).contains("--secret-file password=FILE"));
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("password");
-        crate::base::atomic_file::write(&file, b" pass word \n", 0o600).unwrap();
+        watchkeep_base::atomic_file::write(&file, b" pass word \n", 0o600).unwrap();
         let given = |field: &str| MonitorArgs {
             secret_file: vec![format!("{field}={}", file.display())],
             ..MonitorArgs::default()

@@ -6,13 +6,13 @@ use super::{
     exit::{Exit, Outcome},
     output::{self, Format},
 };
-use crate::model::Kind;
 use clap::Args;
 use reqwest::Method;
 use serde_json::{Value, json};
+use watchkeep_model::Kind;
 
 fn kind(text: &str) -> Result<Kind, String> {
-    text.parse().map_err(|error: crate::model::kind::UnknownKind| error.to_string())
+    text.parse().map_err(|error: watchkeep_model::kind::UnknownKind| error.to_string())
 }
 
 /// Flags of `get`.

@@ -17,7 +17,7 @@ pub(crate) enum Format {
 ///
 /// # Errors
 /// Standard output is closed or full.
-pub(crate) fn line(text: &str) -> io::Result<()> {
+pub fn line(text: &str) -> io::Result<()> {
     let mut out = io::stdout().lock();
     out.write_all(text.as_bytes())?;
     if !text.ends_with('\n') {
@@ -43,7 +43,7 @@ pub(crate) fn yaml(value: &serde_json::Value) -> io::Result<String> {
 }
 
 /// Says something that is not the answer. A closed standard error is not our problem.
-pub(crate) fn talk(text: &str) {
+pub fn talk(text: &str) {
     let _ = writeln!(io::stderr(), "{text}");
 }
 

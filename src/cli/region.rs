@@ -6,10 +6,6 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use crate::{
-    base::{redact::Secret, text_file},
-    model::api_token,
-};
 use anyhow::{Context as _, anyhow};
 use clap::{Args, Subcommand};
 use reqwest::Method;
@@ -19,6 +15,8 @@ use std::{
     time::Duration,
 };
 use tokio::time::{Instant, sleep};
+use watchkeep_base::{redact::Secret, text_file};
+use watchkeep_model::api_token;
 
 const SEEN: &str = "/api/v1/observed/regions";
 const APPLY: &str = "/api/v1/apply";
@@ -229,18 +227,14 @@ fn table(regions: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        base::shutdown::Shutdown,
-        model::Kind,
-        web::{
-            socket,
-            tests::site::{Site, site},
-        },
-    };
+    use watchkeep_api::testing::site;
+    use watchkeep_base::shutdown::Shutdown;
+    use watchkeep_model::Kind;
+    use watchkeep_web::{socket, testing::site::Site};
 
     /// A client on the socket of a node in `dir`.
     fn client(site: &Site, dir: &Path) -> Client {
-        let path = socket::path_for(dir, client::own_uid());
+        let path = watchkeep_protocol::socket::path_for(dir, client::own_uid());
         let listening = socket::bind(&path, client::own_uid()).unwrap();
         tokio::spawn(socket::serve(listening, site.router.clone(), Shutdown::new()));
         Client::of_node(dir).unwrap()

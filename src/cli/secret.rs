@@ -7,12 +7,12 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output,
 };
-use crate::base::{redact::Secret, text_file};
 use anyhow::{Context as _, anyhow};
 use clap::{Args, Subcommand};
 use reqwest::Method;
 use serde_json::json;
 use std::path::PathBuf;
+use watchkeep_base::{redact::Secret, text_file};
 
 /// `watchkeep secret …`
 #[derive(Debug, Args)]
@@ -81,8 +81,8 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("password.txt");
         let args = SetArgs { name: "smtp".to_owned(), file: Some(path.clone()) };
-        for bytes in text_file::tests::saved(" pässword \n") {
-            crate::base::atomic_file::write(&path, &bytes, 0o600).unwrap();
+        for bytes in watchkeep_base::testing::as_windows_saves(" pässword \n") {
+            watchkeep_base::atomic_file::write(&path, &bytes, 0o600).unwrap();
             let Ok(value) = read(&args) else { panic!("{bytes:?}") };
             assert_eq!(value.expose(), " pässword ");
         }

@@ -6,9 +6,9 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output,
 };
-use crate::upgrade::probe::Said;
 use clap::{Args, Parser as _};
 use std::{ffi::OsString, iter};
+use watchkeep_upgrade::probe::Said;
 
 /// Flags of `self-check`.
 #[derive(Debug, Args)]
@@ -39,8 +39,9 @@ pub(super) fn run(args: SelfCheckArgs, programs: &Programs) -> Outcome {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{cli::up::UpArgs, upgrade::probe};
+    use crate::up::UpArgs;
     use clap::CommandFactory as _;
+    use watchkeep_upgrade::probe;
 
     fn programs() -> Programs {
         Programs {

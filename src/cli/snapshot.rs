@@ -6,7 +6,6 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use crate::base::{redact::Secret, sealed::Opener, text_file};
 use anyhow::{Context as _, anyhow};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use clap::{Args, Subcommand};
@@ -18,6 +17,7 @@ use std::{
     os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _},
     path::{Path, PathBuf},
 };
+use watchkeep_base::{redact::Secret, sealed::Opener, text_file};
 
 /// `watchkeep snapshot …`
 #[derive(Debug, Args)]
@@ -151,7 +151,7 @@ fn verify(file: &Path, passphrase: &Secret<String>) -> Result<u64, Stop> {
 fn put_in_place(partial: &Path, file: &Path) -> Result<(), Stop> {
     fs::rename(partial, file)?;
     let dir = file.parent().filter(|dir| !dir.as_os_str().is_empty());
-    crate::base::atomic_file::sync_dir(dir.unwrap_or(Path::new(".")))?;
+    watchkeep_base::atomic_file::sync_dir(dir.unwrap_or(Path::new(".")))?;
     Ok(())
 }
 

@@ -7,11 +7,12 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use crate::{admission::document, model::Kind};
 use clap::{Args, Subcommand};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::path::PathBuf;
+use watchkeep_admission::document;
+use watchkeep_model::Kind;
 
 /// Flags of `storage`.
 #[derive(Debug, Args)]

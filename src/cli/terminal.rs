@@ -1,17 +1,17 @@
 //! Questions to whoever sits in front of the terminal, whatever standard input is.
 
-use crate::base::redact::Secret;
 use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
 use std::{
     fs::File,
     io::{self, BufRead as _, BufReader, Write as _},
 };
+use watchkeep_base::redact::Secret;
 
 /// Reads a line without showing it.
 ///
 /// # Errors
 /// There is no terminal.
-pub(crate) fn ask_secret(prompt: &str) -> io::Result<Secret<String>> {
+pub fn ask_secret(prompt: &str) -> io::Result<Secret<String>> {
     let mut terminal = File::options().read(true).write(true).open("/dev/tty")?;
     terminal.write_all(prompt.as_bytes())?;
     let before = tcgetattr(&terminal)?;

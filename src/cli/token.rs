@@ -7,14 +7,12 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use crate::{
-    admission::parse_duration,
-    model::standing::{HOST_ROLE, NODE_ROLE},
-    peer::token::FormationToken,
-};
 use clap::{Args, Subcommand};
 use reqwest::Method;
 use serde_json::{Value, json};
+use watchkeep_admission::parse_duration;
+use watchkeep_model::standing::{HOST_ROLE, NODE_ROLE};
+use watchkeep_peer::token::FormationToken;
 
 /// Links of screens on a wall.
 const SCREENS: &str = "/api/v1/wall-links";

@@ -5,9 +5,9 @@
 //! twice. They are not declared objects, so that a release can mend them without asking whose version
 //! counts; whoever wants one otherwise declares a copy.
 
-use crate::model::language::Language;
 use serde_json::Value;
 use std::sync::LazyLock;
+use watchkeep_model::language::Language;
 
 const FILES: [(&str, &str); 5] = [
     ("machines", include_str!("../../assets/dashboards/machines.json")),

@@ -14,7 +14,6 @@ pub struct Classic {
 
 /// Why something becomes no dashboard.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum Refused {
     /// None of its fields is one of a dashboard.
     #[error("this is not a dashboard: it has neither `panels` nor a `title`")]

@@ -5,7 +5,6 @@
 //! is named by a word that stands anywhere in the dashboard. Where a variable makes the names of metrics,
 //! any may be meant.
 
-use crate::model::promql;
 use promql_parser::{
     label::MatchOp,
     parser::{AggregateExpr, Expr, VectorSelector},
@@ -13,6 +12,7 @@ use promql_parser::{
 };
 use serde_json::Value;
 use std::{collections::BTreeSet, convert::Infallible};
+use watchkeep_model::promql;
 
 /// The label that a metric's name is.
 const NAME: &str = "__name__";

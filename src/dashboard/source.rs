@@ -34,7 +34,7 @@ const OTHERS: [&str; 12] = [
 
 /// What a field `datasource` says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Source<'m> {
+pub(crate) enum Source<'m> {
     /// Prometheus, or nothing in particular.
     Prometheus,
     /// What the variable of this name says.

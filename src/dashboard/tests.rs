@@ -3,8 +3,6 @@
 mod built_in;
 mod chance;
 
-pub(crate) use chance::Chance;
-
 use super::{Refused, convert, panels, report};
 use serde_json::{Value, json};
 

@@ -1,9 +1,9 @@
 //! By what Grafana knows each declared dashboard. Links between dashboards name that; so one that a
 //! dashboard came with is kept.
 
-use crate::model::{Name, Resource};
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeMap;
+use watchkeep_model::{Name, Resource};
 
 /// Grafana takes no longer ones.
 const LONGEST: usize = 40;
@@ -52,11 +52,8 @@ fn of_name(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::{Kind, cluster::DeclaredState},
-        render::tests::fixture,
-    };
     use serde_json::json;
+    use watchkeep_model::{Kind, cluster::DeclaredState, fixture};
 
     fn of(dashboards: &[(&str, Option<&str>)]) -> Vec<(String, String)> {
         let mut state: DeclaredState = fixture::empty();

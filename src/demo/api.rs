@@ -1,9 +1,9 @@
 //! The few calls the demo makes to its own cluster, through the same API as everybody.
 
-use crate::base::http_client;
 use reqwest::header::{AUTHORIZATION, HeaderValue};
 use serde_json::{Value, json};
 use std::time::Duration;
+use watchkeep_base::http_client;
 
 /// Signed-in client of one node.
 #[derive(Debug, Clone)]
@@ -16,7 +16,6 @@ pub struct Api {
 
 /// Why a call failed.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ApiError {
     /// No answer.
     #[error("{url} does not answer")]

@@ -1,12 +1,12 @@
 //! Why the demo did not come up.
 
 use super::api::ApiError;
-use crate::{bundle::BundleError, supervise::SuperviseError};
 use std::{io, net::SocketAddr, path::PathBuf};
+use watchkeep_bundle::BundleError;
+use watchkeep_supervise::SuperviseError;
 
 /// Why the demo did not come up.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum DemoError {
     /// Files.
     #[error("cannot use {path}")]

@@ -51,8 +51,9 @@ impl Footprint {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{base::atomic_file, demo::plan};
+    use crate::plan;
     use std::net::Ipv4Addr;
+    use watchkeep_base::atomic_file;
 
     #[test]
     fn a_folder_that_was_there_keeps_what_is_not_the_demos() {

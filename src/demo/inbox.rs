@@ -9,10 +9,6 @@
 //! | `PUT /mode {status, delay_ms}` | makes it fail or slow; a message answered with an error is not kept |
 //! | `GET /` | the newest messages for a browser |
 
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::UnixMs,
-};
 use axum::{
     Json, Router,
     body::Bytes,
@@ -31,6 +27,8 @@ use std::{
     time::Duration,
 };
 use tokio::{net::TcpListener, sync::watch, task::JoinHandle};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::UnixMs;
 
 /// Kept messages; older ones go.
 const KEPT: usize = 10_000;

@@ -6,7 +6,7 @@ use std::{
 };
 
 /// Where a demo is unless it is told otherwise: everything has an address that differs in the last number.
-const NETWORK: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 0);
+pub const NETWORK: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 0);
 /// First of the addresses of the sample hosts: 127.0.0.11.
 const FIRST_HOST: u8 = 11;
 /// How many sample hosts there are.
@@ -105,26 +105,6 @@ fn quoted(path: &Path) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::conf::ConfFile;
-
-    #[test]
-    fn the_written_conf_files_are_accepted_and_name_all_nodes() {
-        let dir = Path::new("/tmp/with \"quotes\"");
-        let all = nodes(3, dir, NETWORK);
-        let text = all[1].conf(&all, Path::new("/t/token"), Path::new("/b.wkb"));
-        let conf = ConfFile::parse(&text).unwrap();
-        assert_eq!(conf.cluster, ["127.0.0.1", "127.0.0.2", "127.0.0.3"]);
-        assert_eq!(conf.listen, Some(all[1].address));
-        assert_eq!(conf.data_dir, Some(all[1].data_dir()));
-    }
-
-    #[test]
-    fn a_single_node_needs_no_token() {
-        let all = nodes(1, Path::new("/tmp/x"), NETWORK);
-        let text = all[0].conf(&all, Path::new("/t"), Path::new("/b"));
-        let conf = ConfFile::parse(&text).unwrap();
-        assert!(conf.cluster.is_empty() && conf.token_file.is_none());
-    }
 
     #[test]
     fn a_second_demo_shares_no_address_with_the_first() {

@@ -5,16 +5,14 @@ use super::{
     plan::{self, DemoNode},
     run,
 };
-use crate::{
-    bundle::Installed,
-    model::process::{Probe, ProcessSpec},
-};
 use std::{
     collections::BTreeMap,
     net::{Ipv4Addr, SocketAddr},
     path::{Path, PathBuf},
     time::Duration,
 };
+use watchkeep_bundle::Installed;
+use watchkeep_model::process::{Probe, ProcessSpec};
 
 /// The sample hosts: an exporter each, on an address of its own.
 pub(super) fn sample_hosts(

@@ -7,13 +7,11 @@ use super::{
     run::Demo,
     told::{self, Credentials},
 };
-use crate::{
-    base::{basic_auth, redact::Secret},
-    model::process::{LOGIN_FILE, LOGIN_USER},
-};
 use serde_json::Value;
 use std::{fs, time::Duration};
 use tokio::time::{Instant, sleep};
+use watchkeep_base::{basic_auth, redact::Secret};
+use watchkeep_model::process::{LOGIN_FILE, LOGIN_USER};
 
 /// How long the cluster may take to be there.
 const PATIENCE: Duration = Duration::from_secs(180);

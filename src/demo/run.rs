@@ -10,11 +10,6 @@ use super::{
     processes,
     told::{Programs, say},
 };
-use crate::{
-    base::{atomic_file, error_chain::ErrorChain, shutdown::Shutdown},
-    bundle::{Installed, Library, Trust},
-    supervise::{self, Supervisor},
-};
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 use std::{
@@ -22,6 +17,9 @@ use std::{
     net::{IpAddr, Ipv4Addr, SocketAddr},
     path::{Path, PathBuf},
 };
+use watchkeep_base::{atomic_file, error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_bundle::{Installed, Library, Trust};
+use watchkeep_supervise::{self as supervise, Supervisor};
 
 /// Where the inbox listens.
 pub const INBOX: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8480);
@@ -41,7 +39,7 @@ pub struct Options {
     /// Where the inbox listens: [`INBOX`].
     pub inbox: SocketAddr,
     /// A token made by `watchkeep token new --formation`.
-    pub formation_token: crate::base::redact::Secret<String>,
+    pub formation_token: watchkeep_base::redact::Secret<String>,
     /// This program.
     pub program: PathBuf,
 }
@@ -188,7 +186,7 @@ mod tests {
             bundle: bundle.clone(),
             network: Ipv4Addr::LOCALHOST,
             inbox: SocketAddr::new(INBOX.ip(), 0),
-            formation_token: crate::base::redact::Secret::new("unused".into()),
+            formation_token: watchkeep_base::redact::Secret::new("unused".into()),
             program: "/nowhere".into(),
         };
         let error = run(options, Shutdown::new()).await.unwrap_err();

@@ -4,8 +4,8 @@ use super::{
     error::DemoError,
     run::{self, Demo},
 };
-use crate::bundle::{catalog, manifest::ItemKind};
 use serde_json::{Value, json};
+use watchkeep_bundle::{catalog, manifest::ItemKind};
 
 /// Of the first account, and a token that was made with it.
 pub(super) struct Credentials {

@@ -5,7 +5,6 @@
 //! names none.
 
 use super::fetch::{Answer, Server};
-use crate::model::spec::Source;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use reqwest::Url;
 use serde::Deserialize;
@@ -15,6 +14,7 @@ use std::{
     time::Duration,
 };
 use tokio::time::sleep;
+use watchkeep_model::spec::Source;
 
 /// Services that are asked for at the same time.
 const AT_ONCE: usize = 8;

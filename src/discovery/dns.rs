@@ -1,12 +1,10 @@
 //! Records of names as a list in Prometheus' own form.
 
 use super::fetch::Answer;
-use crate::{
-    model::spec::{RecordType, Source},
-    peer::resolve,
-};
 use serde_json::json;
 use std::{collections::BTreeSet, net::IpAddr};
+use watchkeep_model::spec::{RecordType, Source};
+use watchkeep_peer::resolve;
 
 /// Looks all names of a source up.
 ///

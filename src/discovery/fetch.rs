@@ -1,15 +1,6 @@
 //! Asking over HTTP. A source's address is somebody's input: only what the notifier may reach is asked.
 
 use super::Puller;
-use crate::{
-    base::{
-        error_chain::{ErrorChain, find},
-        http_client,
-        redact::{Secret, scrub},
-    },
-    model::spec::{Source, SourceType},
-    notify::outgoing::{Guard, Refused},
-};
 use reqwest::{
     Client, ClientBuilder, RequestBuilder, Response, StatusCode, Url,
     header::{ACCEPT, AUTHORIZATION, HeaderName, HeaderValue},
@@ -17,6 +8,13 @@ use reqwest::{
 use serde_json::Value;
 use std::time::Duration;
 use tokio::time::timeout;
+use watchkeep_base::{
+    error_chain::{ErrorChain, find},
+    http_client,
+    redact::{Secret, scrub},
+};
+use watchkeep_egress::outgoing::{Guard, Refused};
+use watchkeep_model::spec::{Source, SourceType};
 
 /// Longest wait for a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);

@@ -5,24 +5,22 @@ use super::{
     refused::{Basis, Refused, why},
     writes::{DEADLINE, Failure, begin, write},
 };
-use crate::{
-    admission::{Admission, Expect, Put, Request},
-    base::shutdown::Shutdown,
-    model::{
-        Kind, Name, Resource, cluster::DeclaredState, host::Kept, language::Language,
-        name::NameError, spec::Host,
-    },
-    pack::{FieldKind, Found, Given, Monitored},
-    render,
-    store::{
-        Store,
-        command::{Change, Space},
-    },
-};
 use bytes::Bytes;
 use std::{
     collections::BTreeMap,
     time::{Duration, Instant},
+};
+use watchkeep_admission::{Admission, Expect, Put, Request};
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::{
+    Kind, Name, Resource, cluster::DeclaredState, host::Kept, language::Language, name::NameError,
+    spec::Host,
+};
+use watchkeep_pack::{FieldKind, Found, Given, Monitored};
+use watchkeep_render as render;
+use watchkeep_store::{
+    Store,
+    command::{Change, Space},
 };
 
 /// Between two looks.
@@ -64,7 +62,7 @@ impl Finder {
     }
 
     /// Monitors what is new.
-    pub(crate) async fn look(&self, refused: &mut Refused) -> Result<(), Failure> {
+    pub async fn look(&self, refused: &mut Refused) -> Result<(), Failure> {
         let settings = render::settings(&self.store.state())?;
         let language = settings.language.unwrap_or_default();
         let mut missing = Vec::new();

@@ -7,12 +7,10 @@ use super::{
     rows,
     writes::{Failure, write},
 };
-use crate::{
-    model::{Kind, Name, resource::Key},
-    store::{
-        Store, StoreError,
-        command::{Change, Precondition, Space},
-    },
+use watchkeep_model::{Kind, Name, resource::Key};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Precondition, Space},
 };
 
 /// Rows of one write.
@@ -49,14 +47,12 @@ async fn forget_one(store: &Store, name: &Name, most: usize) -> Result<(), Failu
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        admission::sync::{Known, Said},
-        discovery::rows::{Ask, Pull, known, learnt, prefix},
-        membership::command,
-        model::label::Labels,
-        store::testing::{PATIENCE, single},
-    };
+    use crate::rows::{Ask, Pull, known, learnt, prefix};
     use std::collections::BTreeMap;
+    use watchkeep_admission::sync::{Known, Said};
+    use watchkeep_membership::command;
+    use watchkeep_model::label::Labels;
+    use watchkeep_store::testing::{PATIENCE, single};
 
     #[tokio::test]
     async fn rows_go_with_their_source_and_stay_with_one_that_is_there_again() {

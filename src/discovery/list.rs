@@ -2,28 +2,25 @@
 //! import, so any encoding, separator and form will do.
 
 use super::fetch::Answer;
-use crate::{
-    admission::{
-        Expect, Put,
-        import::{self, FileKind, FileRead, Wishes},
-        steers_scrape,
-        sync::{Known, Said},
-    },
-    model::{
-        Kind, Name,
-        cluster::DeclaredState,
-        label::{Labels, is_label_name},
-        reference::references,
-        resource::{Declared, Key},
-        spec::{Source, SourceType, Target},
-    },
-    notify::{outgoing::Guard, written},
-};
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::{IpAddr, Ipv4Addr, SocketAddr},
+};
+use watchkeep_admission::{
+    Expect, Put, steers_scrape,
+    sync::{Known, Said},
+};
+use watchkeep_egress::{outgoing::Guard, written};
+use watchkeep_import::{self as import, FileKind, FileRead, Wishes};
+use watchkeep_model::{
+    Kind, Name,
+    cluster::DeclaredState,
+    label::{Labels, is_label_name},
+    reference::references,
+    resource::{Declared, Key},
+    spec::{Source, SourceType, Target},
 };
 
 /// The label of a target object that names its source.

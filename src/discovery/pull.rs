@@ -7,24 +7,22 @@ use super::{
     rows::{self, Ask, HELD, Held, Pull, UNREADABLE},
     writes::{DEADLINE, Failure, begin, write},
 };
-use crate::{
-    admission::{
-        Action, Request,
-        kept_fault::{self, KeptFault},
-        parse_duration,
-        sync::{Changes, changes, may_remove},
-    },
-    base::{clock::now_unix_ms, error_chain::ErrorChain},
-    model::{
-        Kind, Name, Revision, UnixMs,
-        resource::Key,
-        spec::{Source, SourceType},
-    },
-    notify::outgoing::Guard,
-    store::{StoreError, command::Change},
-};
 use std::{future::pending, sync::Arc, time::Duration};
 use tokio::time::sleep;
+use watchkeep_admission::{
+    Action, Request,
+    kept_fault::{self, KeptFault},
+    parse_duration,
+    sync::{Changes, changes, may_remove},
+};
+use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain};
+use watchkeep_egress::outgoing::Guard;
+use watchkeep_model::{
+    Kind, Name, Revision, UnixMs,
+    resource::Key,
+    spec::{Source, SourceType},
+};
+use watchkeep_store::{StoreError, command::Change};
 
 /// Until it is asked again after it gave no list, if that is sooner than usual.
 const AGAIN: Duration = Duration::from_secs(15);

@@ -2,22 +2,20 @@
 //! when what it depends on has changed, else less and less often.
 
 use super::writes::{Failure, write};
-use crate::{
-    admission::{
-        Outcome, Put,
-        kept_fault::{self, KeptFault},
-    },
-    base::{backoff::Backoff, clock::now_unix_ms},
-    model::{
-        Kind, Name, Resource, Revision, UnixMs, cluster::DeclaredState, reference::references,
-        resource::Key,
-    },
-    store::Store,
-};
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::{Duration, Instant},
 };
+use watchkeep_admission::{
+    Outcome, Put,
+    kept_fault::{self, KeptFault},
+};
+use watchkeep_base::{backoff::Backoff, clock::now_unix_ms};
+use watchkeep_model::{
+    Kind, Name, Resource, Revision, UnixMs, cluster::DeclaredState, reference::references,
+    resource::Key,
+};
+use watchkeep_store::Store;
 
 /// A service that was found and cannot be monitored.
 pub const REFUSED: &str = "WK-3043";
@@ -28,7 +26,7 @@ const TOLD: usize = 50;
 
 /// What was refused, by the row that would say that it was done. Known to the node that leads.
 #[derive(Debug, Default)]
-pub(crate) struct Refused(BTreeMap<String, Refusal>);
+pub struct Refused(BTreeMap<String, Refusal>);
 
 #[derive(Debug)]
 struct Refusal {

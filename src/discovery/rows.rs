@@ -1,17 +1,15 @@
 //! What is kept of sources besides what is declared: what each said last, how its last pull went, and
 //! pulls that somebody wants now.
 
-use crate::{
-    admission::sync::Known,
-    model::{Kind, Name, Revision, UnixMs},
-    store::{
-        Store, StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_admission::sync::Known;
+use watchkeep_model::{Kind, Name, Revision, UnixMs};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// A list that would take too much away.
 pub const HELD: &str = "WK-3033";
@@ -197,11 +195,9 @@ impl Ask {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        admission::sync::Said,
-        membership::command,
-        store::testing::{PATIENCE, single},
-    };
+    use watchkeep_admission::sync::Said;
+    use watchkeep_membership::command;
+    use watchkeep_store::testing::{PATIENCE, single};
 
     #[tokio::test]
     async fn each_source_is_known_by_its_own_rows_however_many_are_read_at_once() {

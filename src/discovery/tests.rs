@@ -5,15 +5,12 @@ use super::{
     fetch::Answer,
     list::{List, leads_inside, read},
 };
-use crate::{
-    admission::sync::{Changes, Known, Said, changes, may_remove},
-    model::{Kind, Name, cluster::DeclaredState, spec::Source},
-    notify::outgoing::Guard,
-    render::tests::fixture,
-};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use watchkeep_admission::sync::{Changes, Known, Said, changes, may_remove};
+use watchkeep_egress::outgoing::Guard;
+use watchkeep_model::{Kind, Name, cluster::DeclaredState, fixture, spec::Source};
 
 fn site() -> DeclaredState {
     let mut state = fixture::empty();

@@ -1,18 +1,16 @@
 //! What is written because of other systems: in the name of nobody, and by the leader alone.
 
-use crate::{
-    admission::Request,
-    base::{clock::now_unix_ms, unguessable},
-    model::{
-        UnixMs,
-        audit::{Note, Verb},
-    },
-    store::{
-        Store,
-        command::{Change, Command, Precondition},
-    },
-};
 use std::time::Duration;
+use watchkeep_admission::Request;
+use watchkeep_base::{clock::now_unix_ms, unguessable};
+use watchkeep_model::{
+    UnixMs,
+    audit::{Note, Verb},
+};
+use watchkeep_store::{
+    Store,
+    command::{Change, Command, Precondition},
+};
 
 /// For a write, and for a new leader to have applied everything.
 pub(super) const DEADLINE: Duration = Duration::from_secs(10);
@@ -20,7 +18,7 @@ pub(super) const DEADLINE: Duration = Duration::from_secs(10);
 const ACTOR: &str = "system";
 
 /// Why something waits for the next look.
-pub(super) type Failure = Box<dyn std::error::Error + Send + Sync>;
+pub(crate) type Failure = Box<dyn std::error::Error + Send + Sync>;
 
 /// A change of objects that is still to be filled in, and what the history says of it.
 pub(super) fn begin(why: String) -> (Request, Note) {

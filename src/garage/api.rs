@@ -1,16 +1,14 @@
 //! What we ask of Garage's administration API, version 2: one Garage answers for all.
 
-use crate::{
-    health::Cluster,
-    model::NodeId,
-    render::garage::{BUCKET, NAME},
-};
 use bytes::Bytes;
 use http::{HeaderValue, Method, Request, StatusCode, header::CONTENT_TYPE};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, time::Duration};
 use tokio::time::timeout;
+use watchkeep_model::NodeId;
+use watchkeep_peer::cluster::Cluster;
+use watchkeep_render::garage::{BUCKET, NAME};
 
 /// Making a layout takes seconds on a slow machine.
 const PATIENCE: Duration = Duration::from_secs(20);

@@ -6,14 +6,6 @@ use super::{
     keys::{AccessKey, access_key},
     plan,
 };
-use crate::{
-    base::shutdown::Shutdown,
-    health::Cluster,
-    model::{Kind, NodeId, cluster::DeclaredState, spec::SitePlace},
-    peer::data_key::DataKey,
-    render::{self, garage},
-    store::Store,
-};
 use futures_util::future::join_all;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -21,6 +13,11 @@ use std::{
     time::Duration,
 };
 use tokio::{sync::watch, time::sleep};
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, spec::SitePlace};
+use watchkeep_peer::{cluster::Cluster, data_key::DataKey};
+use watchkeep_render::{self as render, garage};
+use watchkeep_store::Store;
 
 /// Between two rounds while something is missing.
 const SOON: Duration = Duration::from_secs(2);

@@ -1,12 +1,10 @@
 //! What the Garages and their clients know and nobody else, made from the cluster's key: the same on every
 //! node, also on one that replaces another, and in no declared object.
 
-use crate::{
-    base::redact::Secret,
-    peer::data_key::DataKey,
-    render::garage::{KEY_FILE, RPC_SECRET_FILE},
-};
 use data_encoding::HEXLOWER;
+use watchkeep_base::redact::Secret;
+use watchkeep_peer::data_key::DataKey;
+use watchkeep_render::garage::{KEY_FILE, RPC_SECRET_FILE};
 
 /// A key of S3.
 pub struct AccessKey {

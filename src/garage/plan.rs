@@ -1,8 +1,8 @@
 //! Which Garage should hold how much, against who does. Pure.
 
 use super::api::{Change, Role};
-use crate::model::{NodeId, spec::SitePlace};
 use std::collections::BTreeMap;
+use watchkeep_model::{NodeId, spec::SitePlace};
 
 const GIB: u64 = 1 << 30;
 

@@ -1,38 +1,38 @@
 //! An alert, whoever knows of it.
 
-use crate::model::label::Labels;
 use std::collections::BTreeMap;
+use watchkeep_model::label::Labels;
 
 /// One alert.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct KnownAlert {
+pub struct KnownAlert {
     /// Alertmanager's fingerprint of its labels.
-    pub(crate) fingerprint: String,
+    pub fingerprint: String,
     /// The label `alertname`.
-    pub(crate) name: String,
+    pub name: String,
     /// `firing`, `silenced`, `inhibited`; `pending` for one only Prometheus knows of; `resolved`
     /// for one that is over, `inactive` where it was but pending.
-    pub(crate) state: String,
+    pub state: String,
     /// The label `severity`; may be empty.
-    pub(crate) severity: String,
+    pub severity: String,
     /// The label `project`; may be empty.
-    pub(crate) project: String,
+    pub project: String,
     /// All labels.
-    pub(crate) labels: Labels,
+    pub labels: Labels,
     /// Texts.
-    pub(crate) annotations: BTreeMap<String, String>,
+    pub annotations: BTreeMap<String, String>,
     /// RFC 3339.
-    pub(crate) starts_at: String,
+    pub starts_at: String,
     /// RFC 3339.
-    pub(crate) updated_at: String,
+    pub updated_at: String,
     /// Where the rule can be looked at, as Prometheus wrote it.
-    pub(crate) generator_url: String,
+    pub generator_url: String,
     /// Names of the receivers it is routed to.
-    pub(crate) receivers: Vec<String>,
+    pub receivers: Vec<String>,
     /// Ids of silences that hold it back.
-    pub(crate) silenced_by: Vec<String>,
+    pub silenced_by: Vec<String>,
     /// Fingerprints of alerts that hold it back.
-    pub(crate) inhibited_by: Vec<String>,
+    pub inhibited_by: Vec<String>,
 }
 
 impl KnownAlert {

@@ -7,55 +7,53 @@ use super::{
     declared::{Declared, Project},
     targets::{SeenTarget, SeenTargets},
 };
-use crate::{
-    model::{UnixMs, fingerprint::Fingerprint},
-    notify::tally::{Fate, Sums, Tally},
-    observe::rules::SeenRules,
-    scope::projects,
-};
 use std::collections::{BTreeMap, HashMap};
+use watchkeep_model::{UnixMs, fingerprint::Fingerprint};
+use watchkeep_notify::tally::{Fate, Sums, Tally};
+use watchkeep_observe::rules::SeenRules;
+use watchkeep_scope::projects;
 
 /// An alert may fire for so long before anybody must have been told: groups wait for others.
 const GRACE_MS: u64 = 120_000;
 /// A silence that ends within this time is about to.
 const ENDING_MS: u64 = 3_600_000;
 /// Days of which firings are counted.
-pub(crate) const DAYS: usize = 7;
+pub const DAYS: usize = 7;
 
 /// What was seen.
 #[derive(Clone, Copy)]
-pub(crate) struct Seen<'s> {
-    pub(crate) targets: &'s SeenTargets,
-    pub(crate) rules: &'s SeenRules,
+pub struct Seen<'s> {
+    pub targets: &'s SeenTargets,
+    pub rules: &'s SeenRules,
     /// Of all Alertmanagers that answered; empty also when none did.
-    pub(crate) alerts: &'s [KnownAlert],
-    pub(crate) tally: &'s Tally,
+    pub alerts: &'s [KnownAlert],
+    pub tally: &'s Tally,
     /// Firings by rule group and day, today last.
-    pub(crate) daily: &'s BTreeMap<String, Vec<u64>>,
-    pub(crate) now: UnixMs,
+    pub daily: &'s BTreeMap<String, Vec<u64>>,
+    pub now: UnixMs,
 }
 
 /// What is seen of one project; in the order of [`Declared::projects`].
 #[derive(Debug, Clone, PartialEq, Default)]
-pub(crate) struct Counts {
-    pub(crate) targets: TargetCounts,
+pub struct Counts {
+    pub targets: TargetCounts,
     /// As somebody counts them who may see this project alone: what carries the label of another
     /// one is not there.
-    pub(crate) own_targets: TargetCounts,
-    pub(crate) alerts: AlertCounts,
-    pub(crate) critical_since: Option<String>,
+    pub own_targets: TargetCounts,
+    pub alerts: AlertCounts,
+    pub critical_since: Option<String>,
     /// The oldest first.
-    pub(crate) untold: Vec<Untold>,
-    pub(crate) silences: SilenceCounts,
-    pub(crate) own_silences: SilenceCounts,
-    pub(crate) rules: RuleCounts,
-    pub(crate) notifications: Sums,
-    pub(crate) fired: Vec<u64>,
+    pub untold: Vec<Untold>,
+    pub silences: SilenceCounts,
+    pub own_silences: SilenceCounts,
+    pub rules: RuleCounts,
+    pub notifications: Sums,
+    pub fired: Vec<u64>,
 }
 
 /// Counts for every project, and the alerts of none. `told_before`: whether somebody was told of
 /// an alert that has been firing since before notifications were counted.
-pub(crate) fn count(
+pub fn count(
     declared: &Declared,
     seen: Seen<'_>,
     told_before: &dyn Fn(Fingerprint) -> bool,
@@ -171,16 +169,16 @@ fn add(
 
 /// A critical alert that fires, is neither silenced nor inhibited, and that nobody was notified of.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Untold {
+pub struct Untold {
     /// Alertmanager's.
-    pub(crate) fingerprint: String,
+    pub fingerprint: String,
     /// The label `alertname`.
-    pub(crate) name: String,
-    pub(crate) project: String,
+    pub name: String,
+    pub project: String,
     /// RFC 3339: since when it fires.
-    pub(crate) since: String,
+    pub since: String,
     /// `failed`: it was tried in vain; `nobody`: there is no notification about it.
-    pub(crate) how: &'static str,
+    pub how: &'static str,
 }
 
 impl std::ops::AddAssign for AlertCounts {

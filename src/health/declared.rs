@@ -2,54 +2,52 @@
 //! watch, and which silences name it. Pure.
 
 use super::receivers::receivers;
-use crate::{
-    model::{
-        Kind, UnixMs,
-        cluster::DeclaredState,
-        label::{DIMENSIONS, Labels},
-        spec,
-    },
-    scope::{Projects, declared::lies_within},
-    silence::{
-        Wanted,
-        wanted::{all_hold, prepare},
-    },
-};
 use std::collections::{BTreeMap, HashMap};
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    label::{DIMENSIONS, Labels},
+    spec,
+};
+use watchkeep_scope::{Projects, declared::lies_within};
+use watchkeep_silence::{
+    Wanted,
+    wanted::{all_hold, prepare},
+};
 
 /// Something with a title.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Named {
-    pub(crate) name: String,
+pub struct Named {
+    pub name: String,
     /// For people; may be empty.
-    pub(crate) title: String,
+    pub title: String,
 }
 
 /// One project as declared.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub(crate) struct Project {
-    pub(crate) name: String,
-    pub(crate) title: String,
-    pub(crate) department: Option<Named>,
-    pub(crate) owner: Option<Named>,
-    pub(crate) team: Option<Named>,
+pub struct Project {
+    pub name: String,
+    pub title: String,
+    pub department: Option<Named>,
+    pub owner: Option<Named>,
+    pub team: Option<Named>,
     /// Its dimension labels.
-    pub(crate) labels: Labels,
-    pub(crate) targets: Vec<Target>,
+    pub labels: Labels,
+    pub targets: Vec<Target>,
     pub(crate) groups: Vec<Group>,
     /// Silences that name it or one of its dimensions.
-    pub(crate) silences: Vec<Silence>,
+    pub silences: Vec<Silence>,
     /// Alerting rules of whose alerts nobody is told.
     pub(crate) rules_untold: usize,
 }
 
 /// One declared target.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Target {
-    pub(crate) job: String,
-    pub(crate) addresses: Vec<String>,
+pub struct Target {
+    pub job: String,
+    pub addresses: Vec<String>,
     /// Its own labels.
-    pub(crate) labels: Labels,
+    pub labels: Labels,
 }
 
 /// One declared rule group.
@@ -62,25 +60,25 @@ pub(crate) struct Group {
 
 /// When a silence holds.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct Silence {
-    pub(crate) starts: UnixMs,
-    pub(crate) ends: UnixMs,
+pub struct Silence {
+    pub starts: UnixMs,
+    pub ends: UnixMs,
     /// It is the project's alone: also who may see nothing else sees it.
-    pub(crate) own: bool,
+    pub own: bool,
 }
 
 /// Everything declared that the overview needs.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub(crate) struct Declared {
+pub struct Declared {
     /// By name.
-    pub(crate) projects: Vec<Project>,
+    pub projects: Vec<Project>,
     /// Owner of each department that names one.
-    pub(crate) heads: BTreeMap<String, Named>,
+    pub heads: BTreeMap<String, Named>,
 }
 
 impl Declared {
     /// Reads a state. What cannot be read is left out: admission lets none in.
-    pub(crate) fn of(state: &DeclaredState) -> Self {
+    pub fn of(state: &DeclaredState) -> Self {
         let mut projects: Vec<Project> = state
             .of(Kind::Project)
             .filter_map(|object| {

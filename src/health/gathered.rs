@@ -5,7 +5,6 @@ use super::{
     replica::{self, Unanswered},
     replicas::Replicas,
 };
-use crate::model::{NodeId, heartbeat, label::Labels};
 use futures_util::{StreamExt as _, stream::FuturesUnordered};
 use serde::Deserialize;
 use std::{
@@ -13,6 +12,7 @@ use std::{
     time::Duration,
 };
 use tokio::time::{Instant, timeout_at};
+use watchkeep_model::{NodeId, heartbeat, label::Labels};
 
 /// So long the first answer may take: ten thousand alerts are megabytes.
 const PATIENCE: Duration = Duration::from_secs(15);
@@ -25,9 +25,7 @@ const A_LITTLE: Duration = Duration::from_millis(500);
 ///
 /// # Errors
 /// None answers.
-pub(crate) async fn gather(
-    replicas: &Replicas,
-) -> Result<(Vec<KnownAlert>, Vec<NodeId>), Unanswered> {
+pub async fn gather(replicas: &Replicas) -> Result<(Vec<KnownAlert>, Vec<NodeId>), Unanswered> {
     let nodes = replica::candidates(replicas, "alertmanager");
     let began = Instant::now();
     let mut asked: FuturesUnordered<_> = nodes.iter().map(|node| ask(replicas, *node)).collect();

@@ -10,7 +10,7 @@ use serde::Serialize;
 /// From well to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum State {
+pub enum State {
     /// Everything answers and nothing fires.
     Ok,
     /// Nobody can say: no data, or nothing is watched.
@@ -23,10 +23,10 @@ pub(crate) enum State {
 
 impl State {
     /// From worst on.
-    pub(crate) const ALL: [Self; 4] = [Self::Critical, Self::Warning, Self::Unknown, Self::Ok];
+    pub const ALL: [Self; 4] = [Self::Critical, Self::Warning, Self::Unknown, Self::Ok];
 
     /// As in JSON.
-    pub(crate) const fn as_str(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Ok => "ok",
             Self::Unknown => "unknown",
@@ -38,7 +38,7 @@ impl State {
 
 /// One reason for a state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Reason {
+pub enum Reason {
     /// Critical alerts fire.
     CriticalFiring,
     /// All targets are down.
@@ -61,26 +61,26 @@ pub(crate) enum Reason {
 
 /// Why a project is in its state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Finding {
-    pub(crate) reason: Reason,
+pub struct Finding {
+    pub reason: Reason,
     /// How many alerts, targets or rules; 0 where there is nothing to count.
-    pub(crate) count: usize,
+    pub count: usize,
 }
 
 /// What is known of a project.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Known {
-    pub(crate) targets: TargetCounts,
-    pub(crate) alerts: AlertCounts,
-    pub(crate) rules: RuleCounts,
+pub struct Known {
+    pub targets: TargetCounts,
+    pub alerts: AlertCounts,
+    pub rules: RuleCounts,
     /// Some Prometheus answered.
-    pub(crate) prometheus: bool,
+    pub prometheus: bool,
     /// Some Alertmanager answered.
-    pub(crate) alertmanager: bool,
+    pub alertmanager: bool,
 }
 
 /// The state and the reasons for it, the worst first; none when all is well.
-pub(crate) fn judge(known: Known) -> (State, Vec<Finding>) {
+pub fn judge(known: Known) -> (State, Vec<Finding>) {
     let Known { targets, alerts, rules, prometheus, alertmanager } = known;
     let watched = targets.total() + rules.total > 0;
     let all_down = targets.down > 0 && targets.down == targets.total();

@@ -1,20 +1,18 @@
 //! Alerts whose condition holds, not for long enough yet: only Prometheus knows of them.
 
 use super::{alert::KnownAlert, now, replicas::Replicas};
-use crate::{
-    model::cluster::DeclaredState,
-    observe::rules::{
-        State,
-        seen::{self, ExternalLabels},
-    },
-};
 use std::{collections::HashSet, time::Duration};
+use watchkeep_model::cluster::DeclaredState;
+use watchkeep_observe::rules::{
+    State,
+    seen::{self, ExternalLabels},
+};
 
 /// A Prometheus that takes longer is left out.
 const PATIENCE: Duration = Duration::from_secs(2);
 
 /// All pending alerts; none when no Prometheus answers.
-pub(crate) async fn pending(replicas: &Replicas, state: &DeclaredState) -> Vec<KnownAlert> {
+pub async fn pending(replicas: &Replicas, state: &DeclaredState) -> Vec<KnownAlert> {
     let external = ExternalLabels::of(state);
     let (seen, _) = seen::alerts(replicas, &external, PATIENCE).await;
     let pending = seen.into_iter().filter(|(_, alert)| alert.state == State::Pending);
@@ -31,7 +29,7 @@ pub(crate) async fn pending(replicas: &Replicas, state: &DeclaredState) -> Vec<K
 }
 
 /// Adds those that Alertmanager does not know: one it still holds as firing is not yet resolved.
-pub(crate) fn add(alerts: &mut Vec<KnownAlert>, pending: Vec<KnownAlert>) {
+pub fn add(alerts: &mut Vec<KnownAlert>, pending: Vec<KnownAlert>) {
     let known: HashSet<String> = alerts.iter().map(|alert| alert.fingerprint.clone()).collect();
     alerts.extend(pending.into_iter().filter(|alert| !known.contains(&alert.fingerprint)));
 }

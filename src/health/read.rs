@@ -17,12 +17,6 @@ use super::{
     Replicas,
     replica::{self, unbroken::not_before_formation},
 };
-use crate::{
-    model::{UnixMs, shard::Shard},
-    observe::prometheus::Replica,
-    render::{OWN_JOB, entry},
-    store::Store,
-};
 use bytes::Bytes;
 use http::{
     HeaderValue, Method, Request, Response, StatusCode,
@@ -30,6 +24,10 @@ use http::{
 };
 use joined::{Format, Joined};
 use spans::Span;
+use watchkeep_model::{UnixMs, shard::Shard};
+use watchkeep_observe::prometheus::Replica;
+use watchkeep_render::{OWN_JOB, entry};
+use watchkeep_store::Store;
 
 /// Questions are matchers and two moments.
 const LONGEST: usize = 1 << 20;
@@ -185,7 +183,7 @@ fn passed_on(answer: Response<Bytes>) -> Response<Bytes> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::NodeId;
+    use watchkeep_model::NodeId;
 
     #[test]
     fn a_replica_that_has_run_all_the_while_is_asked_first_and_one_that_is_away_last() {

@@ -1,13 +1,11 @@
 //! Who is told of a rule's alerts, as far as its own labels say.
 
-use crate::{
-    model::{Kind, cluster::DeclaredState, spec},
-    render::routing::{self, Matching},
-};
+use watchkeep_model::{Kind, cluster::DeclaredState, spec};
+use watchkeep_render::routing::{self, Matching};
 
 /// For each rule (group, place in it) the titles of the receivers, comma-separated; empty =
 /// nobody; none for a rule without alerts.
-pub(crate) fn receivers<'r>(
+pub fn receivers<'r>(
     state: &DeclaredState,
     rules: impl Iterator<Item = (&'r str, usize)>,
 ) -> Vec<Option<String>> {

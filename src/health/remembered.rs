@@ -2,12 +2,10 @@
 //! it: by the notifier where somebody was told, else by the history of alert states.
 
 use super::alert::KnownAlert;
-use crate::{
-    model::fingerprint::Fingerprint,
-    notify::book::Episode,
-    observe::rules::{AlertLog, Filter, State, Transition},
-    store::StoreError,
-};
+use watchkeep_model::fingerprint::Fingerprint;
+use watchkeep_notify::book::Episode;
+use watchkeep_observe::rules::{AlertLog, Filter, State, Transition};
+use watchkeep_store::StoreError;
 
 /// Changes of state of a single alert.
 const STATES: usize = 100;
@@ -16,17 +14,14 @@ const STATES: usize = 100;
 ///
 /// # Errors
 /// The store cannot be read.
-pub(crate) fn states(
-    log: &AlertLog,
-    fingerprint: Fingerprint,
-) -> Result<Vec<Transition>, StoreError> {
+pub fn states(log: &AlertLog, fingerprint: Fingerprint) -> Result<Vec<Transition>, StoreError> {
     let filter = Filter { fingerprint: Some(fingerprint), ..Filter::default() };
     let (entries, _) = log.page(&filter, None, STATES)?;
     Ok(entries.into_iter().rev().map(|entry| entry.transition).collect())
 }
 
 /// The alert as last heard of; `states` is oldest first.
-pub(crate) fn alert(episodes: &[Episode], states: &[Transition]) -> Option<KnownAlert> {
+pub fn alert(episodes: &[Episode], states: &[Transition]) -> Option<KnownAlert> {
     let Some(episode) = episodes.first() else { return states.last().map(of_transition) };
     let (told, heard) =
         (of_episode(episode), episode.span.ends_at.unwrap_or(episode.span.starts_at));

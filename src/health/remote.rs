@@ -3,17 +3,16 @@
 
 mod meaning;
 
-pub(crate) use meaning::Meaning;
+pub use meaning::Meaning;
 
-use super::{cluster::Cluster, replicas::Replicas};
-use crate::{
-    model::{Kind, NodeId, cluster::DeclaredState, label::Labels, shard::Shard},
-    observe::prometheus::{self, Question},
-    render::Placement,
-};
+use super::replicas::Replicas;
 use futures_util::{StreamExt as _, future::join_all};
 use serde::Deserialize;
 use std::{collections::BTreeMap, time::Duration};
+use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, label::Labels, shard::Shard};
+use watchkeep_observe::prometheus::{self, Question};
+use watchkeep_peer::cluster::Cluster;
+use watchkeep_render::Placement;
 
 const PENDING: &str = "prometheus_remote_storage_samples_pending";
 const SENT: &str = "prometheus_remote_storage_queue_highest_sent_timestamp_seconds";
@@ -38,7 +37,7 @@ const WORDS: usize = 500;
 
 /// How one Prometheus does with sending to a storage.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum State {
+pub enum State {
     /// Everything has arrived.
     Current,
     /// Samples wait; none is lost.
@@ -51,27 +50,27 @@ pub(crate) enum State {
 
 /// One Prometheus that sends to a storage.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Sender {
-    pub(crate) node: NodeId,
-    pub(crate) shard: Shard,
-    pub(crate) state: State,
+pub struct Sender {
+    pub node: NodeId,
+    pub shard: Shard,
+    pub state: State,
     /// None while nothing has arrived since it started.
-    pub(crate) behind_seconds: Option<u64>,
+    pub behind_seconds: Option<u64>,
     /// Samples in its queue; what waits behind that is not counted.
-    pub(crate) pending: u64,
+    pub pending: u64,
     /// Samples that the storage refused within the last hour.
-    pub(crate) failed: u64,
+    pub failed: u64,
     /// Samples that were given up otherwise.
-    pub(crate) dropped: u64,
-    pub(crate) error: Option<LastError>,
+    pub dropped: u64,
+    pub error: Option<LastError>,
 }
 
 /// The last thing that went wrong, in Prometheus' words.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct LastError {
+pub struct LastError {
     /// As in the log: RFC 3339.
-    pub(crate) at: String,
-    pub(crate) words: String,
+    pub at: String,
+    pub words: String,
 }
 
 #[derive(Deserialize)]
@@ -86,7 +85,7 @@ struct Sample {
 }
 
 /// All storages by name, each with every Prometheus that sends there. Errors are looked for `with_words` alone.
-pub(crate) async fn see(
+pub async fn see(
     replicas: &Replicas,
     state: &DeclaredState,
     with_words: bool,
@@ -241,8 +240,8 @@ fn last_error(log: &str, storage: &str) -> Option<LastError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::tests::fixture;
     use serde_json::json;
+    use watchkeep_model::fixture;
 
     fn samples(all: serde_json::Value) -> Vec<Sample> {
         serde_json::from_value(all).unwrap()

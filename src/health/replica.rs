@@ -4,19 +4,20 @@ mod federated;
 mod joined;
 mod query;
 mod sharded;
-pub(in crate::health) mod unbroken;
+pub(crate) mod unbroken;
 
-use super::{cluster::ReachError, replicas::Replicas};
-use crate::model::{NodeId, cluster::DeclaredState, observed::ProcessState, shard::Shard};
+use super::replicas::Replicas;
 use bytes::Bytes;
 use futures_util::future::join_all;
 use http::{Request, Response, StatusCode};
 use std::time::Duration;
 use tokio::time::timeout;
+use watchkeep_model::{NodeId, cluster::DeclaredState, observed::ProcessState, shard::Shard};
+use watchkeep_peer::cluster::ReachError;
 
 /// Why a question has no answer.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Unanswered {
+pub enum Unanswered {
     /// No instance that could answer does.
     #[error("{0}")]
     Silent(String),
@@ -27,7 +28,7 @@ pub(crate) enum Unanswered {
 
 /// Nodes whose instance of `component` is ready, the own one first; where none says so, all
 /// that have one, since a status may be older than the truth.
-pub(crate) fn candidates(replicas: &Replicas, component: &str) -> Vec<NodeId> {
+pub fn candidates(replicas: &Replicas, component: &str) -> Vec<NodeId> {
     sorted(replicas, component).into_iter().map(|(.., id)| id).collect()
 }
 
@@ -59,7 +60,7 @@ fn sorted(replicas: &Replicas, component: &str) -> Vec<(bool, bool, u64, NodeId)
 ///
 /// # Errors
 /// None answered.
-pub(crate) async fn ask(
+pub async fn ask(
     replicas: &Replicas,
     state: &DeclaredState,
     component: &str,
@@ -135,7 +136,7 @@ pub(crate) fn copy(request: &Request<Bytes>) -> Request<Bytes> {
 }
 
 /// A GET on a path of a component.
-pub(crate) fn get(path: &str) -> Request<Bytes> {
+pub fn get(path: &str) -> Request<Bytes> {
     let mut request = Request::new(Bytes::new());
     if let Ok(uri) = path.parse() {
         *request.uri_mut() = uri;

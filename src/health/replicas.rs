@@ -1,16 +1,15 @@
 //! The instances of the programs as seen from one node, and the Prometheus replicas among them as
 //! `observe` asks them: through the cluster's forwarder.
 
-use super::{cluster::Cluster, replica};
-use crate::{
-    model::{NodeId, observed::ProcessState, shard::Shard},
-    observe::prometheus::{Prometheus, Question, Replica},
-    render::{entry, thanos},
-};
+use super::replica;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{HeaderValue, Method, header};
 use std::sync::Arc;
+use watchkeep_model::{NodeId, observed::ProcessState, shard::Shard};
+use watchkeep_observe::prometheus::{Prometheus, Question, Replica};
+use watchkeep_peer::cluster::Cluster;
+use watchkeep_render::{entry, thanos};
 
 /// A node not heard of for so long may have lost its Prometheus since.
 const RECENT_MS: u64 = 10_000;

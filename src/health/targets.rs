@@ -1,10 +1,6 @@
 //! What Prometheus sees of the targets.
 
 use super::{now, replica, replicas::Replicas};
-use crate::{
-    model::{Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels},
-    render::job_of_pool,
-};
 use bytes::Bytes;
 use flate2::read::GzDecoder;
 use http::{
@@ -13,18 +9,20 @@ use http::{
 };
 use serde::Deserialize;
 use std::{collections::HashMap, io::BufReader, time::Duration};
+use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels};
+use watchkeep_render::job_of_pool;
 
 /// A Prometheus that takes longer is left out.
 const PATIENCE: Duration = Duration::from_secs(5);
 
 /// What Prometheus says of one address.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub(crate) struct SeenTarget {
-    pub(crate) health: String,
-    pub(crate) labels: Labels,
-    pub(crate) last_scrape: Option<String>,
-    pub(crate) scrape_ms: Option<f64>,
-    pub(crate) error: Option<String>,
+pub struct SeenTarget {
+    pub health: String,
+    pub labels: Labels,
+    pub last_scrape: Option<String>,
+    pub scrape_ms: Option<f64>,
+    pub error: Option<String>,
 }
 
 /// By job, then by address.
@@ -32,18 +30,18 @@ type ByAddress = HashMap<String, HashMap<String, Vec<SeenTarget>>>;
 
 /// All that is seen, by job and address.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct SeenTargets {
+pub struct SeenTargets {
     /// By job and address; several where targets differ in their labels alone.
     by_address: ByAddress,
     /// When Prometheus answered; none when none did.
-    pub(crate) as_of: Option<UnixMs>,
+    pub as_of: Option<UnixMs>,
     /// Whose Prometheus it was, of several shards that of the first.
-    pub(crate) replica: Option<NodeId>,
+    pub replica: Option<NodeId>,
 }
 
 impl SeenTargets {
     /// What Prometheus says of an address of a job whose series carry the `declared` labels.
-    pub(crate) fn find(
+    pub fn find(
         &self,
         job: &str,
         address: &str,
@@ -92,7 +90,7 @@ impl SeenTargets {
 }
 
 /// Asks a Prometheus of each shard; nothing is seen of targets whose shard does not answer.
-pub(crate) async fn see(replicas: &Replicas, state: &DeclaredState) -> SeenTargets {
+pub async fn see(replicas: &Replicas, state: &DeclaredState) -> SeenTargets {
     let mut request = replica::get("/api/v1/targets?state=active");
     // Those of 100,000 targets are longer than an answer may be, unless they are packed.
     request.headers_mut().insert(ACCEPT_ENCODING, HeaderValue::from_static("gzip"));
@@ -102,7 +100,7 @@ pub(crate) async fn see(replicas: &Replicas, state: &DeclaredState) -> SeenTarge
 }
 
 /// How much longer all targets take than those of a small site, about.
-pub(crate) fn longer(state: &DeclaredState) -> Duration {
+pub fn longer(state: &DeclaredState) -> Duration {
     Duration::from_secs(state.of(Kind::Target).count() as u64 / 10_000)
 }
 

@@ -4,17 +4,15 @@
 //! No setting says the topology: it is what the settings, the nodes and the programs amount to, so it can
 //! never differ from them.
 
-use crate::{
-    model::{
-        Kind,
-        cluster::DeclaredState,
-        shard::{MOST, Shard},
-        spec::Settings,
-    },
-    render,
-};
 use serde::Serialize;
 use serde_json::{Value, json};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    shard::{MOST, Shard},
+    spec::Settings,
+};
+use watchkeep_render as render;
 
 /// So many nodes do without one and still agree.
 const NODES: usize = 3;
@@ -22,7 +20,7 @@ const NODES: usize = 3;
 /// A stage of the road, each with what those before it have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Topology {
+pub enum Topology {
     /// One Prometheus.
     Single,
     /// Alerts reach people.
@@ -40,7 +38,7 @@ pub(crate) enum Topology {
 /// What a step waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Needs {
+pub enum Needs {
     /// Somebody who is notified.
     Receiver,
     /// Further machines.
@@ -57,24 +55,24 @@ pub(crate) enum Needs {
 
 /// One stage, as seen from where the cluster is.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Stage {
+pub struct Stage {
     /// Which.
-    pub(crate) topology: Topology,
+    pub topology: Topology,
     /// What is not there yet.
-    pub(crate) needs: Vec<Needs>,
+    pub needs: Vec<Needs>,
     /// The settings that lead there from now; `None` = something else is missing first, it is not a matter
     /// of settings, or they are so.
-    pub(crate) settings: Option<Value>,
+    pub settings: Option<Value>,
 }
 
 impl Topology {
     /// All of them, in the order of the road.
-    pub(crate) const ALL: [Self; 6] =
+    pub const ALL: [Self; 6] =
         [Self::Single, Self::Alerting, Self::Ha, Self::Sharded, Self::Federated, Self::Distributed];
 
     /// Where a cluster is: the furthest stage that it has something of.
     #[must_use]
-    pub(crate) fn of(state: &DeclaredState) -> Self {
+    pub fn of(state: &DeclaredState) -> Self {
         if render::thanos::has_storage(state) {
             Self::Distributed
         } else if has_regions(state) {
@@ -92,7 +90,7 @@ impl Topology {
 
     /// What it brings, in a sentence.
     #[must_use]
-    pub(crate) const fn brings(self) -> &'static str {
+    pub const fn brings(self) -> &'static str {
         match self {
             Self::Single => "Graphs and rules on one machine.",
             Self::Alerting => "Alerts reach people, with a receipt for each message.",
@@ -109,7 +107,7 @@ impl Topology {
 
     /// What it costs, in a sentence.
     #[must_use]
-    pub(crate) const fn costs(self) -> &'static str {
+    pub const fn costs(self) -> &'static str {
         match self {
             Self::Single => "One machine.",
             Self::Alerting => "A receiver with a channel.",
@@ -125,7 +123,7 @@ impl Topology {
 
 /// All stages. `has_thanos`: a bundle brought it.
 #[must_use]
-pub(crate) fn road(state: &DeclaredState, has_thanos: bool) -> Vec<Stage> {
+pub fn road(state: &DeclaredState, has_thanos: bool) -> Vec<Stage> {
     let stage = |topology| {
         let needs = needs(topology, state, has_thanos);
         let settings = needs.is_empty().then(|| settings(topology, state)).flatten();
@@ -186,7 +184,7 @@ fn settings(topology: Topology, state: &DeclaredState) -> Option<Value> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::tests::fixture::{cluster, put};
+    use watchkeep_model::fixture::{cluster, put};
 
     fn stage(state: &DeclaredState, topology: Topology) -> Stage {
         road(state, true).into_iter().find(|stage| stage.topology == topology).unwrap()

@@ -10,71 +10,69 @@
 
 mod step;
 
-pub(crate) use step::{Step, Verdict};
+pub use step::{Step, Verdict};
 
-use crate::{
-    model::{
-        Kind, Resource, UnixMs,
-        cluster::DeclaredState,
-        fingerprint::Fingerprint,
-        label::Labels,
-        matcher::{Matcher, MatcherError, all_hold},
-        spec::{Inhibition, RuleGroup},
-    },
-    notify::{
-        book::Episode,
-        care::Done,
-        delivery::{About, Class},
-        receipt::{Receipt, State as Sent},
-    },
-    observe::rules::{State, Transition},
-    render::routing::{self, Told},
-};
 use std::collections::{BTreeMap, HashSet};
+use watchkeep_channel::{message::About, outcome::Class};
+use watchkeep_model::{
+    Kind, Resource, UnixMs,
+    cluster::DeclaredState,
+    fingerprint::Fingerprint,
+    label::Labels,
+    matcher::{Matcher, MatcherError, all_hold},
+    spec::{Inhibition, RuleGroup},
+};
+use watchkeep_notify::{
+    book::Episode,
+    care::Done,
+    receipt::{Receipt, State as Sent},
+};
+use watchkeep_observe::rules::{State, Transition};
+use watchkeep_render::routing::{self, Told};
 
 /// Receipts are kept so long, and so are changes of alert states.
-pub(crate) const KEPT_MS: u64 = 30 * 86_400_000;
+pub const KEPT_MS: u64 = 30 * 86_400_000;
 /// What is sent so long after an instant may still be about it.
-pub(crate) const AFTER_MS: u64 = 3_600_000;
+pub const AFTER_MS: u64 = 3_600_000;
 /// A notification may seem to be a little older than the firing: clocks differ.
 const BEFORE_MS: u64 = 60_000;
 /// Changed objects that are named.
 const NAMED: usize = 5;
 
 /// What is asked, and what is known of it.
-pub(crate) struct Known<'a> {
+pub struct Known<'a> {
     /// Of the alert, with what its project adds.
-    pub(crate) labels: &'a Labels,
+    pub labels: &'a Labels,
     /// The instant that is asked about.
-    pub(crate) at: UnixMs,
-    pub(crate) now: UnixMs,
+    pub at: UnixMs,
+    pub now: UnixMs,
     /// All that is declared today.
-    pub(crate) state: &'a DeclaredState,
+    pub state: &'a DeclaredState,
     /// As much of it as may be named.
-    pub(crate) visible: &'a DeclaredState,
+    pub visible: &'a DeclaredState,
     /// Changes of all alerts until then, newest first.
-    pub(crate) history: &'a [Transition],
+    pub history: &'a [Transition],
     /// From when on they are complete.
-    pub(crate) since: UnixMs,
+    pub since: UnixMs,
     /// Firings of the alert that somebody was to be notified of.
-    pub(crate) episodes: &'a [Episode],
+    pub episodes: &'a [Episode],
     /// What became of its notifications.
-    pub(crate) receipts: &'a [Receipt],
+    pub receipts: &'a [Receipt],
     /// What people did about it.
-    pub(crate) done: &'a [Done],
+    pub done: &'a [Done],
 }
 
 /// The explanation.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Why {
+pub struct Why {
     /// In the order in which an alert comes by.
-    pub(crate) steps: Vec<Step>,
+    pub steps: Vec<Step>,
     /// Whether anybody was notified; `None` = not known any more.
-    pub(crate) notified: Option<bool>,
+    pub notified: Option<bool>,
 }
 
 /// The alert that is meant by `given` labels: the one that fired then, else the last one that did.
-pub(crate) fn meant<'a>(history: &'a [Transition], given: &Labels) -> Option<&'a Transition> {
+pub fn meant<'a>(history: &'a [Transition], given: &Labels) -> Option<&'a Transition> {
     let is_it = |labels: &Labels| given.iter().all(|(name, value)| labels.get(name) == Some(value));
     let mut found = latest(history).filter(|transition| is_it(&transition.labels));
     let first = found.next()?;
@@ -92,7 +90,7 @@ fn latest(history: &[Transition]) -> impl Iterator<Item = &Transition> {
 ///
 /// # Errors
 /// A matcher that is none; never for what admission has let through.
-pub(crate) fn why(known: &Known<'_>) -> Result<Why, MatcherError> {
+pub fn why(known: &Known<'_>) -> Result<Why, MatcherError> {
     let mut steps = vec![rule(known)];
     let fired = fired(known);
     let since = fired.at.filter(|_| fired.what == "fired");
@@ -226,7 +224,7 @@ fn way(known: &Known<'_>, told: &Told<'_>) -> Step {
 
 /// Whoever had it then, and therefore kept it from being repeated.
 fn acknowledged(known: &Known<'_>, since: Option<UnixMs>) -> Option<Step> {
-    use crate::notify::care::Deed::{Acknowledged, Assigned, Commented, Released};
+    use watchkeep_notify::care::Deed::{Acknowledged, Assigned, Commented, Released};
     let since = since?;
     let then = known.done.iter().filter(|done| done.at >= since && done.at <= known.at);
     let last = then.filter(|done| done.what != Commented).max_by_key(|done| done.at)?;

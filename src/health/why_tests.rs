@@ -1,9 +1,10 @@
 //! One alert of a shop, held back by one thing after the other.
 
 use super::*;
-use crate::{model::NodeId, notify::in_person::InPerson, render::tests::fixture};
 use proptest::prelude::*;
 use serde_json::{Value, json};
+use watchkeep_model::{NodeId, fixture};
+use watchkeep_notify::in_person::InPerson;
 
 const AT: UnixMs = UnixMs(1_800_000_000_000);
 

@@ -1,13 +1,11 @@
 //! The next step that brings Raft's membership closer to what the rows say. Pure.
 
-use crate::{
-    model::{NodeId, cluster::Member, standing::Standing},
-    store::{Membership, VoterChange},
-};
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
+use watchkeep_model::{NodeId, cluster::Member, standing::Standing};
+use watchkeep_store::{Membership, VoterChange};
 
 /// More voters make every write slower and nothing safer.
 const MAX_VOTERS: usize = 7;

@@ -1,5 +1,5 @@
 use super::*;
-use crate::model::{UnixMs, cluster::Ports};
+use watchkeep_model::{UnixMs, cluster::Ports};
 
 const ME: NodeId = NodeId(1);
 

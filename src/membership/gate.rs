@@ -5,27 +5,25 @@ use super::{
     judge::{Facts, Verdict, judge},
     rows,
 };
-use crate::{
-    base::clock::now_unix_ms,
-    model::{
-        NodeId, UnixMs,
-        audit::{Note, Verb},
-        cluster::{DeclaredState, Member},
-        standing::{FORMATION_TOKEN_ID, JoinToken, Standing},
-    },
-    peer::{
-        data_key::DataKey,
-        formation::{Offer, Record},
-        join::{Answer, Ask, Credential, Gatekeeper, Way, token_hash},
-    },
-    store::{Store, WriteError, command::Change},
-};
 use futures_util::future::BoxFuture;
 use std::{
     net::{IpAddr, SocketAddr},
     sync::Arc,
     time::{Duration, Instant},
 };
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{
+    NodeId, UnixMs,
+    audit::{Note, Verb},
+    cluster::{DeclaredState, Member},
+    standing::{FORMATION_TOKEN_ID, JoinToken, Standing},
+};
+use watchkeep_peer::{
+    data_key::DataKey,
+    formation::{Offer, Record},
+    join::{Answer, Ask, Credential, Gatekeeper, Way, token_hash},
+};
+use watchkeep_store::{Store, WriteError, command::Change};
 
 /// For finding a quorum, and for the write.
 const DEADLINE: Duration = Duration::from_secs(5);

@@ -1,15 +1,13 @@
 //! Whether a machine that asks may join. Pure.
 
 use super::Patience;
-use crate::{
-    model::{
-        NodeId, UnixMs,
-        cluster::{ClusterMeta, Member},
-        standing::{JoinToken, NODE_ROLE, Standing},
-    },
-    peer::join::Ask,
-};
 use std::{collections::BTreeMap, net::IpAddr, time::Duration};
+use watchkeep_model::{
+    NodeId, UnixMs,
+    cluster::{ClusterMeta, Member},
+    standing::{JoinToken, NODE_ROLE, Standing},
+};
+use watchkeep_peer::join::Ask;
 
 /// Everything it depends on.
 pub(super) struct Facts<'a> {

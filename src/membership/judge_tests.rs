@@ -1,6 +1,6 @@
 use super::*;
-use crate::model::cluster::Ports;
 use std::net::IpAddr;
+use watchkeep_model::cluster::Ports;
 
 const HASH: &str = "aa";
 

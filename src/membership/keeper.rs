@@ -5,20 +5,18 @@ use super::{
     decide::{Look, Step, decide},
     rows,
 };
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{
-        NodeId, UnixMs,
-        audit::{Note, Verb},
-        cluster::DeclaredState,
-        standing::Standing,
-    },
-    store::{Progress, Store, command::Change},
-};
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::{Duration, Instant},
 };
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{
+    NodeId, UnixMs,
+    audit::{Note, Verb},
+    cluster::DeclaredState,
+    standing::Standing,
+};
+use watchkeep_store::{Progress, Store, command::Change};
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_millis(500);

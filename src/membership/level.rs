@@ -10,25 +10,23 @@
 //! shorter than the one before.
 
 use super::command;
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{
-        NodeId, UnixMs,
-        audit::{Note, Verb},
-        cluster::DeclaredState,
-        level::{FEATURE_LEVEL, FIRST_RELEASE},
-    },
-    store::{
-        Store, StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::{
     collections::BTreeMap,
     sync::Arc,
     time::{Duration, Instant},
+};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{
+    NodeId, UnixMs,
+    audit::{Note, Verb},
+    cluster::DeclaredState,
+    level::{FEATURE_LEVEL, FIRST_RELEASE},
+};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Precondition, Space},
 };
 
 /// Between two looks.
@@ -234,7 +232,7 @@ impl Pace {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::tests::fixture;
+    use watchkeep_model::fixture;
 
     const DAY: u64 = DAY_S * 1000;
 

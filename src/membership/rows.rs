@@ -1,19 +1,17 @@
 //! Rows that say who may join, who joins, leaves or was removed. Judged by whoever writes them,
 //! each write guarded by what it was judged on.
 
-use crate::{
-    model::{
-        NodeId,
-        cluster::Member,
-        standing::{JoinToken, Standing},
-    },
-    store::{
-        Store, StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use std::collections::BTreeMap;
+use watchkeep_model::{
+    NodeId,
+    cluster::Member,
+    standing::{JoinToken, Standing},
+};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// Rows read at once; more machines than that never come and go.
 const MOST: usize = 10_000;

@@ -40,7 +40,7 @@ fn end_in(zone: &TimeZone, from: Time, to: Time, at: UnixMs) -> Option<UnixMs> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::spec::QuietSeverity;
+    use crate::spec::QuietSeverity;
     use proptest::prelude::*;
 
     fn quiet(from: &str, to: &str) -> QuietHours {

@@ -19,7 +19,6 @@ pub enum Lane {
 
 /// Why a call brought no answer.
 #[derive(Debug, Clone, thiserror::Error)]
-#[non_exhaustive]
 pub enum CallError {
     /// No connection, or it broke. The call may have been executed when `sent` is true.
     #[error("node {to} is unreachable: {reason}")]

@@ -9,14 +9,12 @@
 //! ```
 
 use super::timing;
-use crate::{
-    base::clock::now_unix_ms,
-    model::{UnixMs, cluster::DeclaredState},
-};
 use std::{
     sync::{Mutex, PoisonError},
     time::Duration,
 };
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{UnixMs, cluster::DeclaredState};
 
 /// Rules look back: a gap stays in view for about its own length, if it is no longer than this.
 const LONGEST_SHADOW_MS: u64 = 300_000;

@@ -3,25 +3,26 @@
 
 use super::{
     book::{Episode, encode},
-    channel::{NoChannel, Open},
-    delivery::{Attempt, Class, Delivery, Outcome},
+    delivery::{Attempt, Delivery},
     ending::{finish, give_up_on, settle},
     failing_template::{self, Failed},
-    link,
-    message::{Message, compose},
-    news,
+    link, news,
     receipt::{Receipt, State, episodes},
-    schedule::{Next, next, random},
+    schedule::{Next, next},
     sending_term::SendingTerm,
     wording,
 };
-use crate::{
-    base::clock::now_unix_ms,
-    model::{Revision, UnixMs, cluster::DeclaredState},
-    store::{
-        WriteError,
-        command::{Change, Precondition, Space},
-    },
+use crate::compose::compose;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{
+    NoChannel, Open,
+    message::Message,
+    outcome::{Class, Outcome},
+};
+use watchkeep_model::{Revision, UnixMs, cluster::DeclaredState};
+use watchkeep_store::{
+    WriteError,
+    command::{Change, Precondition, Space},
 };
 
 /// Makes one attempt at `delivery` as read at `revision`. Says how it ended, if it was made.
@@ -82,7 +83,13 @@ async fn follow_up(
     outcome: Outcome,
     to_mend: String,
 ) {
-    match next(delivery, &outcome, UnixMs(now_unix_ms()), random(), &sending.tuning.waits) {
+    match next(
+        delivery,
+        &outcome,
+        UnixMs(now_unix_ms()),
+        watchkeep_base::random::fraction(),
+        &sending.tuning.waits,
+    ) {
         Next::Done => {
             let is_queued = outcome.class == Class::Accepted;
             let state = if is_queued { State::Accepted } else { State::Delivered };

@@ -1,22 +1,19 @@
 //! The episodes an intake works on: read from the store, changed in memory, written back with
 //! the condition that nobody else changed them meanwhile.
 
-use super::{
-    alert::{Alert, Fingerprint},
-    cluster::Rows,
-    delivery::Item,
-    episode::Span,
-};
-use crate::{
-    model::{Revision, UnixMs},
-    store::{
-        StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
+use super::{cluster::Rows, episode::Span};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_channel::{
+    alert::{Alert, Fingerprint},
+    message::Item,
+};
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// What one receiver was told of an episode.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -13,22 +13,20 @@
 //! somebody has an alert its repeats are not told ([`is_held`]).
 
 use super::{
-    alert::Fingerprint,
     book::{Episode, decode, encode, latest_episode},
     cluster::Rows,
     episode::Span,
     receipt::after,
 };
-use crate::{
-    model::{Revision, UnixMs},
-    store::{
-        StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
+use watchkeep_channel::alert::Fingerprint;
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// Longest comment, in characters.
 pub const TEXT_MAX: usize = 2_000;

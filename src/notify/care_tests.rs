@@ -1,9 +1,9 @@
 use super::*;
-use crate::notify::{
-    delivery::About,
+use crate::{
     flow_tests::declared,
     testing::decisions::{Decisions, TAKE, act, at, person, x},
 };
+use watchkeep_channel::message::About;
 
 /// One node with the receiver `ops`.
 fn decisions() -> Decisions {

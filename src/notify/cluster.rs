@@ -1,17 +1,15 @@
 //! What the notifier needs of the cluster, as a narrow trait: the store behind
 //! [`super::over_store`], a node's own spool while there is no quorum, memory in tests.
 
-use crate::{
-    model::{NodeId, Revision, cluster::DeclaredState, rpc::CallError},
-    store::{
-        StoreError, WriteError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use std::{sync::Arc, time::Duration};
 use tokio::sync::{mpsc, watch};
+use watchkeep_model::{NodeId, Revision, cluster::DeclaredState, rpc::CallError};
+use watchkeep_store::{
+    StoreError, WriteError,
+    command::{Change, Precondition, Space},
+};
 
 /// Who may send, as this node sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]

@@ -8,9 +8,8 @@
 use super::{
     attempt,
     book::encode,
-    channel::Channels,
     cluster::{Cluster, Leadership, RowChange},
-    delivery::{Class, DeliveryId},
+    delivery::DeliveryId,
     graph::Graphs,
     housekeeping, lately,
     leading_sender::LeadingSender,
@@ -21,18 +20,17 @@ use super::{
     schedule::Tuning,
     sending_term::SendingTerm,
 };
-use crate::{
-    base::{backoff::Backoff, clock::now_unix_ms, shutdown::Shutdown},
-    model::{NodeId, UnixMs},
-    store::{
-        StoreError, WriteError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 use tokio::{sync::watch, task::JoinSet, time::Instant};
+use watchkeep_base::{backoff::Backoff, clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_channel::{Channels, outcome::Class};
+use watchkeep_model::{NodeId, UnixMs};
+use watchkeep_store::{
+    StoreError, WriteError,
+    command::{Change, Precondition, Space},
+};
 
 /// Key of the fencing row in [`Space::Lease`].
 pub(super) const LEASE: &[u8] = b"notify/sender";

@@ -8,38 +8,17 @@
 //! ```
 
 mod id;
-mod outcome;
 
 pub use id::DeliveryId;
-pub use outcome::{Class, Outcome};
 
-use super::{
-    alert::{Fingerprint, Status},
-    in_person::InPerson,
-};
-use crate::model::{NodeId, UnixMs, label::Labels};
+use super::in_person::InPerson;
 use serde::{Deserialize, Serialize};
-
-/// What a notification is about.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum About {
-    /// Alerts began to fire.
-    Firing,
-    /// They still do.
-    Repeat,
-    /// They do no more.
-    Resolved,
-}
-
-/// One episode of one fingerprint.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Item {
-    /// Of which alert.
-    pub fingerprint: Fingerprint,
-    /// Number of the episode.
-    pub episode: u32,
-}
+use watchkeep_channel::{
+    alert::Status,
+    message::{About, Item},
+    outcome::{Class, Outcome},
+};
+use watchkeep_model::{NodeId, UnixMs, label::Labels};
 
 /// In place of a Raft term, of a node without quorum.
 pub const ALONE: u64 = 0;
@@ -114,8 +93,6 @@ pub struct Delivery {
     pub changes: Option<String>,
 }
 
-/// Most alerts of one notification.
-pub const MAX_ITEMS: usize = 500;
 /// Attempts kept for the receipt.
 pub const KEPT_ATTEMPTS: usize = 30;
 

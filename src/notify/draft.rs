@@ -1,7 +1,6 @@
 //! What submissions change, put together from one after the other: plans, receipts and steps in one write.
 
 use super::{
-    alert::Alert,
     book::{Book, encode},
     care,
     cluster::Rows,
@@ -18,18 +17,17 @@ use super::{
     waiting::{Kept, Waiting},
     way::Way,
 };
-use crate::{
-    base::clock::now_unix_ms,
-    model::{UnixMs, cluster::DeclaredState},
-    render::routing::{self, Matching},
-    store::{
-        StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use std::{
     cell::LazyCell,
     collections::{BTreeMap, HashMap},
+};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::alert::Alert;
+use watchkeep_model::{UnixMs, cluster::DeclaredState};
+use watchkeep_render::routing::{self, Matching};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
 };
 
 const MINUTE_MS: u64 = 60_000;
@@ -180,7 +178,8 @@ impl Draft {
     }
 
     fn unreachable(&self, delivery: &Delivery) -> Change {
-        let latest = |item: &super::delivery::Item| self.book.latest(item.fingerprint).cloned();
+        let latest =
+            |item: &watchkeep_channel::message::Item| self.book.latest(item.fingerprint).cloned();
         let episodes: Vec<_> = delivery.items.iter().filter_map(latest).collect();
         let why = self.nobody.get(&delivery.receiver).cloned().unwrap_or_default();
         let mut receipt = Receipt::of(delivery, &episodes, State::Failed, why);

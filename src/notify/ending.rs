@@ -2,25 +2,26 @@
 
 use super::{
     book::{Episode, decode, encode, episode_key},
-    cause::Cause,
-    delivery::{Attempt, Class, Delivery, DeliveryId, Item, Outcome},
-    fallback,
-    message::told_resolved,
-    on_call,
+    delivery::{Attempt, Delivery, DeliveryId},
+    fallback, on_call,
     others::Turn,
     receipt::{Receipt, State},
     sending_term::SendingTerm,
 };
-use crate::{
-    base::{backoff::Backoff, clock::now_unix_ms},
-    model::{Revision, UnixMs},
-    store::{
-        StoreError, WriteError,
-        command::{Change, Precondition, Space},
-    },
-};
+use crate::compose::told_resolved;
 use std::{collections::HashSet, time::Duration};
 use tokio::time::Instant;
+use watchkeep_base::{backoff::Backoff, clock::now_unix_ms};
+use watchkeep_channel::{
+    cause::Cause,
+    message::Item,
+    outcome::{Class, Outcome},
+};
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    StoreError, WriteError,
+    command::{Change, Precondition, Space},
+};
 
 /// How long the outcome of a sent message is tried to be written.
 const SETTLE: Duration = Duration::from_secs(60);

@@ -1,21 +1,18 @@
 use super::*;
 use crate::{
-    base::redact::Secret,
-    model::NodeId,
-    notify::{
-        alert::Severity,
-        channel::{Channels, SecretValue},
-        cluster::{Cluster, Rows as _},
-        deliver::Sender,
-        flow_tests::{declared, tuning},
-        link::Signer,
-        outgoing::Lookup,
-        receipt::{Receipts, episodes},
-        testing::decisions::{Decisions, at},
-    },
+    cluster::{Cluster, Rows as _},
+    deliver::Sender,
+    flow_tests::{declared, tuning},
+    link::Signer,
+    receipt::{Receipts, episodes},
+    testing::decisions::{Decisions, at},
 };
 use bytes::Bytes;
 use std::sync::Arc;
+use watchkeep_base::redact::Secret;
+use watchkeep_channel::{Channels, alert::Severity};
+use watchkeep_egress::outgoing::{Lookup, SecretValue};
+use watchkeep_model::NodeId;
 
 /// What node 1 has while it leads.
 fn sending(cluster: Arc<dyn Cluster>) -> SendingTerm {
@@ -60,7 +57,7 @@ async fn what_another_message_tells_before_it_is_tried_shows_no_attempt() {
 
 #[test]
 fn an_attempt_that_nobody_ended_is_uncertain_once_its_message_is() {
-    let mut delivery = crate::notify::way::Way::default().delivery("ops", Vec::new(), at(1));
+    let mut delivery = crate::way::Way::default().delivery("ops", Vec::new(), at(1));
     delivery.begin(at(1), NodeId(1), 1);
     let receipt = ended(Receipt::of(&delivery, &[], State::Merged, String::new()));
     let outcome = receipt.attempts[0].outcome.as_ref().unwrap();

@@ -17,8 +17,8 @@
 //! than repeats are apart lost its resolved (an Alertmanager forgets them when it restarts); the
 //! next firing opens a new one instead of joining it unseen.
 
-use crate::model::UnixMs;
 use serde::{Deserialize, Serialize};
+use watchkeep_model::UnixMs;
 
 /// How long mistakes may last, in milliseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

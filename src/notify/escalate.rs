@@ -12,26 +12,15 @@
 //! or has not, and the next one finds either. Alerts that were told together go on together.
 
 use super::{
-    alert::{Alert, Severity, Status},
     book::{Book, Episode, Told, decode, encode, episode_key},
     care::{self, Deed},
-    channel,
     cluster::Cluster,
-    delivery::{About, Delivery, DeliveryId, Item},
+    delivery::{Delivery, DeliveryId},
     on_call,
     plan::expiry,
     receipt::{Receipt, State},
     recipients,
     way::Way,
-};
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{Kind, Resource, Revision, UnixMs, cluster::DeclaredState},
-    render::routing::{Matching, duration_ms, is_silenced, tells},
-    store::{
-        StoreError, WriteError,
-        command::{Change, Precondition, Space},
-    },
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -40,6 +29,18 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
     time::Duration,
+};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_channel::{
+    self as channel,
+    alert::{Alert, Severity, Status},
+    message::{About, Item},
+};
+use watchkeep_model::{Kind, Resource, Revision, UnixMs, cluster::DeclaredState};
+use watchkeep_render::routing::{Matching, duration_ms, is_silenced, tells};
+use watchkeep_store::{
+    StoreError, WriteError,
+    command::{Change, Precondition, Space},
 };
 
 /// From one look to the next. Steps are minutes apart.

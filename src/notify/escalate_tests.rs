@@ -1,17 +1,15 @@
 use super::*;
 use crate::{
-    demo::inbox::Inbox,
-    model::NodeId,
-    notify::{
-        care::Wish,
-        flow_tests::{Node, declared, within},
-        testing::{
-            Declared, Shared,
-            decisions::{Decisions, TAKE, act, at},
-        },
+    care::Wish,
+    flow_tests::{Node, declared, within},
+    testing::{
+        Shared,
+        decisions::{Decisions, TAKE, act, at},
     },
 };
 use serde_json::json;
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::{NodeId, fixture::Declared};
 
 const WAYS: [&str; 3] = ["ops", "lead", "boss"];
 

@@ -10,7 +10,6 @@
 //! template it is about. So it cannot fail for the same reason, and no loop begins.
 
 use super::{
-    alert::Severity,
     book::{decode, encode, episode_key},
     cluster::Rows,
     link, news, on_call,
@@ -20,23 +19,22 @@ use super::{
     sending_term::SendingTerm,
     way::Way,
 };
-use crate::{
-    base::clock::now_unix_ms,
-    model::{
-        Kind, NodeId, Revision, UnixMs,
-        cluster::DeclaredState,
-        language::Language,
-        observed,
-        spec::{Project, Settings, Team},
-        wording::Fault,
-    },
-    store::{
-        StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::alert::Severity;
+use watchkeep_model::{
+    Kind, NodeId, Revision, UnixMs,
+    cluster::DeclaredState,
+    language::Language,
+    observed,
+    spec::{Project, Settings, Team},
+    wording::Fault,
+};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// A template fails.
 const CODE: &str = "WK-5005";

@@ -1,6 +1,7 @@
 use super::*;
-use crate::notify::testing::{Declared, Memory, Shared};
+use crate::testing::{Memory, Shared};
 use serde_json::json;
+use watchkeep_model::fixture::Declared;
 
 fn failed(kind: Kind, name: &str) -> Failed {
     let fault = Fault { line: 2, reason: "undefined value".to_owned() };

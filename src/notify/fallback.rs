@@ -4,9 +4,8 @@
 //! of them got it. That is asked of each alert: messages are split and merged differently on their ways.
 
 use super::{
-    alert::Severity,
     book::{Episode, encode},
-    delivery::{About, Delivery, DeliveryId, Item},
+    delivery::{Delivery, DeliveryId},
     escalate::in_parts,
     news,
     others::Others,
@@ -14,11 +13,13 @@ use super::{
     recipients::channel_ways,
     way::{Chosen, Way},
 };
-use crate::{
-    model::{Kind, UnixMs, cluster::DeclaredState, spec::Receiver},
-    scope::Owner,
-};
 use std::collections::HashSet;
+use watchkeep_channel::{
+    alert::Severity,
+    message::{About, Item},
+};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec::Receiver};
+use watchkeep_scope::Owner;
 
 /// A way is given up after so long where another one follows.
 pub(super) const NEXT_AFTER_MS: u64 = 5 * 60_000;

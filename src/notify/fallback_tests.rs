@@ -1,17 +1,16 @@
 use super::*;
 use crate::{
-    notify::{
-        cluster::Cluster,
-        episode::Span,
-        others::{PassingOn, Turn},
-        payload::parse,
-        receipt::{Receipt, State},
-        testing::{Declared, Memory, Shared, body, now},
-    },
-    store::command::{Change, Space},
+    cluster::Cluster,
+    episode::Span,
+    others::{PassingOn, Turn},
+    payload::parse,
+    receipt::{Receipt, State},
+    testing::{Memory, Shared, body, now},
 };
 use serde_json::json;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use watchkeep_model::fixture::Declared;
+use watchkeep_store::command::{Change, Space};
 
 /// `ops` has people who get mail, and a chat that takes over.
 fn ops() -> Arc<Shared> {
@@ -25,7 +24,7 @@ fn ops() -> Arc<Shared> {
 fn firing(names: &[&str]) -> Vec<Episode> {
     let alerts: Vec<_> = names.iter().map(|name| (*name, "firing", 0)).collect();
     let alerts = parse(&body(&alerts, ""), now()).unwrap().alerts.into_iter();
-    let episode = |alert: crate::notify::alert::Alert| {
+    let episode = |alert: watchkeep_channel::alert::Alert| {
         let starts_at = alert.starts_at;
         let seen_at = starts_at;
         let span =

@@ -4,23 +4,24 @@ mod tried;
 mod without_quorum;
 
 use super::{
-    delivery::Class,
-    outgoing::Lookup,
     receipt::{Filter, Receipt, State},
-    testing::{Answer, Declared, Faulty, Memory, PlainSeal, Shared, body},
+    testing::{Memory, PlainSeal, Shared, body},
     *,
-};
-use crate::{
-    base::{
-        eventually::{PATIENCE, eventually, let_pass},
-        shutdown::Shutdown,
-    },
-    demo::inbox::{Inbox, Mode},
-    model::{Kind, NodeId},
-    store::{WriteError, command::Space},
 };
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
+use watchkeep_base::{
+    eventually::{PATIENCE, eventually, let_pass},
+    shutdown::Shutdown,
+};
+use watchkeep_channel::{
+    outcome::Class,
+    testing::faulty::{Answer, Faulty},
+};
+use watchkeep_demo::inbox::{Inbox, Mode};
+use watchkeep_egress::outgoing::Lookup;
+use watchkeep_model::{Kind, NodeId, fixture::Declared};
+use watchkeep_store::{WriteError, command::Space};
 
 /// How long a channel waits for an answer.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(120);
@@ -219,13 +220,16 @@ async fn refusal_and_end_of_schedule_leave_a_receipt_that_says_why() {
         let [(key, revision, bytes)] = rows.as_slice() else { panic!("one waits") };
         let mut delivery: delivery::Delivery = serde_json::from_slice(bytes).unwrap();
         delivery.expires_at = testing::now();
-        let put = crate::store::command::Change::PutRow(
+        let put = watchkeep_store::command::Change::PutRow(
             Space::Delivery,
             key.clone(),
             serde_json::to_vec(&delivery).unwrap().into(),
         );
-        let unchanged =
-            crate::store::command::Precondition::Row(Space::Delivery, key.clone(), Some(*revision));
+        let unchanged = watchkeep_store::command::Precondition::Row(
+            Space::Delivery,
+            key.clone(),
+            Some(*revision),
+        );
         let wait = Duration::from_secs(1);
         if cluster.write("test", vec![unchanged], vec![put], wait).await.is_ok() {
             break;
@@ -297,7 +301,7 @@ async fn deposed_leader_that_does_not_know_it_sends_nothing_more() {
     // Another one has taken over, but this node was told nothing of it.
     let cluster = Memory::node(&shared, 2);
     let key = bytes::Bytes::from_static(b"notify/sender");
-    let put = crate::store::command::Change::PutRow(Space::Lease, key, "{}".into());
+    let put = watchkeep_store::command::Change::PutRow(Space::Lease, key, "{}".into());
     cluster.write("test", vec![], vec![put], Duration::from_secs(1)).await.unwrap();
     let claims = Arc::new(std::sync::Mutex::new(0));
     let counted = claims.clone();

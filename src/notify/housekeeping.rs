@@ -10,15 +10,13 @@ use super::{
     secret::is_orphan,
     sending_term::SendingTerm,
 };
-use crate::{
-    base::clock::now_unix_ms,
-    model::{Revision, UnixMs},
-    store::{
-        StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// Receipts are kept this long, and what people did about alerts.
 const RECEIPTS_MS: u64 = 30 * 86_400_000;

@@ -1,8 +1,8 @@
 //! Whom a message is for in person, and why others are not told.
 
-use super::alert::Severity;
-use crate::model::UnixMs;
 use serde::{Deserialize, Serialize};
+use watchkeep_channel::alert::Severity;
+use watchkeep_model::UnixMs;
 
 /// Kept with a delivery and its receipt.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]

@@ -37,7 +37,6 @@ pub struct Inbound {
 
 /// Why a body was not read to its end.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum BodyError {
     /// On the wire or inflated.
     #[error(

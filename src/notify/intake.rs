@@ -18,12 +18,10 @@ use super::{
     verdict::Doubt,
     worker::{SubmitError, Submitter},
 };
-use crate::{
-    base::clock::now_unix_ms,
-    model::{UnixMs, rpc::Service},
-};
 use std::{sync::Arc, time::Duration};
 use tokio::time::Instant;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{UnixMs, rpc::Service};
 
 /// Bodies above this are refused with 413.
 pub const MAX_BODY_BYTES: usize = 64 << 20;

@@ -1,21 +1,21 @@
 //! What was sent in the last minute to services that take only so many messages, read from the
 //! attempts that were written down before they were made. Each side of a cluster that came apart counts its
-//! own ones: see [`super::pace`].
+//! own ones: see [`watchkeep_channel::pace`].
 
 use super::{
     book::decode,
-    channel,
     cluster::{Cluster, Rows},
     delivery::{ALONE, Attempt, Delivery},
-    pace::{Pace, Sent, WINDOW_MS},
     queue::{LaneKey, lane_of},
     receipt::{Receipt, after},
 };
-use crate::{
-    model::UnixMs,
-    store::{StoreError, command::Space},
-};
 use std::collections::HashMap;
+use watchkeep_channel::{
+    self as channel,
+    pace::{Pace, Sent, WINDOW_MS},
+};
+use watchkeep_model::UnixMs;
+use watchkeep_store::{StoreError, command::Space};
 
 /// Receipts are in the order in which the alerts came in: what was tried just now may be as old as
 /// this.

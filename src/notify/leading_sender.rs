@@ -7,11 +7,12 @@ use super::{
     queue::lane_of,
     sending_term::SendingTerm,
 };
-use crate::{base::clock::now_unix_ms, model::UnixMs};
 use std::{
     collections::HashMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::UnixMs;
 
 /// The sender at work, if this node leads.
 #[derive(Default)]

@@ -1,9 +1,9 @@
 //! One alert out of whatever JSON a sender put there. Used by [`super::payload`].
 
-use super::alert::{Alert, Fingerprint, Status, fit};
-use crate::model::{UnixMs, label::Labels};
 use serde_json::{Map, Value};
 use std::{borrow::Cow, collections::BTreeMap};
+use watchkeep_channel::alert::{Alert, Fingerprint, Status, fit};
+use watchkeep_model::{UnixMs, label::Labels};
 
 /// Our clock and the sender's may differ by this much before it is noted.
 const SKEW_MS: u64 = 60_000;

@@ -6,21 +6,21 @@
 //! chats with little room: it has 59 characters.
 
 use super::{
-    alert::{Fingerprint, Status},
     care,
     cluster::Rows,
-    delivery::{Delivery, DeliveryId, Item},
-    message::Message,
-};
-use crate::{
-    base::redact::Secret,
-    model::{Kind, NodeId, cluster::DeclaredState, spec::Settings, wall_clock},
-    store::command::Space,
+    delivery::{Delivery, DeliveryId},
 };
 use data_encoding::BASE64URL_NOPAD;
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use jiff::tz::TimeZone;
 use sha2::Sha256;
+use watchkeep_base::redact::Secret;
+use watchkeep_channel::{
+    alert::{Fingerprint, Status},
+    message::{Item, Message},
+};
+use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, spec::Settings, wall_clock};
+use watchkeep_store::command::Space;
 
 /// What the signing key is derived for.
 pub const PURPOSE: &str = "links in messages";
@@ -139,14 +139,12 @@ pub(super) fn add(
 mod tests {
     use super::*;
     use crate::{
-        model::UnixMs,
-        notify::{
-            care::{Act, Care, Person, Wish},
-            message::Shown,
-            testing::{Declared, Memory, Shared, messages},
-        },
+        care::{Act, Care, Person, Wish},
+        testing::{Memory, Shared},
     };
     use serde_json::json;
+    use watchkeep_channel::{message::Shown, testing::messages};
+    use watchkeep_model::{UnixMs, fixture::Declared};
 
     fn signer(key: &str) -> Signer {
         Signer::new(Secret::new(key.as_bytes().to_vec()))

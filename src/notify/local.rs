@@ -7,21 +7,11 @@ mod hand_over;
 
 use super::{
     absence::Absence,
-    channel::SecretValue,
     cluster::{Cluster, Leadership, RowChange, Rows},
     delivery::ALONE,
     intake::Intake,
-    outgoing::Lookup,
     spool::Spool,
     timing, way_out,
-};
-use crate::{
-    base::{backoff::Backoff, clock::now_unix_ms, shutdown::Shutdown},
-    model::{NodeId, Revision, UnixMs, cluster::DeclaredState, rpc::CallError},
-    store::{
-        StoreError, WriteError,
-        command::{Change, Precondition, Space},
-    },
 };
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -32,6 +22,13 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::sync::{mpsc, watch};
+use watchkeep_base::{backoff::Backoff, clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_egress::outgoing::{Lookup, SecretValue};
+use watchkeep_model::{NodeId, Revision, UnixMs, cluster::DeclaredState, rpc::CallError};
+use watchkeep_store::{
+    StoreError, WriteError,
+    command::{Change, Precondition, Space},
+};
 
 /// How often quorum is looked at.
 const TICK: Duration = Duration::from_millis(200);

@@ -1,11 +1,9 @@
 //! How far back an alert looks: as long as that a gap in what its Prometheus scraped may still raise it. Pure.
 
-use super::{alert::Alert, graph::expression};
-use crate::{
-    model::{Kind, cluster::DeclaredState, promql, spec::RuleGroup},
-    render::routing::duration_ms,
-};
 use std::collections::BTreeMap;
+use watchkeep_channel::{alert::Alert, message::expression};
+use watchkeep_model::{Kind, cluster::DeclaredState, promql, spec::RuleGroup};
+use watchkeep_render::routing::duration_ms;
 
 /// Of the rules of a state.
 #[derive(Debug, Default)]
@@ -42,12 +40,9 @@ impl Memory {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::UnixMs;
-    use crate::notify::{
-        payload::parse,
-        testing::{Declared, body},
-    };
+    use crate::{payload::parse, testing::body};
     use serde_json::json;
+    use watchkeep_model::{UnixMs, fixture::Declared};
 
     #[test]
     fn an_alert_looks_as_far_back_as_its_expression_and_for_as_long_as_it_is_kept() {

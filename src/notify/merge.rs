@@ -3,17 +3,16 @@
 
 use super::{
     book::encode,
-    delivery::{About, Delivery, DeliveryId, Item, MAX_ITEMS},
+    delivery::{Delivery, DeliveryId},
     ending::merged_into,
     receipt::episodes,
     schedule::is_followed,
     sending_term::SendingTerm,
 };
-use crate::{
-    model::Revision,
-    store::command::{Change, Precondition, Space},
-};
 use std::collections::BTreeSet;
+use watchkeep_channel::message::{About, Item, MAX_ITEMS};
+use watchkeep_model::Revision;
+use watchkeep_store::command::{Change, Precondition, Space};
 
 /// Merges all into the first, in one write. What cannot be written stays as it is.
 pub(super) async fn run(sending: &SendingTerm, mut all: Vec<(Delivery, Revision)>) {
@@ -87,7 +86,8 @@ fn add(into: &mut Delivery, other: &Delivery) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{model::UnixMs, notify::way::Way};
+    use crate::way::Way;
+    use watchkeep_model::UnixMs;
 
     #[test]
     fn what_comes_later_does_not_keep_the_others_from_the_next_way() {

@@ -1,10 +1,6 @@
 //! What the notifier counts; the telemetry reads it when `/metrics` is asked.
 
-use super::delivery::{Class, DeliveryId};
-use crate::{
-    base::clock::now_unix_ms,
-    model::{UnixMs, spec::ChannelKind},
-};
+use super::delivery::DeliveryId;
 use std::{
     collections::BTreeMap,
     sync::{
@@ -12,6 +8,9 @@ use std::{
         atomic::{AtomicU64, Ordering},
     },
 };
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::outcome::Class;
+use watchkeep_model::{UnixMs, spec::ChannelKind};
 
 /// Counters since the start of this process, on this node.
 #[derive(Debug, Default)]

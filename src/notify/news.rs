@@ -6,27 +6,27 @@
 //! forgets them.
 
 use super::{
-    alert::Fingerprint,
     book::{Episode, Told, decode, encode, episode_key, latest_episode},
     care::{self, Act, Person, Wish, began},
-    channel,
     cluster::Rows,
-    delivery::{About, Delivery, DeliveryId, Item, MAX_ITEMS},
-    message::Message,
+    delivery::{Delivery, DeliveryId},
     push::{self, Push},
     receipt::{Named, Receipt, State, after},
     way::Way,
 };
-use crate::{
-    model::{
-        Kind, UnixMs, cluster::DeclaredState, label::Labels, language::Language, spec::ChannelKind,
-    },
-    store::{
-        StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use std::collections::BTreeSet;
+use watchkeep_channel::{
+    self as channel,
+    alert::Fingerprint,
+    message::{About, Item, MAX_ITEMS, Message},
+};
+use watchkeep_model::{
+    Kind, UnixMs, cluster::DeclaredState, label::Labels, language::Language, spec::ChannelKind,
+};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// Older binaries would send what is to be changed anew.
 const LEVEL: u32 = 4;

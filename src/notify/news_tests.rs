@@ -1,20 +1,15 @@
 use super::*;
 use crate::{
-    model::NodeId,
-    notify::{
-        care::Care,
-        cluster::Cluster as _,
-        delivery::{Class, Outcome},
-        message::compose,
-        receipt::episodes,
-        testing::{
-            Declared,
-            decisions::{Decisions, TAKE, act, at, x},
-        },
-    },
+    care::Care,
+    cluster::Cluster as _,
+    compose::compose,
+    receipt::episodes,
+    testing::decisions::{Decisions, TAKE, act, at, x},
 };
 use serde_json::json;
 use std::time::Duration;
+use watchkeep_channel::outcome::{Class, Outcome};
+use watchkeep_model::{NodeId, fixture::Declared};
 
 /// `X` fires, and was told over a chat whose messages can be changed, over a robot, and to Ann and Bob by mail.
 async fn told() -> Decisions {

@@ -9,30 +9,28 @@
 //! the next one chosen, in the same write.
 
 use super::{
-    alert::Severity,
     book::Episode,
-    delivery::{About, Delivery},
+    delivery::Delivery,
     fallback::NEXT_AFTER_MS,
     in_person::{InPerson, NotTold, Quiet, WhyNot},
     plan::expiry,
     way::{Chosen, Way},
 };
-use crate::{
-    model::{
-        Kind, UnixMs,
-        cluster::DeclaredState,
-        quiet_hours,
-        rotation::{self, Candidate},
-        spec::{Channel, Contact, QuietSeverity, Rotation, channel::People},
-    },
-    scope::Owner,
-};
 use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_channel::{alert::Severity, message::About};
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    quiet_hours,
+    rotation::{self, Candidate},
+    spec::{Channel, Contact, QuietSeverity, Rotation, channel::People},
+};
+use watchkeep_scope::Owner;
 
 /// Others of a rotation that a receipt names.
 const NAMED: usize = 20;
 
-/// The rotation that a step addresses directly, as [`crate::model::spec::PolicyStep::addressee`] says it.
+/// The rotation that a step addresses directly, as [`watchkeep_model::spec::PolicyStep::addressee`] says it.
 pub(super) fn addressed(receiver: &str) -> Option<&str> {
     receiver.strip_prefix(Kind::Rotation.singular())?.strip_prefix('/')
 }

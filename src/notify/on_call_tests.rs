@@ -2,19 +2,19 @@
 
 use super::*;
 use crate::{
-    demo::inbox::Inbox,
-    notify::{
-        cluster::{Cluster as _, Rows as _},
-        flow_tests::{Node, declared, within},
-        receipt::State,
-        testing::{
-            Answer, Declared, Faulty, Shared,
-            decisions::{Decisions, at},
-        },
+    cluster::{Cluster as _, Rows as _},
+    flow_tests::{Node, declared, within},
+    receipt::State,
+    testing::{
+        Shared,
+        decisions::{Decisions, at},
     },
-    store::command::Space,
 };
 use serde_json::{Value, json};
+use watchkeep_channel::testing::faulty::{Answer, Faulty};
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::fixture::Declared;
+use watchkeep_store::command::Space;
 
 /// Ann is on call until noon, four hours after the first minute, and then Bo. Cho has no channel.
 fn site(ann: Value) -> Declared {

@@ -8,14 +8,10 @@
 use super::{
     book::decode,
     cluster::{Cluster, Rows},
-    delivery::{About, Delivery, DeliveryId, Item},
+    delivery::{Delivery, DeliveryId},
     fallback::NEXT_AFTER_MS,
     in_person::InPerson,
     receipt::{Receipt, State, after},
-};
-use crate::{
-    model::UnixMs,
-    store::{StoreError, command::Space},
 };
 use std::{
     collections::HashSet,
@@ -26,6 +22,9 @@ use std::{
     time::Instant,
 };
 use tokio::sync::{Mutex, MutexGuard};
+use watchkeep_channel::message::{About, Item};
+use watchkeep_model::UnixMs;
+use watchkeep_store::{StoreError, command::Space};
 
 /// What says the same as a message came in, or was passed on, at most so long before it.
 const LOOKED_BACK_MS: u64 = 3 * NEXT_AFTER_MS;

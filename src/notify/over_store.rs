@@ -1,18 +1,6 @@
 //! [`Cluster`] over the replicated store.
 
 use super::cluster::{Cluster, Leadership, RowChange, Rows};
-use crate::{
-    base::clock::now_unix_ms,
-    model::{
-        NodeId, Revision, UnixMs,
-        cluster::DeclaredState,
-        rpc::{CallError, Lane, Transport},
-    },
-    store::{
-        Event, RaftStatus, Store, StoreError, WriteError,
-        command::{Change, Command, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use std::{
@@ -20,6 +8,16 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::sync::{mpsc, watch};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{
+    NodeId, Revision, UnixMs,
+    cluster::DeclaredState,
+    rpc::{CallError, Lane, Transport},
+};
+use watchkeep_store::{
+    Event, RaftStatus, Store, StoreError, WriteError,
+    command::{Change, Command, Precondition, Space},
+};
 
 /// The leader was not heard, or reached no quorum, for this long: there is none. Above the
 /// longest election time-out.

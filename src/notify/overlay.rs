@@ -2,15 +2,13 @@
 //! before them change become one write.
 
 use super::{cluster::Rows, news::Writes};
-use crate::{
-    model::Revision,
-    store::{
-        StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use std::collections::BTreeMap;
+use watchkeep_model::Revision;
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// Reads single rows with what was added; lists of rows are those of the store.
 pub struct Overlay<'a> {
@@ -80,7 +78,8 @@ impl Rows for Overlay<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::notify::testing::{Declared, Memory, Shared};
+    use crate::testing::{Memory, Shared};
+    use watchkeep_model::fixture::Declared;
 
     #[test]
     fn a_row_that_is_changed_twice_is_written_once_and_on_its_first_condition() {

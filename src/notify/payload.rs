@@ -5,17 +5,15 @@
 //! Alerts are normalised and cut while the body is read, one at a time, so that a body of many
 //! megabytes costs little more than its text.
 
-use super::{
-    alert::{Alert, cut},
-    lenient,
-};
-use crate::model::{UnixMs, label::Labels};
+use super::lenient;
 use serde::{
     Deserialize, Serialize,
     de::{self, DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor},
 };
 use serde_json::Value;
 use std::fmt;
+use watchkeep_channel::alert::{Alert, cut};
+use watchkeep_model::{UnixMs, label::Labels};
 
 /// One webhook, normalised.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -47,7 +45,6 @@ impl Webhook {
 
 /// Why a body is refused with 400.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum PayloadError {
     /// Not JSON, or nested too deeply.
     #[error("the body is not a JSON object of a webhook: {reason}")]

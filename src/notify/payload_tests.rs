@@ -1,6 +1,6 @@
 use super::*;
-use crate::notify::alert::{Fingerprint, Status};
 use proptest::prelude::*;
+use watchkeep_channel::alert::{Fingerprint, Status};
 
 const NOW: UnixMs = UnixMs(1_800_000_000_000);
 

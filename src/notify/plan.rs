@@ -6,10 +6,8 @@
 //! change in it, and is forgotten with its data.
 
 use super::{
-    alert::{Alert, Severity, Status},
     book::{Book, Told},
-    channel,
-    delivery::{About, Delivery, DeliveryId, Item},
+    delivery::{Delivery, DeliveryId},
     episode::{Assertion, Limits, Meaning, Merged, merge},
     memory::Memory,
     payload::Webhook,
@@ -17,9 +15,14 @@ use super::{
     verdict::{Doubt, Verdict, judge},
     way::{Chosen, Way},
 };
-use crate::model::UnixMs;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use watchkeep_channel::{
+    self as channel,
+    alert::{Alert, Severity, Status},
+    message::{About, Item},
+};
+use watchkeep_model::UnixMs;
 
 /// What a node without quorum has told already.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

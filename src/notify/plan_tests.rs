@@ -1,9 +1,7 @@
 use super::*;
-use crate::{
-    model::NodeId,
-    notify::{payload::parse, testing::body},
-};
+use crate::{payload::parse, testing::body};
 use proptest::prelude::*;
+use watchkeep_model::NodeId;
 
 const LIMITS: Limits = Limits { late_ms: 90_000, idle_ms: 30_000_000 };
 
@@ -72,7 +70,7 @@ impl Rehearsal {
     }
 }
 
-fn fingerprint(name: &str) -> crate::notify::alert::Fingerprint {
+fn fingerprint(name: &str) -> watchkeep_channel::alert::Fingerprint {
     webhook(&[(name, "firing")], "").alerts[0].fingerprint
 }
 

@@ -6,25 +6,26 @@
 //! again: whoever is not sure whether a message was taken sends it once more, and it is told once.
 
 use super::{
-    alert::{Alert, Fingerprint, Severity, Status, cut, fit},
     book::{Episode, Told, encode, episode_key, read_episode},
     cluster::Cluster,
-    delivery::{DeliveryId, Item},
+    delivery::DeliveryId,
     episode::Span,
     metrics::Metrics,
     plan::expiry,
     recipients,
 };
-use crate::{
-    base::clock::now_unix_ms,
-    model::{Kind, UnixMs, cluster::DeclaredState, label::Labels, spec},
-    store::{
-        StoreError, WriteError,
-        command::{Change, Precondition, Space},
-    },
-};
 use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{
+    alert::{Alert, Fingerprint, Severity, Status, cut, fit},
+    message::Item,
+};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, label::Labels, spec};
+use watchkeep_store::{
+    StoreError, WriteError,
+    command::{Change, Precondition, Space},
+};
 
 /// For writing a message down.
 const DEADLINE: Duration = Duration::from_secs(5);
@@ -61,7 +62,6 @@ pub struct Pushed {
 
 /// Why a message was not taken.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum PushError {
     /// There is no such receiver.
     #[error("there is no receiver `{0}`")]
@@ -208,13 +208,6 @@ pub(super) fn episode(state: &DeclaredState, push: &Push, now: UnixMs) -> Episod
     };
     let told = BTreeMap::from([(push.receiver.clone(), Told::at(now))]);
     Episode { v: 1, span, alert, told, people: BTreeMap::new() }
-}
-
-/// The addresses among the texts that [`episode`] has written, each with its name, which may be empty.
-pub(super) fn links(annotations: &BTreeMap<String, String>) -> impl Iterator<Item = (&str, &str)> {
-    let lines = annotations.get("description").map_or("", String::as_str).lines();
-    // An address has no blank.
-    lines.map(|line| line.rsplit_once(": ").unwrap_or(("", line)))
 }
 
 /// Of a sender and its key; of every message without one another.

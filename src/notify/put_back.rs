@@ -3,18 +3,20 @@
 
 use super::{
     book::{decode, encode},
-    cause::Cause,
     cluster::Rows,
-    delivery::{Class, Delivery, Item, Outcome},
+    delivery::Delivery,
     news::Writes,
     receipt::{Named, Receipt, State},
 };
-use crate::{
-    model::{UnixMs, label::Labels},
-    store::{
-        StoreError,
-        command::{Change, Precondition, Space},
-    },
+use watchkeep_channel::{
+    cause::Cause,
+    message::Item,
+    outcome::{Class, Outcome},
+};
+use watchkeep_model::{UnixMs, label::Labels};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
 };
 
 /// Receipts looked at, the newest first: services speak within seconds.

@@ -17,15 +17,19 @@ mod lane;
 pub(super) use lane::{LaneKey, lane_of};
 
 use super::{
-    alert::Severity,
-    channel,
-    delivery::{Class, Delivery, DeliveryId, Item},
-    pace::{Pace, Part, Sent, Side},
+    delivery::{Delivery, DeliveryId},
     schedule::Tuning,
 };
-use crate::model::{Revision, UnixMs};
 use lane::Lane;
 use std::collections::{BTreeMap, HashMap, HashSet};
+use watchkeep_channel::{
+    self as channel,
+    alert::Severity,
+    message::Item,
+    outcome::Class,
+    pace::{Pace, Part, Sent, Side},
+};
+use watchkeep_model::{Revision, UnixMs};
 
 #[derive(Debug, Clone)]
 struct Entry {

@@ -4,12 +4,9 @@
 mod paced;
 
 use super::*;
-use crate::model::NodeId;
-use crate::notify::{
-    alert::Fingerprint,
-    delivery::{About, Outcome},
-    in_person::InPerson,
-};
+use crate::in_person::InPerson;
+use watchkeep_channel::{alert::Fingerprint, message::About, outcome::Outcome};
+use watchkeep_model::NodeId;
 
 fn delivery(id: u64, channel: &str, alerts: &[u64]) -> Delivery {
     let item = |n: &u64| Item { fingerprint: Fingerprint(*n), episode: 1 };

@@ -2,22 +2,23 @@
 //! reads them.
 
 use super::{
-    alert::{Fingerprint, Status, cut},
     book::{Episode, decode},
     cluster::{Cluster, Rows},
-    delivery::{About, Attempt, Delivery, DeliveryId},
+    delivery::{Attempt, Delivery, DeliveryId},
     in_person::InPerson,
     tally::{Tally, tally},
 };
-use crate::{
-    model::{
-        UnixMs,
-        label::{DIMENSIONS, Labels},
-    },
-    store::{StoreError, command::Space},
-};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, sync::Arc};
+use watchkeep_channel::{
+    alert::{Fingerprint, Status, cut},
+    message::About,
+};
+use watchkeep_model::{
+    UnixMs,
+    label::{DIMENSIONS, Labels},
+};
+use watchkeep_store::{StoreError, command::Space};
 
 /// How a delivery ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -1,11 +1,9 @@
 //! Whom a receiver reaches: the ways to those behind its channels and its rotation, as declared at an instant.
 
 use super::{fallback, in_person::InPerson, on_call, way::Way};
-use crate::{
-    model::{Kind, UnixMs, cluster::DeclaredState, spec},
-    scope::Owner,
-};
 use std::collections::BTreeSet;
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec};
+use watchkeep_scope::Owner;
 
 /// Why a receiver without any way reaches nobody.
 pub(super) fn why_nobody(state: &DeclaredState, receiver: &str) -> String {
@@ -97,7 +95,7 @@ mod tests {
 
     #[test]
     fn a_receiver_reaches_nobody_through_what_another_project_owns() {
-        let mut declared = crate::notify::testing::Declared::new();
+        let mut declared = watchkeep_model::fixture::Declared::new();
         let hook = |project: &str| serde_json::json!({"type": "webhook", "url": "http://x/y", "project": project});
         declared.put(Kind::Channel, "shop", hook("shop"));
         declared.put(Kind::Channel, "bank", hook("bank"));

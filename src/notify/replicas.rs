@@ -1,20 +1,6 @@
 //! The way to the replicas of Prometheus: each node asks its own, and is asked by the others.
 
 use super::{absence::Whereabouts, cluster::Cluster};
-use crate::{
-    base::{basic_auth, redact::Secret},
-    model::{
-        NodeId, UnixMs,
-        process::{LOGIN_FILE, LOGIN_USER},
-        rpc::{CallError, Refusal, Service},
-        shard::Shard,
-    },
-    observe::{
-        http::LocalHttp,
-        prometheus::{Prometheus, Question, Replica},
-    },
-    render::Placement,
-};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use serde::Deserialize;
@@ -27,6 +13,18 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::sync::OnceCell;
+use watchkeep_base::{basic_auth, redact::Secret};
+use watchkeep_model::{
+    NodeId, UnixMs,
+    process::{LOGIN_FILE, LOGIN_USER},
+    rpc::{CallError, Refusal, Service},
+    shard::Shard,
+};
+use watchkeep_observe::{
+    http::LocalHttp,
+    prometheus::{Prometheus, Question, Replica},
+};
+use watchkeep_render::Placement;
 
 /// The method of [`Replicas`]; an older binary refuses it, and its replica has no say.
 pub(super) const METHOD: &str = "notify/alerts";

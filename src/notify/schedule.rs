@@ -1,14 +1,13 @@
 //! When to try again.
 
-use super::{
-    cause::Cause,
-    delivery::{Class, Delivery, Outcome},
-    fallback::NEXT_AFTER_MS,
-    graph::DEADLINE,
-    outgoing::NO_SUCH_NAME,
-};
-use crate::model::UnixMs;
+use super::{delivery::Delivery, fallback::NEXT_AFTER_MS, graph::DEADLINE};
 use std::time::Duration;
+use watchkeep_channel::{
+    cause::Cause,
+    outcome::{Class, Outcome},
+};
+use watchkeep_egress::outgoing::NO_SUCH_NAME;
+use watchkeep_model::UnixMs;
 
 /// The notifier's time limits and bounds; tests use shorter ones.
 #[derive(Debug, Clone)]
@@ -115,22 +114,12 @@ pub(super) fn next(
     }
 }
 
-/// A random number in `[0, 1)`; one half should the system have none to give.
-pub(super) fn random() -> f64 {
-    let mut bytes = [0_u8; 4];
-    match getrandom::fill(&mut bytes) {
-        Ok(()) => f64::from(u32::from_ne_bytes(bytes)) / (f64::from(u32::MAX) + 1.0),
-        Err(_) => 0.5,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::NodeId,
-        notify::delivery::{About, DeliveryId},
-    };
+    use crate::delivery::DeliveryId;
+    use watchkeep_channel::message::About;
+    use watchkeep_model::NodeId;
 
     fn delivery() -> Delivery {
         Delivery {

@@ -6,22 +6,21 @@
 
 use super::{
     book::{decode, encode},
-    channel::SecretValue,
     cluster::Cluster,
-};
-use crate::{
-    base::redact::Secret,
-    model::{
-        Kind, Name, UnixMs,
-        cluster::DeclaredState,
-        resource::{Declared, Key},
-    },
-    store::command::{Change, Precondition, Space},
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::sync::Arc;
+use watchkeep_base::redact::Secret;
+use watchkeep_egress::outgoing::SecretValue;
+use watchkeep_model::{
+    Kind, Name, UnixMs,
+    cluster::DeclaredState,
+    resource::{Declared, Key},
+    secret::Giver,
+};
+use watchkeep_store::command::{Change, Precondition, Space};
 
 /// Longest value, in bytes.
 pub const MAX_BYTES: usize = 16 << 10;
@@ -47,7 +46,6 @@ pub trait Seal: Send + Sync + 'static {
 
 /// Why a value was not sealed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum SecretError {
     /// There is no such object.
     #[error("there is no secret `{0}`; create it first")]
@@ -72,27 +70,8 @@ struct Row {
     giver: Giver,
 }
 
-/// Who knows a value, and may therefore decide where it is sent.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Giver {
-    /// Who set it; empty where that was not written down yet.
-    #[serde(default)]
-    pub actor: String,
-    /// The project that the secret was of.
-    #[serde(default)]
-    pub project: Option<String>,
-}
-
-impl Giver {
-    /// Of a row of [`Space::Secret`]; nobody's if it cannot be read.
-    #[must_use]
-    pub fn of(row: &[u8]) -> Self {
-        decode::<Row>(row, "secret").map(|row| row.giver).unwrap_or_default()
-    }
-}
-
 /// Bytes of a row of [`Space::Secret`].
-pub(crate) fn row(created: UnixMs, sealed: String, giver: Giver) -> Bytes {
+pub fn row(created: UnixMs, sealed: String, giver: Giver) -> Bytes {
     encode(&Row { v: 1, created, sealed, giver })
 }
 

@@ -1,12 +1,13 @@
 //! Values of secrets in a store in memory, with a seal that can be looked through.
 
 use super::*;
-use crate::notify::{
+use crate::{
     cluster::Rows as _,
-    testing::{Declared, Memory, PlainSeal, Shared},
+    testing::{Memory, PlainSeal, Shared},
 };
 use serde_json::json;
 use std::time::Duration;
+use watchkeep_model::fixture::Declared;
 
 fn secrets(shared: &Arc<Shared>) -> Secrets {
     Secrets::new(Memory::node(shared, 1), Arc::new(PlainSeal))
@@ -68,7 +69,7 @@ fn what_is_empty_too_long_or_unknown_is_refused() {
 async fn a_secret_may_come_with_its_value() {
     let shared = Shared::new(Declared::new());
     let (name, spec) = ("smtp".parse().unwrap(), json!({"project": "shop"}));
-    let secret = crate::model::resource::Declared {
+    let secret = watchkeep_model::resource::Declared {
         kind: Kind::Secret,
         name,
         labels: std::collections::BTreeMap::new(),

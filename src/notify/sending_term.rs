@@ -1,9 +1,7 @@
 //! What a leader knows while it sends: the queue as the rows have it, and which attempts were begun.
 
 use super::{
-    alert::Severity,
     book::decode,
-    channel::{self, Channels},
     cluster::Cluster,
     deliver::Sender,
     delivery::{Attempt, Delivery, DeliveryId},
@@ -11,19 +9,10 @@ use super::{
     link::Signer,
     metrics::Metrics,
     others::PassingOn,
-    pace::{Part, Side},
     queue::Queue,
     receipt::{after, episodes},
     schedule::Tuning,
     together::Together,
-};
-use crate::{
-    base::clock::now_unix_ms,
-    model::{Revision, UnixMs},
-    store::{
-        StoreError,
-        command::{Precondition, Space},
-    },
 };
 use std::{
     collections::HashSet,
@@ -31,6 +20,17 @@ use std::{
     time::Duration,
 };
 use tokio::sync::Notify;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{
+    self as channel, Channels,
+    alert::Severity,
+    pace::{Part, Side},
+};
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    StoreError,
+    command::{Precondition, Space},
+};
 
 /// Rows read at once.
 const STRIDE: usize = 500;

@@ -1,18 +1,7 @@
 //! What the Prometheus replicas fire now, each by itself. An Alertmanager cannot say it: it holds
 //! one state an alert, that of the replica it heard last.
 
-use super::{absence::Whereabouts, alert::Fingerprint, replicas::says_unsettled};
-use crate::{
-    model::{NodeId, UnixMs, cluster::DeclaredState},
-    observe::{
-        prometheus::{Prometheus, Question, Replica},
-        rules::{
-            State,
-            seen::{self, ExternalLabels},
-        },
-    },
-    render::Placement,
-};
+use super::{absence::Whereabouts, replicas::says_unsettled};
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use std::{
@@ -24,6 +13,16 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::sync::Mutex;
+use watchkeep_channel::alert::Fingerprint;
+use watchkeep_model::{NodeId, UnixMs, cluster::DeclaredState};
+use watchkeep_observe::{
+    prometheus::{Prometheus, Question, Replica},
+    rules::{
+        State,
+        seen::{self, ExternalLabels},
+    },
+};
+use watchkeep_render::Placement;
 
 /// A replica that takes longer has no say.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -186,13 +185,11 @@ impl Prometheus for Alone<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::shard::Shard,
-        notify::{absence::Absence, replicas::unsettled, testing::Declared},
-        observe::prometheus::testing::Scripted,
-        render::Replica as Twin,
-    };
+    use crate::{absence::Absence, replicas::unsettled};
     use serde_json::json;
+    use watchkeep_model::{fixture::Declared, shard::Shard};
+    use watchkeep_observe::prometheus::testing::Scripted;
+    use watchkeep_render::Replica as Twin;
 
     #[tokio::test]
     async fn each_replica_speaks_for_itself_and_one_that_is_down_says_nothing() {

@@ -13,14 +13,6 @@ use super::{
     sight::Sight,
     submission::Submission,
 };
-use crate::{
-    base::atomic_file,
-    model::{Revision, UnixMs},
-    store::{
-        StoreError,
-        command::{Change, Precondition, PreconditionFailed, Space},
-    },
-};
 use bytes::Bytes;
 use redb::{Database, ReadableDatabase, ReadableTable, ReadableTableMetadata, TableDefinition};
 use serde::{Deserialize, Serialize};
@@ -30,6 +22,12 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
 };
 use tokio::sync::mpsc;
+use watchkeep_base::atomic_file;
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, PreconditionFailed, Space},
+};
 
 /// Space and key → revision (8 bytes) and value.
 const ROWS: TableDefinition<'_, &[u8], &[u8]> = TableDefinition::new("rows-1");
@@ -307,11 +305,12 @@ fn split(row: &[u8]) -> Option<(Revision, Bytes)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::notify::{
+    use crate::{
         payload::parse,
         submission,
-        testing::{Declared, Memory, Shared, body, now},
+        testing::{Memory, Shared, body, now},
     };
+    use watchkeep_model::fixture::Declared;
 
     #[tokio::test]
     async fn accepted_alerts_are_there_after_opening_again_and_gone_once_forgotten() {

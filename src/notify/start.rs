@@ -3,7 +3,6 @@
 use super::{
     Notify,
     absence::{Absence, Whereabouts},
-    channel::{Channels, SecretValue},
     cluster::Cluster,
     deliver::Sender,
     escalate,
@@ -15,7 +14,6 @@ use super::{
     link::{self, Signer},
     local::{self, Local},
     metrics::Metrics,
-    outgoing::{Lookup, Outside},
     push::Pushes,
     receipt::Receipts,
     replicas::{OwnReplica, Replicas},
@@ -28,11 +26,14 @@ use super::{
     waiting,
     worker::{self, Writer},
 };
-use crate::{
-    base::shutdown::Shutdown, model::UnixMs, observe::prometheus::Prometheus, store::StoreError,
-};
 use std::{path::Path, sync::Arc};
 use tokio_util::task::TaskTracker;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_channel::Channels;
+use watchkeep_egress::outgoing::{Lookup, Outside, SecretValue};
+use watchkeep_model::UnixMs;
+use watchkeep_observe::prometheus::Prometheus;
+use watchkeep_store::StoreError;
 
 /// What several parts need.
 struct Common {

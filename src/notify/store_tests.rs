@@ -1,25 +1,9 @@
 //! The notifier over the real store: restarts, three nodes, lost leaders and lost quorum.
 
 use super::{
-    delivery::Class,
-    outgoing::Lookup,
     receipt::{Filter, Receipt, State},
-    testing::{Answer, Faulty, Replicas, body},
+    testing::{Replicas, body},
     *,
-};
-use crate::{
-    base::{clock::now_unix_ms, eventually::eventually, shutdown::Shutdown},
-    demo::inbox::{Inbox, Mode},
-    model::{
-        Kind, NodeId, UnixMs,
-        label::Labels,
-        rpc::{Refusal, Service},
-    },
-    store::{
-        Store,
-        command::{Change, Command, Space},
-        testing::{MemoryNetwork, PATIENCE, member, single},
-    },
 };
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -29,6 +13,23 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::time::timeout;
+use watchkeep_base::{clock::now_unix_ms, eventually::eventually, shutdown::Shutdown};
+use watchkeep_channel::{
+    outcome::Class,
+    testing::faulty::{Answer, Faulty},
+};
+use watchkeep_demo::inbox::{Inbox, Mode};
+use watchkeep_egress::outgoing::Lookup;
+use watchkeep_model::{
+    Kind, NodeId, UnixMs,
+    label::Labels,
+    rpc::{Refusal, Service},
+};
+use watchkeep_store::{
+    Store,
+    command::{Change, Command, Space},
+    testing::{MemoryNetwork, PATIENCE, member, single},
+};
 
 mod steps;
 

@@ -1,12 +1,10 @@
 //! What intake hands to the leader: one part of a webhook, with what was told of it already.
 
-use super::{
-    alert::Alert, delivery::MAX_ITEMS, payload::Webhook, plan::ToldLocally, receipt::Receipt,
-    verdict::Doubt,
-};
-use crate::model::UnixMs;
+use super::{payload::Webhook, plan::ToldLocally, receipt::Receipt, verdict::Doubt};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use watchkeep_channel::{alert::Alert, message::MAX_ITEMS};
+use watchkeep_model::UnixMs;
 
 /// One part of a webhook.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,7 +73,7 @@ fn size(alert: &Alert) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::notify::{payload::parse, testing::body};
+    use crate::{payload::parse, testing::body};
 
     #[test]
     fn large_webhook_is_split_and_loses_nothing() {

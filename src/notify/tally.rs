@@ -3,17 +3,18 @@
 //! is counted; whoever shows it keeps the answer for a while.
 
 use super::{
-    alert::{Fingerprint, Status},
     cluster::Rows,
-    delivery::{About, DeliveryId},
+    delivery::DeliveryId,
     receipt::{Receipt, State, after},
-};
-use crate::{
-    model::UnixMs,
-    store::{StoreError, command::Space},
 };
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use watchkeep_channel::{
+    alert::{Fingerprint, Status},
+    message::About,
+};
+use watchkeep_model::UnixMs;
+use watchkeep_store::{StoreError, command::Space};
 
 /// Receipts that are counted at most; with more, the count begins later.
 const COUNTED: usize = 50_000;
@@ -178,9 +179,9 @@ impl From<Receipt> for Row {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::Revision;
     use bytes::Bytes;
     use serde_json::json;
+    use watchkeep_model::Revision;
 
     /// Receipts in the order of their keys.
     struct Kept(BTreeMap<Bytes, Bytes>);

@@ -2,89 +2,16 @@
 //! rows with a leader and a quorum that the test moves; and servers that fail as they are told.
 
 pub(super) mod decisions;
-pub(super) mod dingtalk;
-mod faulty;
 mod memory;
-pub(super) mod messages;
 mod replicas;
-pub(super) mod services;
 
-pub(super) use faulty::{Answer, Faulty};
 pub(super) use memory::{Memory, Shared};
 pub(super) use replicas::Replicas;
 
 use super::secret::Seal;
-use crate::{
-    base::{clock::now_unix_ms, redact::Secret},
-    model::{
-        Kind, NodeId, Resource, Revision, UnixMs,
-        cluster::{ClusterMeta, DeclaredState},
-        label::Labels,
-    },
-    render::tests::fixture,
-};
 use serde_json::Value;
-use std::{collections::BTreeMap, sync::Arc};
-
-/// Declared state that a test fills.
-pub(super) struct Declared(DeclaredState);
-
-impl Declared {
-    pub(super) fn new() -> Self {
-        Self(DeclaredState {
-            index: 0,
-            meta: ClusterMeta {
-                cluster_id: "c".into(),
-                name: "lab".into(),
-                formed: UnixMs(0),
-                feature_level: 1,
-                settled: None,
-            },
-            members: BTreeMap::new(),
-            resources: BTreeMap::new(),
-        })
-    }
-
-    pub(super) fn put(&mut self, kind: Kind, name: &str, spec: Value) {
-        self.put_created(kind, name, spec, UnixMs(0));
-    }
-
-    pub(super) fn put_created(&mut self, kind: Kind, name: &str, spec: Value, created: UnixMs) {
-        self.0.index += 1;
-        let name: crate::model::Name = name.parse().unwrap();
-        let resource = Resource {
-            kind,
-            name: name.clone(),
-            labels: Labels::new(),
-            spec: Arc::new(spec),
-            revision: Revision(self.0.index),
-            created,
-            updated: UnixMs(0),
-            by: "test".into(),
-        };
-        let of_kind = self.0.resources.entry(kind).or_default();
-        of_kind.insert(name, Arc::new(resource));
-    }
-
-    pub(super) fn at_level(&mut self, level: u32) {
-        self.0.meta.feature_level = level;
-    }
-
-    /// Nodes 1 to `n` are members.
-    pub(super) fn members(&mut self, n: u64) {
-        let member = |id| fixture::member(id, &format!("n{id}"), [127, 0, 0, 1].into());
-        self.0.members = (1..=n).map(|id| (NodeId(id), member(id))).collect();
-    }
-
-    pub(super) fn remove(&mut self, kind: Kind, name: &str) {
-        self.0.index += 1;
-        self.0.resources.entry(kind).or_default().remove(name);
-    }
-
-    pub(super) fn state(&self) -> Arc<DeclaredState> {
-        Arc::new(self.0.clone())
-    }
-}
+use watchkeep_base::{clock::now_unix_ms, redact::Secret};
+use watchkeep_model::UnixMs;
 
 /// Seals nothing.
 pub(super) struct PlainSeal;

@@ -1,15 +1,13 @@
 //! Time limits that follow from the timings that are declared. Pure.
 
 use super::episode::Limits;
-use crate::{
-    model::{
-        Kind,
-        cluster::DeclaredState,
-        label::Labels,
-        spec::{Policy, Route, RuleGroup, ScrapeJob, Settings},
-    },
-    render::routing::{self, Matching, Timing, duration_ms},
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    label::Labels,
+    spec::{Policy, Route, RuleGroup, ScrapeJob, Settings},
 };
+use watchkeep_render::routing::{self, Matching, Timing, duration_ms};
 
 /// Alertmanager tries one notification until `group_interval` and its peers' turns are over.
 const TRY_MARGIN_MS: u64 = 30_000;
@@ -131,8 +129,8 @@ fn branches(state: &DeclaredState) -> Vec<Branch> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::notify::testing::Declared;
     use serde_json::json;
+    use watchkeep_model::fixture::Declared;
 
     fn due_after(declared: &Declared, receiver: &str, severity: &str) -> u64 {
         let state = declared.state();

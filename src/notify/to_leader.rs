@@ -9,15 +9,15 @@ use super::{
     submission::Submission,
     worker::{SubmitError, Submitter},
 };
-use crate::model::{
-    NodeId,
-    rpc::{CallError, Refusal, Service},
-};
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 use tokio::sync::{mpsc, oneshot};
+use watchkeep_model::{
+    NodeId,
+    rpc::{CallError, Refusal, Service},
+};
 
 /// One submission; answered once it is committed.
 const ALONE: &str = "notify/intake";
@@ -254,13 +254,11 @@ async fn take_together(submitter: Submitter, body: Bytes) -> Result<Bytes, Refus
 mod tests {
     use super::*;
     use crate::{
-        demo::inbox::Inbox,
-        notify::{
-            flow_tests::{Node, declared, within},
-            testing::Shared,
-        },
+        flow_tests::{Node, declared, within},
+        testing::Shared,
     };
     use std::sync::Mutex;
+    use watchkeep_demo::inbox::Inbox;
 
     /// Notes which calls come, and may know no more than an older binary.
     struct Watched {

@@ -8,13 +8,6 @@
 //! what it would mean alone. Where one does not hold, each is written by itself.
 
 use super::cluster::Cluster;
-use crate::{
-    model::Revision,
-    store::{
-        WriteError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use futures_util::future::join_all;
 use std::{
@@ -23,6 +16,11 @@ use std::{
     time::Duration,
 };
 use tokio::sync::{Semaphore, mpsc, oneshot};
+use watchkeep_model::Revision;
+use watchkeep_store::{
+    WriteError,
+    command::{Change, Precondition, Space},
+};
 
 /// Entries under way at once. Fewer make larger ones, more let a write leave earlier.
 const UNDER_WAY: usize = 2;
@@ -193,8 +191,9 @@ async fn alone(cluster: &dyn Cluster, one: Waiting) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::notify::testing::{Declared, Memory, Shared};
+    use crate::testing::{Memory, Shared};
     use std::sync::atomic::{AtomicUsize, Ordering};
+    use watchkeep_model::fixture::Declared;
 
     const WAIT: Duration = Duration::from_secs(2);
 

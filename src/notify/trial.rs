@@ -3,31 +3,32 @@
 //! between it and the provider shows. Each leaves a receipt marked `test`.
 
 use super::{
-    alert::{Alert, Fingerprint, Status},
     book::{Episode, encode},
-    cause::Cause,
-    channel::Channels,
     cluster::Cluster,
-    delivery::{Class, Delivery, Outcome},
+    delivery::Delivery,
     episode::Span,
-    message::compose,
     receipt::{Receipt, State},
     recipients,
     way::Way,
 };
-use crate::{
-    base::clock::now_unix_ms,
-    model::{
-        Kind, NodeId, UnixMs,
-        label::Labels,
-        rpc::{CallError, Refusal, Service},
-    },
-    store::command::{Change, Space},
-};
+use crate::compose::compose;
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{
+    Channels,
+    alert::{Alert, Fingerprint, Status},
+    cause::Cause,
+    outcome::{Class, Outcome},
+};
+use watchkeep_model::{
+    Kind, NodeId, UnixMs,
+    label::Labels,
+    rpc::{CallError, Refusal, Service},
+};
+use watchkeep_store::command::{Change, Space};
 
 /// The method of [`Trials::service`].
 pub const METHOD: &str = "notify/test";
@@ -71,7 +72,6 @@ pub struct TestResult {
 
 /// Why nothing was tried.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum TestError {
     /// There is no such receiver or channel.
     #[error("{0}")]

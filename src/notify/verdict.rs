@@ -8,12 +8,12 @@
 //! other cases one replica is enough, and one that does not answer has no say.
 
 use super::{
-    alert::{Alert, Status},
     episode::{Meaning, Merged},
     sight::Sight,
 };
-use crate::model::{NodeId, UnixMs};
 use serde::{Deserialize, Serialize};
+use watchkeep_channel::alert::{Alert, Status};
+use watchkeep_model::{NodeId, UnixMs};
 
 /// Parts of the link that our replicas put on their alerts. Nobody can be asked about those of others.
 const OURS: [&str; 2] = ["/prometheus/", "?g0.expr="];
@@ -109,13 +109,9 @@ fn is_ours(alert: &Alert) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::label::Labels,
-        notify::{
-            alert::Fingerprint,
-            episode::{Assertion, Limits, merge},
-        },
-    };
+    use crate::episode::{Assertion, Limits, merge};
+    use watchkeep_channel::alert::Fingerprint;
+    use watchkeep_model::label::Labels;
 
     const LIMITS: Limits = Limits { late_ms: 90_000, idle_ms: 30_000_000 };
     const A: NodeId = NodeId(1);

@@ -5,18 +5,12 @@
 //! The rows lie among the leases, where an older binary that leads for a while leaves them alone.
 
 use super::{
-    alert::{Alert, Status},
     book::{decode, encode},
     cluster::Cluster,
     sight::Looker,
     submission::{Submission, in_parts},
     verdict::Doubt,
     worker::Submitter,
-};
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{Revision, UnixMs},
-    store::{StoreError, command::Space},
 };
 use bytes::Bytes;
 use futures_util::future::join_all;
@@ -28,6 +22,10 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_channel::alert::{Alert, Status};
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{StoreError, command::Space};
 
 const PREFIX: &[u8] = b"notify/waiting/";
 /// From one look to the next, at the least.

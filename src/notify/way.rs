@@ -1,12 +1,15 @@
 //! One way to somebody: a channel, and a recipient where it has several.
 
 use super::{
-    alert::Severity,
     book::Book,
-    delivery::{About, Delivery, DeliveryId, Item},
+    delivery::{Delivery, DeliveryId},
     in_person::{InPerson, Quiet},
 };
-use crate::model::{UnixMs, label::Labels};
+use watchkeep_channel::{
+    alert::Severity,
+    message::{About, Item},
+};
+use watchkeep_model::{UnixMs, label::Labels};
 
 /// A channel of the receiver.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -4,17 +4,7 @@
 //! told only if there is still no quorum a while later, and none to be expected: the other nodes may
 //! answer seconds before the leader has found this one again.
 
-use super::{
-    channel::SecretValue,
-    cluster::Cluster,
-    outgoing::{Guard, Lookup},
-};
-use crate::model::{
-    Kind,
-    cluster::DeclaredState,
-    rpc::CallError,
-    spec::{Channel, channel::End},
-};
+use super::cluster::Cluster;
 use bytes::Bytes;
 use futures_util::future::join_all;
 use reqwest::Url;
@@ -23,6 +13,13 @@ use std::{
     time::Duration,
 };
 use tokio::{net::TcpStream, time::timeout};
+use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    rpc::CallError,
+    spec::{Channel, channel::End},
+};
 
 /// One try to connect.
 const PATIENCE: Duration = Duration::from_secs(2);

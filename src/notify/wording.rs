@@ -1,12 +1,12 @@
 //! What a receiver's own template says of alerts, in place of their usual texts. Where it fails the usual
 //! ones are sent, the receipt says why, and so does [`super::failing_template`].
 
-use super::{
+use super::failing_template::Failed;
+use watchkeep_channel::{
     alert::Status,
-    failing_template::Failed,
     message::{Message, Shown},
 };
-use crate::model::{
+use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     spec::Receiver,
@@ -49,11 +49,9 @@ fn filled(template: &str, alert: &Shown) -> Result<String, Fault> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::notify::testing::{
-        Declared,
-        messages::{alert, message, pushed},
-    };
     use serde_json::json;
+    use watchkeep_channel::testing::messages::{alert, message, pushed};
+    use watchkeep_model::fixture::Declared;
 
     /// The texts of its alerts, and what is wrong with it.
     fn said(template: &str, alerts: Vec<Shown>) -> (Vec<Option<String>>, Option<Failed>) {

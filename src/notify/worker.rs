@@ -12,12 +12,10 @@ use super::{
     submission::Submission,
     waiting::Kept,
 };
-use crate::{
-    base::shutdown::Shutdown,
-    store::{StoreError, WriteError},
-};
 use std::{sync::Arc, time::Duration};
 use tokio::sync::{mpsc, oneshot};
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_store::{StoreError, WriteError};
 
 /// Submissions that wait; beyond that callers are told to come back.
 const WAITING: usize = 1024;
@@ -30,7 +28,6 @@ const TRIES: usize = 8;
 
 /// Why alerts were not taken.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub(super) enum SubmitError {
     /// More comes in than is written.
     #[error("too many alerts are waiting to be stored")]

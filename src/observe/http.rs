@@ -1,9 +1,9 @@
 //! A small client for the programs on our own loopback addresses: plain HTTP, no proxy, no
 //! redirects, short time-outs.
 
-use crate::base::http_client;
 use http::{HeaderValue, header::AUTHORIZATION};
 use std::time::Duration;
+use watchkeep_base::http_client;
 
 /// Client shared by probes and reloads.
 #[derive(Debug, Clone)]
@@ -13,7 +13,6 @@ pub struct LocalHttp {
 
 /// Why a local program gave no usable answer.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum LocalError {
     /// No answer.
     #[error("{url} does not answer")]

@@ -3,16 +3,14 @@
 //! The union over both replicas; refreshed by one task a node, read by everybody.
 
 use super::prometheus::{Prometheus, Question, each};
-use crate::{
-    base::shutdown::Shutdown,
-    model::metric::{MetricFacts, MetricKind},
-};
 use serde::Deserialize;
 use std::{
     collections::BTreeMap,
     sync::{Arc, PoisonError, RwLock},
     time::Duration,
 };
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::metric::{MetricFacts, MetricKind};
 
 /// How often it is read once nothing new comes.
 pub const EVERY: Duration = Duration::from_secs(60);
@@ -156,7 +154,7 @@ impl From<Described> for Metric {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::observe::prometheus::testing::Scripted;
+    use crate::prometheus::testing::Scripted;
 
     #[tokio::test]
     async fn the_union_of_both_replicas_is_kept_until_one_answers_again() {

@@ -4,8 +4,8 @@ use super::{
     preview::samples::{Matrix, Sample, Series},
     prometheus::{AskError, Prometheus, Question, first},
 };
-use crate::model::label::Labels;
 use std::time::Duration;
+use watchkeep_model::label::Labels;
 
 /// From when to when, and how often. In seconds, Unix ones where they are instants.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -64,7 +64,7 @@ pub async fn series(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::observe::prometheus::testing::Scripted;
+    use crate::prometheus::testing::Scripted;
     use serde_json::json;
 
     #[tokio::test]

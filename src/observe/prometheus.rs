@@ -2,12 +2,12 @@
 //!
 //! Which replicas there are and how to reach them is the caller's: it gives a [`Prometheus`].
 
-use crate::model::{NodeId, UnixMs};
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::{Deserialize, de::DeserializeOwned};
 use std::time::Duration;
+use watchkeep_model::{NodeId, UnixMs};
 
 /// Prometheus' own words are cut to this many characters.
 const MAX_WORDS: usize = 2_000;
@@ -76,7 +76,6 @@ pub trait Prometheus: Send + Sync {
 
 /// Why a question brought nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum AskError {
     /// No replica answers.
     #[error("no Prometheus is responding: {0}")]
@@ -183,21 +182,21 @@ async fn one<T: DeserializeOwned>(
     }
 }
 
-#[cfg(test)]
-pub(crate) mod testing {
+#[cfg(any(test, feature = "test-util"))]
+pub mod testing {
     use super::*;
     use futures_util::FutureExt as _;
     use std::sync::Mutex;
 
     /// Replicas that answer what a test says; everything asked is noted.
-    pub(crate) struct Scripted<F> {
-        pub(crate) replicas: Vec<Replica>,
-        pub(crate) says: F,
-        pub(crate) asked: Mutex<Vec<(u64, Question)>>,
+    pub struct Scripted<F> {
+        pub replicas: Vec<Replica>,
+        pub says: F,
+        pub asked: Mutex<Vec<(u64, Question)>>,
     }
 
     impl<F: Fn(u64, &Question) -> Result<(u16, String), String> + Send + Sync> Scripted<F> {
-        pub(crate) fn new(nodes: &[u64], says: F) -> Self {
+        pub fn new(nodes: &[u64], says: F) -> Self {
             let replica = |node: &u64| Replica {
                 node: NodeId(*node),
                 component: "prometheus",
@@ -230,7 +229,7 @@ pub(crate) mod testing {
 mod tests {
     use super::{testing::Scripted, *};
 
-    const SOON: Duration = crate::base::eventually::PATIENCE;
+    const SOON: Duration = watchkeep_base::eventually::PATIENCE;
 
     async fn ask(says: impl Fn(u64) -> Result<(u16, String), String> + Send + Sync) -> String {
         let prometheus = Scripted::new(&[1, 2], move |node, _| says(node));

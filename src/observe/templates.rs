@@ -2,11 +2,11 @@
 //!
 //! `${name}` in a rule's texts stands for a parameter; whoever uses a template replaces it.
 
-pub use crate::model::language::Text;
+pub use watchkeep_model::language::Text;
 
-use crate::model::spec::Rule;
 use serde::{Deserialize, Serialize};
 use std::sync::OnceLock;
+use watchkeep_model::spec::Rule;
 
 /// One value to be filled in.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,11 +4,11 @@ use super::{
     Answers, Pack, Template,
     fill::{fill, fill_secret, fill_text},
 };
-use crate::{
-    base::redact::Secret,
-    model::{Name, label::Labels, language::Language, name::NameError, resource::Declared},
-};
 use serde_json::{Map, Value};
+use watchkeep_base::redact::Secret;
+use watchkeep_model::{
+    Name, label::Labels, language::Language, name::NameError, resource::Declared,
+};
 
 /// Label of all objects that a pack declared: its name.
 pub const PACK: &str = "pack";

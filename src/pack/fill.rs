@@ -101,7 +101,7 @@ mod tests {
         let values = json!({"user": "ann", "hosts": "a, b"});
         let secrets = BTreeMap::from([(
             "password".to_owned(),
-            crate::base::redact::Secret::new("a\"b".to_owned()),
+            watchkeep_base::redact::Secret::new("a\"b".to_owned()),
         )]);
         pack.answers(serde_json::from_value(values).unwrap(), secrets).unwrap()
     }

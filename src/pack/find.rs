@@ -1,13 +1,13 @@
 //! What runs on a host → the packs that monitor it.
 
 use super::{FILES, Field, FieldKind, Pack, all};
-use crate::model::host::{Listening, Package};
 use serde::Deserialize;
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::{IpAddr, SocketAddr},
     sync::LazyLock,
 };
+use watchkeep_model::host::{Listening, Package};
 
 /// Programs that listen for others, which are in containers; empty = nobody can say it.
 const STAND_INS: [&str; 3] = ["docker-proxy", "rootlessport", ""];

@@ -1,9 +1,10 @@
 //! What is asked before something is monitored, and what was answered.
 
 use super::Pack;
-use crate::{base::redact::Secret, model::language::Text};
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use watchkeep_base::redact::Secret;
+use watchkeep_model::language::Text;
 
 /// Longest text of a field.
 const LONGEST: usize = 2_000;

@@ -1,15 +1,15 @@
 //! What runs on hosts and nothing monitors yet, though a pack could.
 
 use super::{Found, found};
-use crate::model::{
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, OnceLock},
+};
+use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
     host::{Choice, Listening},
     spec::{Exporter, Host},
-};
-use std::{
-    collections::BTreeSet,
-    sync::{Arc, OnceLock},
 };
 
 /// What is monitored. Read when somebody asks.

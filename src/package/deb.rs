@@ -1,11 +1,11 @@
 //! `.deb`: an `ar` archive of a version, a gzipped tar about the package, and one with its files.
 
 use super::{Content, DESCRIPTION, NAME, Part, SUMMARY, tarball, version};
-use crate::bundle::Arch;
 use std::{
     fs::File,
     io::{self, Seek as _, SeekFrom, Write as _},
 };
+use watchkeep_bundle::Arch;
 
 const HEAD_BYTES: u64 = 60;
 /// systemd learns of the service; people start it, once they have filled in the configuration.

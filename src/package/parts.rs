@@ -176,7 +176,7 @@ pub(super) mod tests {
 
     /// An installation with a program of a few bytes, which is at `program`.
     pub(crate) fn small(program: &Path, layout: Layout) -> Vec<Part> {
-        crate::base::atomic_file::write(program, b"\x7fELF", 0o755).unwrap();
+        watchkeep_base::atomic_file::write(program, b"\x7fELF", 0o755).unwrap();
         parts(&clap::Command::new("watchkeep"), program, layout)
     }
 

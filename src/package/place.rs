@@ -1,7 +1,6 @@
 //! Puts an installation onto a machine. Doing it twice does no harm.
 
 use super::{Content, Part};
-use crate::{base::atomic_file, bundle::sum};
 use anyhow::Context as _;
 use std::{
     fs::{self, OpenOptions},
@@ -9,6 +8,8 @@ use std::{
     os::unix::fs::OpenOptionsExt as _,
     path::Path,
 };
+use watchkeep_base::atomic_file;
+use watchkeep_bundle::sum;
 
 /// What became of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -2,7 +2,6 @@
 //! archive of its files. Readable from rpm 4.14 on.
 
 use super::{DESCRIPTION, LICENCE, NAME, Part, SUMMARY, append, version};
-use crate::bundle::{Arch, sum};
 use data_encoding::HEXLOWER;
 use flate2::{Compression, GzBuilder};
 use sha2::{Digest as _, Sha256};
@@ -11,6 +10,7 @@ use std::{
     fs::File,
     io::{self, Write},
 };
+use watchkeep_bundle::{Arch, sum};
 
 const RELEASE: &str = "1";
 const REGULAR_FILE: u16 = 0o100_000;

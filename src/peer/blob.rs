@@ -2,10 +2,6 @@
 //! name has that name's content: the hash is checked before the file gets its place.
 
 use super::client::PeerClient;
-use crate::{
-    base::atomic_file,
-    model::{NodeId, rpc::CallError},
-};
 use axum::{
     Router,
     body::Body,
@@ -29,6 +25,8 @@ use tokio::{
     time::timeout,
 };
 use tokio_util::io::{ReaderStream, StreamReader};
+use watchkeep_base::atomic_file;
+use watchkeep_model::{NodeId, rpc::CallError};
 
 /// Read and written at once: every part of a file waits for another thread, and on a busy machine for its turn.
 pub(super) const PART: usize = 1 << 20;
@@ -40,7 +38,6 @@ pub type FindBlob = Arc<dyn Fn(&str) -> Option<PathBuf> + Send + Sync>;
 
 /// Why a blob was not fetched; nothing is left behind.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum BlobError {
     /// The name is no SHA-256.
     #[error("`{0}` is not a SHA-256 in lower-case hex")]

@@ -5,13 +5,13 @@
 //! does not find it. One that is at neither place is looked for at those that `--cluster` lists: all
 //! machines may have moved at once. Who answers there is proven by certificate, as always.
 
-use crate::model::{NodeId, cluster::Member};
 use std::{
     collections::BTreeMap,
     net::SocketAddr,
     sync::{PoisonError, RwLock},
     time::{Duration, Instant},
 };
+use watchkeep_model::{NodeId, cluster::Member};
 
 /// For so long a member is looked for at one place; longer than it takes to give up a dial.
 const TURN: Duration = Duration::from_secs(3);
@@ -132,7 +132,7 @@ impl Book {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::peer::testing::member;
+    use crate::testing::member;
 
     fn at(text: &str) -> SocketAddr {
         text.parse().unwrap()

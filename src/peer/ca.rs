@@ -7,10 +7,6 @@ use super::{
     cert,
     data_key::{DataKey, KeyError},
 };
-use crate::{
-    base::{clock, redact::Secret},
-    model::{HostId, NodeId},
-};
 use rcgen::{
     BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
     KeyUsagePurpose, PKCS_ECDSA_P256_SHA256, PublicKeyData, SanType, SubjectPublicKeyInfo,
@@ -18,6 +14,8 @@ use rcgen::{
 };
 use rustls_pki_types::{CertificateDer, pem::PemObject};
 use std::{net::IpAddr, time::Duration};
+use watchkeep_base::{clock, redact::Secret};
+use watchkeep_model::{HostId, NodeId};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 const BACK_DATED: Duration = DAY;
@@ -27,7 +25,6 @@ const CA_LIFE: Duration = Duration::from_secs(20 * 365 * 24 * 3600);
 
 /// Why a certificate cannot be made or used.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum CaError {
     /// Making or signing failed.
     #[error("cannot make a certificate")]

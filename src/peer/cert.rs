@@ -7,10 +7,10 @@
 //! | host | `host-ID.CLUSTER.wk`, the host's address |
 //! | public | names and addresses of 8420 only |
 
-use crate::model::{HostId, NodeId};
 use rustls_pki_types::CertificateDer;
 use sha2::{Digest, Sha256};
 use std::net::IpAddr;
+use watchkeep_model::{HostId, NodeId};
 use x509_parser::prelude::{FromDer, GeneralName, ParsedExtension, X509Certificate};
 
 /// Holder of a certificate that its issuer has already been checked.

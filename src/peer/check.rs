@@ -5,7 +5,6 @@
 //! here). Whoever is not known here may still bring the log: it is how this node comes to know it.
 
 use super::{AT_HEADER, CLUSTER_HEADER, FROM_HEADER, TO_HEADER};
-use crate::model::NodeId;
 use axum::{
     Extension,
     extract::Request,
@@ -20,6 +19,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tracing::{debug, warn};
+use watchkeep_model::NodeId;
 
 const SAY_AGAIN: Duration = Duration::from_secs(3600);
 

@@ -9,11 +9,6 @@ use super::{
     rpc::{CALL_PATH, FILE_PATH, MAX_BODY, MAX_FILE_HEADER},
     tls::{Identity, TlsError},
 };
-use crate::model::{
-    NodeId,
-    cluster::Member,
-    rpc::{CallError, Lane, Transport},
-};
 use axum::body::{Body, to_bytes};
 use bytes::Bytes;
 use futures_util::{StreamExt, future::BoxFuture, stream};
@@ -30,6 +25,11 @@ use std::{
 };
 use tokio::{io::AsyncReadExt, runtime::Handle, sync::watch, time::timeout};
 use tokio_util::io::ReaderStream;
+use watchkeep_model::{
+    NodeId,
+    cluster::Member,
+    rpc::{CallError, Lane, Transport},
+};
 
 /// The calling side of the cluster port. Cheap to clone.
 #[derive(Clone)]

@@ -7,7 +7,6 @@ use super::{
     join::JOIN_ALPN,
     server::{FORMATION_ALPN, FormationListener, Listeners, read},
 };
-use crate::base::{places::Place, shutdown::Shutdown};
 use axum::{Extension, Router, body::Body};
 use hyper_util::{
     rt::{TokioExecutor, TokioIo, TokioTimer},
@@ -21,6 +20,7 @@ use tokio::{
 use tokio_rustls::LazyConfigAcceptor;
 use tower::ServiceExt;
 use tracing::{debug, warn};
+use watchkeep_base::{places::Place, shutdown::Shutdown};
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);

@@ -4,7 +4,6 @@
 //! The file has one line a cluster, `CLUSTER_ID BASE64`. Lines are only ever added: forming a new
 //! cluster can never destroy the key of an old one.
 
-use crate::base::{atomic_file, redact::Secret, text_file};
 use chacha20poly1305::{
     XChaCha20Poly1305,
     aead::{Aead, KeyInit, Payload},
@@ -16,6 +15,7 @@ use std::{
     os::unix::fs::{DirBuilderExt, PermissionsExt},
     path::{Path, PathBuf},
 };
+use watchkeep_base::{atomic_file, redact::Secret, text_file};
 
 const NONCE: usize = 24;
 
@@ -25,7 +25,6 @@ pub struct DataKey(Secret<Vec<u8>>);
 
 /// Why a key or a sealed value cannot be used.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum KeyError {
     /// The key file cannot be read or written.
     #[error("cannot use the key file {path}")]

@@ -12,20 +12,17 @@ use super::{
     ca::{self, Authority, CaError, Issued, Role},
     cert,
 };
-use crate::{
-    base::{atomic_file, redact::Secret},
-    model::{NodeId, process::RunAs},
-};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::{
     fs, io,
     os::unix::fs::DirBuilderExt,
     path::{Path, PathBuf},
 };
+use watchkeep_base::{atomic_file, redact::Secret};
+use watchkeep_model::{NodeId, process::RunAs};
 
 /// Why the node's own files cannot be used.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum IdentityError {
     /// Reading or writing failed.
     #[error("cannot use {path}")]

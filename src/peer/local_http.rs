@@ -41,7 +41,6 @@ pub struct LocalTarget {
 
 /// Why a local program gave no answer.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum LocalError {
     /// No connection.
     #[error("{address} does not answer: {reason}")]

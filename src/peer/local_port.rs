@@ -15,10 +15,6 @@ use super::{
     forward::{FORWARD_PATH, Forwarder, local_uri, refuse},
     identity::{self, IdentityError},
 };
-use crate::{
-    base::{redact::Secret, shutdown::Shutdown},
-    model::{NodeId, process::RunAs, rpc::CallError},
-};
 use axum::{
     Router,
     body::Body,
@@ -34,6 +30,8 @@ use std::{fs, io, path::Path, sync::Arc, time::Duration};
 use subtle::ConstantTimeEq;
 use tokio::{net::TcpListener, time::sleep};
 use tracing::warn;
+use watchkeep_base::{redact::Secret, shutdown::Shutdown};
+use watchkeep_model::{NodeId, process::RunAs, rpc::CallError};
 
 /// Where an Alertmanager takes alerts.
 const ALERTS: &str = "api/v2/alerts";

@@ -111,7 +111,7 @@ impl ServerCertVerifier for Verifier {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::peer::ca::{self, Authority, Role};
+    use crate::ca::{self, Authority, Role};
 
     fn check(pin: Pin, leaf: &Authority, sent: &Authority, name: &str) -> bool {
         let role = Role::Public { names: vec!["mon1".into()], addresses: Vec::new() };

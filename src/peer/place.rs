@@ -9,13 +9,14 @@
 //! The file is no part of the replicated state and stays when that is exchanged (`recover`).
 
 use super::resolve::{self, Endpoint, OwnPlace, ResolveError};
-use crate::{base::atomic_file, model::cluster::Member};
 use serde::{Deserialize, Serialize};
 use std::{
     io,
     net::{IpAddr, SocketAddr},
     path::{Path, PathBuf},
 };
+use watchkeep_base::atomic_file;
+use watchkeep_model::cluster::Member;
 
 /// Where others reach this node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,5 +1,5 @@
 use super::*;
-use crate::peer::testing::own_loopback;
+use crate::testing::own_loopback;
 
 fn address(text: &str) -> IpAddr {
     text.parse().unwrap()

@@ -9,7 +9,6 @@ use tokio::net::TcpListener;
 
 /// Why a port cannot be used.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum BindError {
     /// Somebody else listens there.
     #[error(

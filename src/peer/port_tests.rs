@@ -10,7 +10,6 @@ use super::{
     testing::*,
     tls::Identity,
 };
-use crate::{base::shutdown::Shutdown, model::NodeId, render::known};
 use axum::{
     Router,
     body::{Body, to_bytes},
@@ -33,6 +32,9 @@ use tokio::{
     net::{TcpListener, TcpStream},
 };
 use tokio_rustls::TlsConnector;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::NodeId;
+use watchkeep_render::known;
 
 type Answer = anyhow::Result<(StatusCode, String)>;
 
@@ -277,7 +279,7 @@ async fn a_blob_arrives_whole_and_checked_or_not_at_all() {
     let name = data_encoding::HEXLOWER.encode(&Sha256::digest(&content));
     let damaged = "00".repeat(32);
     for file in [&name, &damaged] {
-        crate::base::atomic_file::write(&dir.path().join(file), &content, 0o600).unwrap();
+        watchkeep_base::atomic_file::write(&dir.path().join(file), &content, 0o600).unwrap();
     }
     let source = dir.path().to_owned();
     let find: blob::FindBlob =

@@ -10,12 +10,11 @@ use super::{
     server::PeerServer,
     tls::{Identity, TlsError},
 };
-use crate::model::NodeId;
 use std::{net::IpAddr, sync::Arc};
+use watchkeep_model::NodeId;
 
 /// Why a certificate was not renewed; the old one goes on.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum RenewError {
     /// It cannot be made or written.
     #[error(transparent)]

@@ -1,14 +1,10 @@
 use super::*;
 use crate::{
-    base::{atomic_file, clock::now_unix_ms, eventually::PATIENCE, shutdown::Shutdown},
-    model::rpc::{Lane, Transport as _},
-    peer::{
-        ca, cert,
-        check::Peerage,
-        join::{Answer, Ask, Credential, Way},
-        server::Membership,
-        testing::{CLUSTER, Echo, authority, member, node_identity, own_loopback},
-    },
+    ca, cert,
+    check::Peerage,
+    join::{Answer, Ask, Credential, Way},
+    server::Membership,
+    testing::{CLUSTER, Echo, authority, member, node_identity, own_loopback},
 };
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -16,6 +12,8 @@ use rustls_pki_types::{CertificateDer, ServerName};
 use std::{collections::BTreeMap, net::SocketAddr, time::Duration};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsConnector;
+use watchkeep_base::{atomic_file, clock::now_unix_ms, eventually::PATIENCE, shutdown::Shutdown};
+use watchkeep_model::rpc::{Lane, Transport as _};
 
 const DAY: u64 = 24 * 3600;
 

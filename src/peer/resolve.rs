@@ -27,7 +27,6 @@ pub struct Endpoint {
 
 /// Why an address is not usable.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ResolveError {
     /// Not `host[:port]`.
     #[error("`{text}` is not an address: write host or host:port (port 1 to 65535)")]

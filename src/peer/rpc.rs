@@ -5,10 +5,6 @@
 //! that has begun runs to its end even when the caller goes away.
 
 use super::check::Caller;
-use crate::model::{
-    NodeId,
-    rpc::{Refusal, Service},
-};
 use axum::{
     Extension, Router,
     body::{Body, to_bytes},
@@ -25,6 +21,10 @@ use tokio::{
     io::{AsyncRead, AsyncReadExt},
 };
 use tokio_util::io::StreamReader;
+use watchkeep_model::{
+    NodeId,
+    rpc::{Refusal, Service},
+};
 
 pub(super) const CALL_PATH: &str = "/peer/v1/rpc/";
 pub(super) const FILE_PATH: &str = "/peer/v1/file/";

@@ -8,10 +8,6 @@ use super::{
     local_http::LocalTarget,
     tls::{Identity, TlsError},
 };
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::UnixMs,
-};
 use axum::{
     Router,
     extract::{Path, Request, State},
@@ -32,6 +28,8 @@ use tokio::{
 };
 use tokio_rustls::TlsAcceptor;
 use tracing::{debug, warn};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::UnixMs;
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 const MAX_HANDSHAKES: usize = 256;

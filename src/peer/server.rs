@@ -10,13 +10,6 @@ use super::{
     rpc,
     tls::{Identity, TlsError},
 };
-use crate::{
-    base::{
-        places::{Place, Places},
-        shutdown::Shutdown,
-    },
-    model::rpc::Service,
-};
 use axum::{Router, middleware};
 use futures_util::future::BoxFuture;
 use rustls::ServerConfig;
@@ -27,6 +20,11 @@ use std::{
 };
 use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::server::TlsStream;
+use watchkeep_base::{
+    places::{Place, Places},
+    shutdown::Shutdown,
+};
+use watchkeep_model::rpc::Service;
 
 /// ALPN name of the formation protocol.
 pub const FORMATION_ALPN: &[u8] = b"wk-form/1";

@@ -10,14 +10,6 @@ use super::{
     server::{Membership, PeerServer},
     tls::Identity,
 };
-use crate::{
-    base::shutdown::Shutdown,
-    model::{
-        HostId, NodeId,
-        cluster::{Member, Ports},
-        rpc::{Refusal, Service},
-    },
-};
 use axum::Router;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -28,32 +20,38 @@ use std::{
     sync::Arc,
 };
 use tokio::net::TcpListener;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::{
+    HostId, NodeId,
+    cluster::{Member, Ports},
+    rpc::{Refusal, Service},
+};
 
-pub(crate) const CLUSTER: &str = "ab12";
+pub const CLUSTER: &str = "ab12";
 /// Whoever enrols here.
-pub(crate) const HOST: HostId = HostId(7);
-pub(crate) const LOOPBACK: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
+pub const HOST: HostId = HostId(7);
+pub const LOOPBACK: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
 
 /// A loopback address that nobody else uses, so that a port of it can be bound again later.
-pub(crate) fn own_loopback() -> IpAddr {
+pub fn own_loopback() -> IpAddr {
     let mut bytes = [0u8; 3];
     getrandom::fill(&mut bytes).unwrap();
     IpAddr::from([127, bytes[0] | 1, bytes[1], bytes[2] | 1])
 }
 
 /// A served member with its client.
-pub(crate) struct Peer {
-    pub(crate) id: NodeId,
-    pub(crate) server: PeerServer,
-    pub(crate) client: PeerClient,
-    pub(crate) shutdown: Shutdown,
+pub struct Peer {
+    pub id: NodeId,
+    pub server: PeerServer,
+    pub client: PeerClient,
+    pub shutdown: Shutdown,
 }
 
-pub(crate) fn authority() -> Authority {
+pub fn authority() -> Authority {
     Authority::create(CLUSTER).unwrap()
 }
 
-pub(crate) fn identity_of(authority: &Authority, cluster: &str, role: &Role) -> Identity {
+pub fn identity_of(authority: &Authority, cluster: &str, role: &Role) -> Identity {
     let node = match role {
         Role::Node { id, .. } => *id,
         _ => NodeId(0),
@@ -61,12 +59,12 @@ pub(crate) fn identity_of(authority: &Authority, cluster: &str, role: &Role) -> 
     Identity::new(node, cluster, authority.pem(), &authority.issue(role).unwrap()).unwrap()
 }
 
-pub(crate) fn node_identity(authority: &Authority, id: u64) -> Identity {
+pub fn node_identity(authority: &Authority, id: u64) -> Identity {
     let role = Role::Node { id: NodeId(id), addresses: vec![LOOPBACK] };
     identity_of(authority, CLUSTER, &role)
 }
 
-pub(crate) fn member(id: u64, peer: SocketAddr) -> Member {
+pub fn member(id: u64, peer: SocketAddr) -> Member {
     Member {
         id: NodeId(id),
         name: format!("n{id}"),
@@ -79,7 +77,7 @@ pub(crate) fn member(id: u64, peer: SocketAddr) -> Member {
 }
 
 /// Starts node `id` on a free port; serves the services and routes given.
-pub(crate) async fn start(
+pub async fn start(
     authority: &Authority,
     id: u64,
     services: Vec<(&'static str, Arc<dyn Service>)>,
@@ -104,15 +102,15 @@ pub(crate) async fn start(
 }
 
 /// Tells `client` where `peers` are.
-pub(crate) fn introduce(client: &PeerClient, peers: &[&Peer]) {
+pub fn introduce(client: &PeerClient, peers: &[&Peer]) {
     let book: BTreeMap<_, _> =
         peers.iter().map(|peer| (peer.id, member(peer.id.0, peer.server.address()))).collect();
     client.set_book(&book);
 }
 
 /// Answers `echo/…` with what came, refuses `echo/no`, stores files under its directory.
-pub(crate) struct Echo {
-    pub(crate) dir: PathBuf,
+pub struct Echo {
+    pub dir: PathBuf,
 }
 
 impl Service for Echo {
@@ -151,7 +149,7 @@ impl Service for Echo {
 }
 
 /// For the holder of a key, as it was sent.
-pub(crate) fn papers(authority: &Authority, key: &str) -> Papers {
+pub fn papers(authority: &Authority, key: &str) -> Papers {
     let (key, _) = received(key).unwrap();
     let certificate = authority.issue_for(&Role::Host { id: HOST, address: LOOPBACK }, &key);
     Papers {
@@ -172,7 +170,7 @@ impl Registrar for OpenRegistrar {
 }
 
 /// Starts node `id`, with these routes for hosts.
-pub(crate) async fn serve_hosts(
+pub async fn serve_hosts(
     authority: &Arc<Authority>,
     id: u64,
     routes: Router,

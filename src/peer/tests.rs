@@ -7,11 +7,6 @@ use super::{
     testing::*,
     tls::Identity,
 };
-use crate::base::eventually::PATIENCE;
-use crate::model::{
-    NodeId,
-    rpc::{CallError, Lane, Transport},
-};
 use axum::{Router, body::Body};
 use bytes::Bytes;
 use http::{Request, StatusCode};
@@ -21,6 +16,11 @@ use rustls_pki_types::ServerName;
 use std::{net::SocketAddr, path::Path, sync::Arc, time::Duration};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsConnector;
+use watchkeep_base::eventually::PATIENCE;
+use watchkeep_model::{
+    NodeId,
+    rpc::{CallError, Lane, Transport},
+};
 
 const LIMIT: Duration = PATIENCE;
 
@@ -69,7 +69,7 @@ async fn a_file_arrives_whole_behind_its_header() {
     let (_authority, one, _two) = pair(dir.path()).await;
     let source = dir.path().join("source");
     let content: Vec<u8> = (0..5_000_000_u32).map(|n| n.to_le_bytes()[0]).collect();
-    crate::base::atomic_file::write(&source, &content, 0o600).unwrap();
+    watchkeep_base::atomic_file::write(&source, &content, 0o600).unwrap();
     let header = Bytes::from_static(b"meta");
     let to = NodeId(2);
     let answer = one.client.send_file(to, "echo/file", header, source, LIMIT).await.unwrap();
@@ -86,7 +86,7 @@ async fn a_restarted_peer_is_dialled_afresh_by_the_next_call() {
     two.shutdown.cancel();
     drop(two);
     let listener = rebind(address).await;
-    let shutdown = crate::base::shutdown::Shutdown::new();
+    let shutdown = watchkeep_base::shutdown::Shutdown::new();
     let server = super::server::PeerServer::start(listener, shutdown).unwrap();
     let services = vec![("echo/", Arc::new(Echo { dir: dir.path().to_owned() }) as _)];
     server

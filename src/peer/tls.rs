@@ -5,7 +5,6 @@ use super::{
     ca::{self, Issued},
     cert::{self, Holder},
 };
-use crate::model::NodeId;
 use rustls::{
     ClientConfig, DistinguishedName, RootCertStore, ServerConfig,
     client::{Resumption, danger::ServerCertVerifier},
@@ -17,10 +16,10 @@ use rustls::{
 };
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, UnixTime, pem::PemObject};
 use std::sync::Arc;
+use watchkeep_model::NodeId;
 
 /// Why TLS cannot be set up.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum TlsError {
     /// A certificate or key is damaged.
     #[error("a certificate is damaged")]
@@ -79,7 +78,7 @@ macro_rules! signatures_of_the_provider {
             cert: &rustls::pki_types::CertificateDer<'_>,
             dss: &rustls::DigitallySignedStruct,
         ) -> Result<rustls::client::danger::HandshakeSignatureValid, rustls::Error> {
-            let known = $crate::peer::tls::provider().signature_verification_algorithms;
+            let known = $crate::tls::provider().signature_verification_algorithms;
             rustls::crypto::verify_tls12_signature(message, cert, dss, &known)
         }
 
@@ -89,12 +88,12 @@ macro_rules! signatures_of_the_provider {
             cert: &rustls::pki_types::CertificateDer<'_>,
             dss: &rustls::DigitallySignedStruct,
         ) -> Result<rustls::client::danger::HandshakeSignatureValid, rustls::Error> {
-            let known = $crate::peer::tls::provider().signature_verification_algorithms;
+            let known = $crate::tls::provider().signature_verification_algorithms;
             rustls::crypto::verify_tls13_signature(message, cert, dss, &known)
         }
 
         fn supported_verify_schemes(&self) -> Vec<rustls::SignatureScheme> {
-            $crate::peer::tls::provider().signature_verification_algorithms.supported_schemes()
+            $crate::tls::provider().signature_verification_algorithms.supported_schemes()
         }
     };
 }

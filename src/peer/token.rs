@@ -3,14 +3,12 @@
 //! guess them offline. And the token file, which holds one of these or a node token.
 
 use super::join::NodeToken;
-use crate::{
-    base::{redact::Secret, text_file},
-    model::standing::HOST_ROLE,
-};
 use data_encoding::BASE32_NOPAD;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::{Digest, Sha256};
 use std::{fs, io, os::unix::fs::PermissionsExt, path::Path};
+use watchkeep_base::{redact::Secret, text_file};
+use watchkeep_model::standing::HOST_ROLE;
 
 const PREFIX: &str = "wkf1.";
 const BYTES: usize = 20;
@@ -64,7 +62,6 @@ fn read_text(path: &Path) -> Result<Secret<String>, TokenError> {
 
 /// Why a text is no token. Never quotes it.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum TokenError {
     /// Another kind of token, or none.
     #[error(
@@ -202,12 +199,12 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("token");
         let text = FormationToken::mint().unwrap().reveal();
-        crate::base::atomic_file::write(&path, text.expose().as_bytes(), 0o644).unwrap();
+        watchkeep_base::atomic_file::write(&path, text.expose().as_bytes(), 0o644).unwrap();
         assert!(matches!(FormationToken::read(&path), Err(TokenError::Open { .. })));
-        crate::base::atomic_file::write(&path, text.expose().as_bytes(), 0o600).unwrap();
+        watchkeep_base::atomic_file::write(&path, text.expose().as_bytes(), 0o600).unwrap();
         assert!(FormationToken::read(&path).is_ok());
-        for bytes in text_file::tests::saved(&format!("{}\n", text.expose())) {
-            crate::base::atomic_file::write(&path, &bytes, 0o600).unwrap();
+        for bytes in watchkeep_base::testing::as_windows_saves(&format!("{}\n", text.expose())) {
+            watchkeep_base::atomic_file::write(&path, &bytes, 0o600).unwrap();
             assert!(matches!(Token::read(&path), Ok(Token::Formation(_))), "{bytes:?}");
         }
     }

@@ -4,10 +4,10 @@ use flate2::{Crc, read::ZlibDecoder};
 use std::io::Read as _;
 
 /// What is shown: each pixel's red, green and blue, row by row.
-pub(crate) struct Image {
-    pub(crate) width: usize,
-    pub(crate) height: usize,
-    pub(crate) pixels: Vec<[u8; 3]>,
+pub struct Image {
+    pub width: usize,
+    pub height: usize,
+    pub pixels: Vec<[u8; 3]>,
 }
 
 fn number(bytes: &[u8]) -> Option<usize> {
@@ -15,7 +15,7 @@ fn number(bytes: &[u8]) -> Option<usize> {
 }
 
 /// `None` when it is no whole PNG of eight bits a pixel with a palette.
-pub(crate) fn read(png: &[u8]) -> Option<Image> {
+pub fn read(png: &[u8]) -> Option<Image> {
     let mut rest = png.strip_prefix(b"\x89PNG\r\n\x1a\n")?;
     let (mut head, mut palette, mut packed) = (Vec::new(), Vec::new(), Vec::new());
     loop {

@@ -1,13 +1,13 @@
 //! Whatever Prometheus says is drawn, and can be looked at.
 
 use super::*;
-use crate::base::atomic_file;
 use proptest::prelude::*;
 use std::{
     f64::consts::PI,
     path::PathBuf,
     time::{Duration, Instant},
 };
+use watchkeep_base::atomic_file;
 
 const UTC: Zone = Zone { ahead_min: 0 };
 const CHINA: Zone = Zone { ahead_min: 480 };
@@ -57,7 +57,7 @@ fn samples() -> Vec<(&'static str, Chart, Zone)> {
     vec![("disk", disk, CHINA), ("memory", memory, UTC), ("up", up, UTC)]
 }
 
-/// With `WATCHKEEP_PICTURES=DIR cargo test --lib picture` they lie in `DIR` afterwards.
+/// With `WATCHKEEP_PICTURES=DIR scripts/test picture` they lie in `DIR` afterwards.
 #[test]
 fn pictures_are_whole_and_small() {
     let folder = std::env::var_os("WATCHKEEP_PICTURES").map(PathBuf::from);

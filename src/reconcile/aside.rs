@@ -8,18 +8,6 @@
 //! of this is kept: a restart comes to the same.
 
 use super::{checker::Checkers, safety::refused::to_blame, status::ComponentReport};
-use crate::{
-    admission::{CheckFailure, blame},
-    base::clock::now_unix_ms,
-    model::{
-        NodeId, Revision, UnixMs,
-        cluster::DeclaredState,
-        observed::{Fault, RefusedBy},
-        resource::Key,
-    },
-    render::{Component, NodeFacts, known, render},
-    store::Store,
-};
 use futures_util::future::BoxFuture;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,6 +15,16 @@ use std::{
     time::Duration,
 };
 use tokio::time::Instant;
+use watchkeep_admission::{CheckFailure, blame};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{
+    NodeId, Revision, UnixMs,
+    cluster::DeclaredState,
+    observed::{Fault, RefusedBy},
+    resource::Key,
+};
+use watchkeep_render::{Component, NodeFacts, known, render};
+use watchkeep_store::Store;
 
 /// What is left out is tried again after so long.
 const TRY_AGAIN: Duration = Duration::from_secs(300);
@@ -207,7 +205,7 @@ async fn find(
 /// Objects that end up in the files of a component, each of which can be missed.
 fn candidates(state: &DeclaredState, component: &str) -> Vec<Key> {
     let kinds = known::known(component).map_or(&[][..], |known| known.made_of);
-    kinds.iter().flat_map(|kind| state.of(*kind)).map(crate::model::Resource::key).collect()
+    kinds.iter().flat_map(|kind| state.of(*kind)).map(watchkeep_model::Resource::key).collect()
 }
 
 /// The fewest of `candidates` that must be left out so that `judge` has no complaint, each with

@@ -1,21 +1,19 @@
 //! Leaving out what turned bad: the search, and the whole with a checker of its own mind.
 
 use super::*;
-use crate::{
-    model::{
-        Kind,
-        observed::{ConfigRefusal, ConfigStatus},
-    },
-    render::tests::fixture,
-    store::testing,
-    supervise::Runner,
-};
 use std::{
     os::unix::fs::PermissionsExt as _,
     path::Path,
     sync::atomic::{AtomicUsize, Ordering},
 };
 use tokio::sync::watch;
+use watchkeep_model::{
+    Kind,
+    observed::{ConfigRefusal, ConfigStatus},
+};
+use watchkeep_render::fixture;
+use watchkeep_store::testing;
+use watchkeep_supervise::Runner;
 
 fn key(n: usize) -> Key {
     Key { kind: Kind::RuleGroup, name: format!("g{n}").parse().unwrap() }
@@ -66,7 +64,7 @@ const PROMTOOL: &str = "#!/bin/sh\nfor f in \"$(dirname \"$3\")\"/rules/*.yml; d
 
 fn machine(dir: &Path) -> NodeFacts {
     let promtool = dir.join("promtool");
-    crate::base::atomic_file::write(&promtool, PROMTOOL.as_bytes(), 0o755).unwrap();
+    watchkeep_base::atomic_file::write(&promtool, PROMTOOL.as_bytes(), 0o755).unwrap();
     std::fs::set_permissions(&promtool, std::fs::Permissions::from_mode(0o755)).unwrap();
     let mut facts = fixture::facts();
     facts.components_dir = dir.join("components");

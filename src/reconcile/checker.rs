@@ -6,12 +6,6 @@ use super::{
     passed_alone::{Only, PassedAlone},
     secret_files, tree,
 };
-use crate::{
-    admission::{CheckFailure, Checker},
-    model::NodeId,
-    render::{Component, NodeFacts, Trial},
-    supervise::Runner,
-};
 use futures_util::future::BoxFuture;
 use std::{
     collections::VecDeque,
@@ -19,6 +13,10 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
 };
 use tokio::sync::watch;
+use watchkeep_admission::{CheckFailure, Checker};
+use watchkeep_model::NodeId;
+use watchkeep_render::{Component, NodeFacts, Trial};
+use watchkeep_supervise::Runner;
 
 /// How many passed trees are remembered.
 const REMEMBERED: usize = 64;
@@ -101,7 +99,7 @@ impl Checkers {
     /// Runs one check over a written tree and gives what it said.
     pub(super) async fn run(
         &self,
-        check: &crate::render::Check,
+        check: &watchkeep_render::Check,
         staged: &Path,
     ) -> Result<String, CheckFailure> {
         let output = self
@@ -119,7 +117,7 @@ impl Checkers {
 }
 
 pub(super) fn not_run(check: &str, error: &dyn std::error::Error) -> CheckFailure {
-    let reason = crate::base::error_chain::ErrorChain(error).to_string();
+    let reason = watchkeep_base::error_chain::ErrorChain(error).to_string();
     CheckFailure::NotRun { check: check.to_owned(), reason }
 }
 

@@ -2,15 +2,13 @@
 //! once.
 
 use super::tree;
-use crate::{
-    base::{error_chain::ErrorChain, shutdown::Shutdown},
-    model::{Kind, Name, Resource, language::Language},
-    render::{self, NodeFacts, grafana},
-    store::Store,
-};
 use imbl::OrdMap;
 use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;
+use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_model::{Kind, Name, Resource, language::Language};
+use watchkeep_render::{self as render, NodeFacts, grafana};
+use watchkeep_store::Store;
 
 /// After files could not be written.
 const AGAIN: Duration = Duration::from_secs(15);
@@ -80,17 +78,15 @@ async fn write(store: &Store, machine: &NodeFacts, written: &mut Option<Written>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        base::eventually::eventually,
-        model::UnixMs,
-        render::tests::fixture,
-        store::{
-            command::{Change, Command},
-            testing::{PATIENCE, single},
-        },
-    };
     use serde_json::json;
     use std::path::Path;
+    use watchkeep_base::eventually::eventually;
+    use watchkeep_model::UnixMs;
+    use watchkeep_render::fixture;
+    use watchkeep_store::{
+        command::{Change, Command},
+        testing::{PATIENCE, single},
+    };
 
     async fn declare(store: &Store, request: u128, title: &str) {
         let change = Change::Put {

@@ -1,11 +1,6 @@
 //! Grafana's database, where Grafana does not start with it: damaged, or made by a newer version. Nothing in
 //! it counts, so it is put aside, and Grafana begins with an empty one at its next try.
 
-use crate::{
-    base::shutdown::Shutdown,
-    model::observed::{ProcessState, ProcessStatus},
-    render::grafana,
-};
 use std::{
     collections::BTreeMap,
     fs, io,
@@ -13,6 +8,9 @@ use std::{
     time::Duration,
 };
 use tokio::{sync::watch, time::Instant};
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::observed::{ProcessState, ProcessStatus};
+use watchkeep_render::grafana;
 
 /// What Grafana's last words have of it then. With a port that is taken, or anything else, its database is
 /// left alone.
@@ -92,11 +90,9 @@ fn put_aside(database: &Path) -> io::Result<PathBuf> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        base::{atomic_file, eventually::eventually},
-        model::UnixMs,
-    };
     use std::sync::{Arc, Mutex};
+    use watchkeep_base::{atomic_file, eventually::eventually};
+    use watchkeep_model::UnixMs;
 
     fn ended(why: &str) -> BTreeMap<String, ProcessStatus> {
         let status = ProcessStatus {

@@ -5,10 +5,6 @@
 //! a refused change would have nothing to go back to.
 
 use super::plan::Version;
-use crate::{
-    base::atomic_file,
-    model::{UnixMs, process::ProcessSpec},
-};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::BTreeMap,
@@ -16,6 +12,8 @@ use std::{
     path::{Path, PathBuf},
     sync::{Arc, Mutex, PoisonError},
 };
+use watchkeep_base::atomic_file;
+use watchkeep_model::{UnixMs, process::ProcessSpec};
 
 /// One component as it last was good.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,16 +3,14 @@
 //! not for ever: a dead machine must not hold up every change.
 
 use super::safety::{Fleet, HEARD_MS, Seen};
-use crate::{
-    model::{
-        NodeId,
-        cluster::DeclaredState,
-        observed::{NodeStatus, ProcessState},
-    },
-    store::Store,
-};
 use std::{sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep};
+use watchkeep_model::{
+    NodeId,
+    cluster::DeclaredState,
+    observed::{NodeStatus, ProcessState},
+};
+use watchkeep_store::Store;
 
 /// For a replica that is on its way: the log of a large Prometheus takes minutes to replay.
 const COMING: Duration = Duration::from_mins(15);
@@ -151,8 +149,8 @@ const fn rank(verdict: &Verdict) -> (u8, Duration) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{model::UnixMs, render::tests::fixture};
     use serde_json::{Value, json};
+    use watchkeep_model::{UnixMs, fixture};
 
     const ME: NodeId = NodeId(1);
 

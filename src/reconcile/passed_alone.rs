@@ -1,12 +1,12 @@
 //! Files that a checker judged one by one and took: a later candidate tree has stand-ins for them,
 //! so that a change of one rule group among hundreds costs the check of one.
 
-use crate::render::{Alone, Check, File};
 use sha2::{Digest as _, Sha256};
 use std::{
     collections::{BTreeMap, HashSet},
     sync::{Mutex, PoisonError},
 };
+use watchkeep_render::{Alone, Check, File};
 
 /// Beyond so many the oldest memory goes, all at once: 32 bytes each.
 const REMEMBERED: usize = 16_384;

@@ -2,15 +2,13 @@
 //! not atomic and its success flag was 1 before the request too, so the flag must be 1 **and**
 //! its timestamp must have moved.
 
-use crate::{
-    observe::{
-        exposition::sample,
-        http::{LocalError, LocalHttp},
-    },
-    render::Reload,
-};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
+use watchkeep_observe::{
+    exposition::sample,
+    http::{LocalError, LocalHttp},
+};
+use watchkeep_render::Reload;
 
 /// How long the metrics may lag behind the answer to the reload request.
 const SETTLE: Duration = Duration::from_secs(10);
@@ -86,7 +84,7 @@ async fn stamp(http: &LocalHttp, reload: &Reload) -> Result<Stamp, String> {
 }
 
 fn chain(error: &dyn std::error::Error) -> String {
-    crate::base::error_chain::ErrorChain(error).to_string()
+    watchkeep_base::error_chain::ErrorChain(error).to_string()
 }
 
 #[cfg(test)]
@@ -129,7 +127,7 @@ mod tests {
 
     fn http() -> LocalHttp {
         let _ = rustls::crypto::ring::default_provider().install_default();
-        LocalHttp::new(crate::base::eventually::PATIENCE, None).unwrap()
+        LocalHttp::new(watchkeep_base::eventually::PATIENCE, None).unwrap()
     }
 
     #[tokio::test]

@@ -2,12 +2,6 @@
 //! whenever a value changes. They outlive the control plane, as the program does, and are emptied when
 //! it does not need them any more.
 
-use crate::{
-    base::{clock::now_unix_ms, private_file, redact::Secret},
-    model::{Kind, UnixMs, observed::Fault},
-    render::{Around, Component, known},
-    store::Store,
-};
 use std::{
     collections::BTreeSet,
     fs,
@@ -15,6 +9,10 @@ use std::{
     path::Path,
     sync::Arc,
 };
+use watchkeep_base::{clock::now_unix_ms, private_file, redact::Secret};
+use watchkeep_model::{Kind, UnixMs, observed::Fault};
+use watchkeep_render::{Around, Component, known};
+use watchkeep_store::Store;
 
 /// Opens the value of a secret; errors are for people and never hold it.
 pub type OpenSecret = Arc<dyn Fn(&str) -> Result<Secret<String>, String> + Send + Sync>;
@@ -130,18 +128,16 @@ fn reader(component: &Component) -> private_file::Reader {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::NodeId,
-        render::{render, tests::fixture},
-        store::testing,
-    };
     use std::{
         collections::BTreeMap,
         os::unix::fs::{MetadataExt as _, PermissionsExt as _},
     };
+    use watchkeep_model::NodeId;
+    use watchkeep_render::{fixture, render};
+    use watchkeep_store::testing;
 
     fn prometheus(dir: &Path, secrets: &[&str]) -> Component {
-        let facts = crate::render::NodeFacts { secrets_dir: dir.into(), ..fixture::facts() };
+        let facts = watchkeep_render::NodeFacts { secrets_dir: dir.into(), ..fixture::facts() };
         let mut rendered = render(&fixture::cluster(1), NodeId(1), &facts).unwrap();
         let mut component = rendered.components.remove("prometheus").unwrap();
         component.secrets = secrets.iter().map(|name| (*name).to_owned()).collect();

@@ -9,15 +9,13 @@
 //! ```
 //! Programs outlive the control plane, so a node that starts again goes on with what it led last, until it
 //! hears that another one does. Where two would do harm the program has a
-//! [lease](crate::model::process::LEASE) that ends it in time, whoever else is dead.
+//! [lease](watchkeep_model::process::LEASE) that ends it in time, whoever else is dead.
 
 use super::turn::Turns;
-use crate::{
-    base::shutdown::Shutdown,
-    render::{Known, NodeFacts, known},
-};
 use std::{collections::BTreeSet, sync::Arc};
 use tokio::{sync::watch, time::timeout};
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_render::{Known, NodeFacts, known};
 
 /// Those components.
 fn all() -> impl Iterator<Item = &'static Known> {
@@ -87,15 +85,13 @@ fn tell(facts: &watch::Sender<Option<Arc<NodeFacts>>>, component: &str, leads: b
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::NodeId,
-        render::{Build, tests::fixture},
-        store::{
-            Store,
-            testing::{MemoryNetwork, PATIENCE, member},
-        },
-    };
     use std::time::Duration;
+    use watchkeep_model::NodeId;
+    use watchkeep_render::{Build, fixture};
+    use watchkeep_store::{
+        Store,
+        testing::{MemoryNetwork, PATIENCE, member},
+    };
 
     const IDS: [NodeId; 3] = [NodeId(1), NodeId(2), NodeId(3)];
     /// A holder renews after a second; on a busy machine that takes a while.

@@ -6,25 +6,23 @@
 //! longer, never shorter.
 
 use super::safety::{Fleet, HEARD_MS, Seen};
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{
-        Kind, UnixMs,
-        cluster::DeclaredState,
-        observed::ProcessState,
-        shard::{SETTLED_LEVEL, Settled, Shard, Spread},
-        spec::{RuleGroup, Settings},
-    },
-    render::{self, Placement, routing::duration_ms},
-    store::{
-        Store,
-        command::{Change, Command, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use std::{
     sync::Arc,
     time::{Duration, Instant},
+};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    observed::ProcessState,
+    shard::{SETTLED_LEVEL, Settled, Shard, Spread},
+    spec::{RuleGroup, Settings},
+};
+use watchkeep_render::{self as render, Placement, routing::duration_ms};
+use watchkeep_store::{
+    Store,
+    command::{Change, Command, Precondition, Space},
 };
 
 const LOOK: Duration = Duration::from_secs(1);
@@ -177,8 +175,8 @@ fn have_all(state: &DeclaredState, nodes: &[Seen], index: u64) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::tests::fixture::{cluster, put};
     use serde_json::json;
+    use watchkeep_model::fixture::{cluster, put};
 
     const MINUTE: Duration = Duration::from_mins(1);
 

@@ -1,6 +1,5 @@
 //! What the component tasks publish.
 
-use crate::model::observed::{ConfigStatus, Fault};
 use std::{
     collections::BTreeMap,
     sync::{
@@ -10,6 +9,7 @@ use std::{
     time::Duration,
 };
 use tokio::sync::watch;
+use watchkeep_model::observed::{ConfigStatus, Fault};
 
 /// State of one component's configuration on this node.
 #[derive(Debug, Clone, PartialEq)]

@@ -7,7 +7,6 @@
 //!   targets/…                        live files, replaced one by one, watched by the program
 //! ```
 
-use crate::{base::atomic_file, render::File};
 use sha2::{Digest, Sha256};
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
@@ -16,6 +15,8 @@ use std::{
     os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _, symlink},
     path::{Path, PathBuf},
 };
+use watchkeep_base::atomic_file;
+use watchkeep_render::File;
 
 /// Why files could not be put where they belong.
 #[derive(Debug, thiserror::Error)]

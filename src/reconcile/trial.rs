@@ -4,11 +4,13 @@ use super::{
     checker::{Checkers, not_run},
     tree,
 };
-use crate::{admission::CheckFailure, base::error_chain::ErrorChain, render::Trial};
 use std::{
     path::{Path, PathBuf},
     sync::atomic::{AtomicU64, Ordering},
 };
+use watchkeep_admission::CheckFailure;
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_render::Trial;
 
 /// Folder of trials beside the components; what a crash left in it goes at the next trial.
 const FOLDER: &str = ".trials";
@@ -47,7 +49,7 @@ impl Checkers {
 
 fn stage(
     components: &Path,
-    files: &std::collections::BTreeMap<String, crate::render::File>,
+    files: &std::collections::BTreeMap<String, watchkeep_render::File>,
 ) -> Result<Staged, tree::TreeError> {
     let folder = components.join(FOLDER);
     let number = NUMBER.fetch_add(1, Ordering::Relaxed);

@@ -14,15 +14,6 @@
 //! A component that runs on one node at a time has a lease of the same kind, which its node keeps
 //! (see `singleton`).
 
-use crate::{
-    base::clock::now_unix_ms,
-    model::{NodeId, Revision, UnixMs, cluster::DeclaredState},
-    store::{
-        Event, Store, StoreError, WriteError,
-        command::{Change, Command, Precondition, Space},
-    },
-    supervise::lease,
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -38,6 +29,13 @@ use tokio::{
     time::{Instant, sleep, sleep_until},
 };
 use tokio_util::task::AbortOnDropHandle;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{NodeId, Revision, UnixMs, cluster::DeclaredState};
+use watchkeep_store::{
+    Event, Store, StoreError, WriteError,
+    command::{Change, Command, Precondition, Space},
+};
+use watchkeep_supervise::lease;
 
 /// A lease that stands still for so long is nobody's: longer than an election takes.
 const LAPSE: Duration = Duration::from_secs(20);

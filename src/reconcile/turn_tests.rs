@@ -1,6 +1,6 @@
 use super::*;
-use crate::store::testing::{MemoryNetwork, PATIENCE, member};
 use std::sync::atomic::AtomicU32;
+use watchkeep_store::testing::{MemoryNetwork, PATIENCE, member};
 
 const IDS: [NodeId; 3] = [NodeId(1), NodeId(2), NodeId(3)];
 

@@ -8,15 +8,13 @@
 //! What was merged before there was an object store is never uploaded: until it is gone nothing is
 //! shortened.
 
-use crate::{
-    base::{atomic_file, clock::now_unix_ms, shutdown::Shutdown},
-    model::{cluster::DeclaredState, shard},
-    render::{self, NodeFacts, thanos},
-    store::Store,
-};
 use serde::Deserialize;
 use std::{collections::BTreeSet, fs, path::Path, sync::Arc, time::Duration};
 use tokio::{sync::watch, time::sleep};
+use watchkeep_base::{atomic_file, clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{cluster::DeclaredState, shard};
+use watchkeep_render::{self as render, NodeFacts, thanos};
+use watchkeep_store::Store;
 
 const LOOK: Duration = Duration::from_mins(1);
 /// Blocks are uploaded within minutes. One that is not there after so long may never be.
@@ -111,11 +109,11 @@ fn made_ms(name: &str) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::Kind,
-        render::tests::fixture::{cluster, put, with_bucket},
-    };
     use serde_json::json;
+    use watchkeep_model::{
+        Kind,
+        fixture::{cluster, put, with_bucket},
+    };
 
     const HOUR: u64 = 60 * 60 * 1000;
 

@@ -8,17 +8,6 @@ use super::{
     secret_files,
     status::ComponentReport,
 };
-use crate::{
-    base::{clock::now_unix_ms, error_chain::ErrorChain, shutdown::Shutdown},
-    model::{
-        NodeId, UnixMs,
-        cluster::DeclaredState,
-        observed::{ConfigStatus, Fault},
-        shard::Shard,
-    },
-    render::{self, NodeFacts, Placement, Rendered},
-    store::Store,
-};
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
@@ -26,6 +15,15 @@ use std::{
 };
 use tokio::{sync::watch, task::JoinSet};
 use tokio_util::task::AbortOnDropHandle;
+use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_model::{
+    NodeId, UnixMs,
+    cluster::DeclaredState,
+    observed::{ConfigStatus, Fault},
+    shard::Shard,
+};
+use watchkeep_render::{self as render, NodeFacts, Placement, Rendered};
+use watchkeep_store::Store;
 
 const LOOK_AGAIN: Duration = Duration::from_secs(30);
 

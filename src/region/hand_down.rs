@@ -7,11 +7,6 @@ use super::{
     trouble::{Meaning, Trouble},
     watch::Regions,
 };
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{Kind, Resource, UnixMs, cluster::DeclaredState},
-    store::command::{Change, Command, Space},
-};
 use bytes::Bytes;
 use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
@@ -19,6 +14,9 @@ use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{Kind, Resource, UnixMs, cluster::DeclaredState};
+use watchkeep_store::command::{Change, Command, Space};
 
 /// Says to which regions an object is handed down.
 const LABEL: &str = "regions";
@@ -257,7 +255,9 @@ fn key(region: &str) -> Bytes {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{notify::outgoing::Lookup, render::tests::fixture, store::testing};
+    use watchkeep_egress::outgoing::Lookup;
+    use watchkeep_model::fixture;
+    use watchkeep_store::testing;
 
     #[tokio::test]
     async fn what_is_noted_of_a_region_goes_with_it() {

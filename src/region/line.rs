@@ -3,12 +3,6 @@
 //! an admin has listed it.
 
 use super::trouble::{Meaning, Trouble};
-use crate::{
-    base::redact::Secret,
-    model::{api_token, spec::Region},
-    notify::outgoing::{Guard, Lookup},
-    peer::pin::Pin,
-};
 use reqwest::{
     Client, ClientBuilder, RequestBuilder, Response, Url,
     header::{AUTHORIZATION, HeaderValue},
@@ -20,6 +14,10 @@ use std::{
     sync::atomic::{AtomicUsize, Ordering},
     time::Duration,
 };
+use watchkeep_base::redact::Secret;
+use watchkeep_egress::outgoing::{Guard, Lookup};
+use watchkeep_model::{api_token, spec::Region};
+use watchkeep_peer::pin::Pin;
 
 /// A server that takes no connection within this time is passed over.
 const CONNECT: Duration = Duration::from_secs(2);

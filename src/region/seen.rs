@@ -1,8 +1,8 @@
 //! What is known of a region over time. Pure.
 
 use super::{figures::Figures, trouble::Trouble};
-use crate::model::UnixMs;
 use std::sync::Arc;
+use watchkeep_model::UnixMs;
 
 /// A region as this node sees it.
 #[derive(Debug, Clone, PartialEq, Default)]

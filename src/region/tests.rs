@@ -5,16 +5,17 @@ use super::{
     line::{Line, Made},
     trouble::Meaning,
 };
-use crate::{
-    base::redact::Secret,
-    model::{Kind, spec::Region},
-    notify::outgoing::{Guard, Lookup},
-    render::tests::fixture,
+use axum::{
+    Router,
+    http::{HeaderMap, StatusCode},
+    routing::get,
 };
-use axum::{Router, http::HeaderMap, http::StatusCode, routing::get};
 use serde_json::{Value, json};
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use tokio::{net::TcpListener, time::timeout};
+use watchkeep_base::redact::Secret;
+use watchkeep_egress::outgoing::{Guard, Lookup};
+use watchkeep_model::{Kind, fixture, spec::Region};
 
 const TOKEN: &str = "wka1.cahash.centre.secret";
 

@@ -1,11 +1,9 @@
 //! Why a region cannot be asked, in words for whoever can do something about it.
 
-use crate::{
-    base::error_chain::{ErrorChain, find},
-    notify::outgoing::{Refused, Unresolved},
-};
 use http::StatusCode;
 use std::fmt;
+use watchkeep_base::error_chain::{ErrorChain, find};
+use watchkeep_egress::outgoing::{Refused, Unresolved};
 
 /// Code of all of them; its page is in `web`.
 pub const CODE: &str = "WK-3050";

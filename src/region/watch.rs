@@ -7,15 +7,6 @@ use super::{
     seen::Seen,
     trouble::{Meaning, Trouble},
 };
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{Kind, Revision, UnixMs, cluster::DeclaredState, spec::Region},
-    notify::{
-        channel::SecretValue,
-        outgoing::{Guard, Lookup},
-    },
-    store::Store,
-};
 use futures_util::future::join_all;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use reqwest::Response;
@@ -25,6 +16,10 @@ use std::{
     time::Duration,
 };
 use tokio::time::{Instant, sleep_until, timeout};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
+use watchkeep_model::{Kind, Revision, UnixMs, cluster::DeclaredState, spec::Region};
+use watchkeep_store::Store;
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_secs(5);

@@ -13,9 +13,9 @@ use super::{
     process::{Frame, MIB, Process, socket},
     web_config, yaml,
 };
-use crate::model::{Kind, cluster::DeclaredState};
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, time::Duration};
+use watchkeep_model::{Kind, cluster::DeclaredState};
 
 const CONFIG: &str = "blackbox.yml";
 /// Records that are asked for.
@@ -121,7 +121,7 @@ fn module(name: &str) -> Option<Value> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::tests::fixture;
+    use crate::fixture;
 
     #[test]
     fn a_module_is_there_once_somebody_asks_for_it() {

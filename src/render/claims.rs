@@ -6,18 +6,16 @@
 //! project's labels last, as constants: within one pool nothing else could tell whose a target is,
 //! since everything relabelling reads may come from the exporter.
 
-use crate::{
-    model::{
-        Kind,
-        cluster::DeclaredState,
-        label::Labels,
-        matcher::{Matcher, Op},
-        spec::ScrapeJob,
-    },
-    scope::access::DIMENSIONS,
-};
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    label::Labels,
+    matcher::{Matcher, Op},
+    spec::ScrapeJob,
+};
+use watchkeep_scope::access::DIMENSIONS;
 
 /// Between job and project in the name of a pool; stands in no name.
 const AT: char = '@';
@@ -173,10 +171,8 @@ fn rule_may_claim(rule: &Value) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::NodeId,
-        render::{render, tests::fixture},
-    };
+    use crate::{fixture, render};
+    use watchkeep_model::NodeId;
 
     fn claims(job: Value) -> bool {
         may_claim(job.as_object().unwrap())

@@ -4,9 +4,9 @@ use super::{
     CheckArgument, Context, File, NodeFacts, Placement, RenderError, Trial, process::Frame,
     settings, yaml,
 };
-use crate::model::{NodeId, cluster::DeclaredState};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use watchkeep_model::{NodeId, cluster::DeclaredState};
 
 const RULES: &str = "expressions.yml";
 

@@ -1,9 +1,11 @@
 //! What rendering must know of the machine. Gathered by the caller; plain data here.
 
-use crate::model::process::{Bind, RunAs};
-use std::collections::{BTreeMap, BTreeSet};
-use std::net::IpAddr;
-use std::path::PathBuf;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+    path::PathBuf,
+};
+use watchkeep_model::process::{Bind, RunAs};
 
 /// The machine of one node. Everything in it should be the same after a restart: a difference
 /// restarts programs.

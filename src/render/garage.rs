@@ -4,7 +4,7 @@
 //! ```text
 //! sidecars, Store, Compact ─ S3 on loopback ─► Garage of this node ─ 3901 ─► Garages of the others
 //! ```
-//! Which nodes hold what, and the bucket, is no configuration of theirs: [`crate::garage`] brings them
+//! Which nodes hold what, and the bucket, is no configuration of theirs: [`watchkeep_garage`] brings them
 //! into shape while they run.
 
 use super::{
@@ -12,13 +12,13 @@ use super::{
     known::{Known, Port, Told},
     process::{Frame, MIB, Process, socket},
 };
-use crate::model::{
+use serde_json::json;
+use std::{net::SocketAddr, path::Path, time::Duration};
+use watchkeep_model::{
     cluster::Member,
     process::Probe,
     spec::{SitePlace, StoragePlace, StorageSettings},
 };
-use serde_json::json;
-use std::{net::SocketAddr, path::Path, time::Duration};
 
 /// Its name, as a component and as a build.
 pub const NAME: &str = "garage";
@@ -174,13 +174,12 @@ fn config(context: &Context<'_>, data_dir: &Path, admin: &str, copies: u8) -> St
 mod tests {
     use super::*;
     use crate::{
-        model::{Kind, NodeId, cluster::DeclaredState},
-        render::{
-            NodeFacts, render,
-            tests::fixture::{cluster, put, with_garage, with_thanos},
-        },
+        NodeFacts,
+        fixture::{cluster, put, with_garage, with_thanos},
+        render,
     };
     use serde_json::Value;
+    use watchkeep_model::{Kind, NodeId, cluster::DeclaredState};
 
     fn kept(copies: u8) -> DeclaredState {
         let mut state = cluster(3);

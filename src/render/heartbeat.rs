@@ -9,11 +9,11 @@ use super::{
     routing::{Branch, Timing, duration_ms},
     rules, yaml,
 };
-use crate::model::{
+use serde_json::{Value, json};
+use watchkeep_model::{
     heartbeat::{ALERT, AT, EVERY_MS, LEVEL, RECEIVER, SOURCE},
     matcher::{Matcher, Op},
 };
-use serde_json::{Value, json};
 
 /// How often an Alertmanager looks whether there is something to send.
 const FLUSH: &str = "10s";
@@ -78,18 +78,13 @@ pub(super) fn spared() -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::{
-        model::{Kind, NodeId},
-        render::{
-            render,
-            tests::{checkers, fixture},
-        },
-    };
+    use crate::{checkers, fixture, render};
     use serde_json::json;
+    use watchkeep_model::{Kind, NodeId};
 
     fn text(component: &str, file: &str, settings: serde_json::Value) -> String {
         let mut state = fixture::cluster(3);
-        state.meta.feature_level = crate::model::heartbeat::LEVEL;
+        state.meta.feature_level = watchkeep_model::heartbeat::LEVEL;
         fixture::put(&mut state, Kind::Settings, "default", settings);
         fixture::put(
             &mut state,
@@ -99,7 +94,7 @@ mod tests {
                    "target_matchers": ["severity!=\"critical\""]}),
         );
         let node = if component == "prometheus" {
-            let placed = crate::render::Placement::of(&state).prometheus;
+            let placed = crate::Placement::of(&state).prometheus;
             *placed.values().next().unwrap()
         } else {
             NodeId(1)
@@ -140,12 +135,12 @@ mod tests {
 
     #[test]
     fn the_real_promtool_takes_the_rules() {
-        let Some(programs) = checkers::programs() else { return };
+        let programs = checkers::programs();
         let dir = tempfile::tempdir().unwrap();
         let rules = text("prometheus", "rules/_heartbeat.yml", json!({}));
-        crate::base::atomic_file::write(&dir.path().join("rules.yml"), rules.as_bytes(), 0o644)
+        watchkeep_base::atomic_file::write(&dir.path().join("rules.yml"), rules.as_bytes(), 0o644)
             .unwrap();
-        let output = checkers::run(&crate::model::process::RunOnce {
+        let output = checkers::run(&watchkeep_model::process::RunOnce {
             exe: programs.join("promtool"),
             args: ["check", "rules", "rules.yml"].map(str::to_owned).to_vec(),
             env: std::collections::BTreeMap::new(),

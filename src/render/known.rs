@@ -15,15 +15,13 @@ use super::{
         store::THANOS_STORE,
     },
 };
-use crate::{
-    model::{
-        Kind,
-        cluster::{DeclaredState, Member, Ports},
-        shard::Shard,
-    },
-    scope::paths::{self, Path},
-};
 use http::Method;
+use watchkeep_model::{
+    Kind,
+    cluster::{DeclaredState, Member, Ports},
+    shard::Shard,
+};
+use watchkeep_scope::paths::{self, Path};
 
 /// A component, whether it runs anywhere or not.
 pub struct Known {

@@ -7,9 +7,9 @@
 //! one node never moves or renames another replica, and the return of a node brings back exactly what
 //! it had. Shards are placed one after the other: another one more moves none of those before it.
 
-use crate::model::{NodeId, cluster::DeclaredState, shard::Shard};
 use sha2::{Digest, Sha256};
 use std::{cmp::Reverse, collections::BTreeMap};
+use watchkeep_model::{NodeId, cluster::DeclaredState, shard::Shard};
 
 /// One of the two identical Prometheus of a pair; the `replica` external label.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -110,9 +110,10 @@ fn weight((shard, replica): (Shard, Replica), node: NodeId) -> [u8; 32] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{model::Kind, render::tests::fixture};
+    use crate::fixture;
     use proptest::prelude::*;
     use serde_json::json;
+    use watchkeep_model::Kind;
 
     fn state(ids: &[u64], gone: &[u64]) -> DeclaredState {
         let mut state = fixture::empty();

@@ -1,11 +1,13 @@
 //! What the process specs of all components share.
 
 use super::{Check, CheckArgument, Component, Context, Missing, facts::Build};
-use crate::model::process::{Probe, ProcessSpec};
-use std::collections::{BTreeMap, BTreeSet};
-use std::net::{IpAddr, SocketAddr};
-use std::path::PathBuf;
-use std::time::Duration;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::{IpAddr, SocketAddr},
+    path::PathBuf,
+    time::Duration,
+};
+use watchkeep_model::process::{Probe, ProcessSpec};
 
 pub(super) const MIB: u64 = 1 << 20;
 

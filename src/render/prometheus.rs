@@ -18,11 +18,11 @@ use super::{
     process::{Frame, MIB, Process, socket},
     region_rules, rules, secrets, targets, thanos, web_config,
 };
-use crate::model::{
+use std::time::Duration;
+use watchkeep_model::{
     Kind,
     shard::{self, Shard},
 };
-use std::time::Duration;
 
 /// One for each shard.
 pub static PROMETHEUS: Known = Known {

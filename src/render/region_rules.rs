@@ -8,8 +8,8 @@
 //! shards have, and so would keep every cluster from having more than one.
 
 use super::{Context, File, RenderError, rules, yaml};
-use crate::model::{Kind, shard::Spread};
 use serde_json::{Value, json};
+use watchkeep_model::{Kind, shard::Spread};
 
 /// Clusters of a lower level know no centre.
 const LEVEL: u32 = Kind::Region.since_level();
@@ -54,10 +54,8 @@ pub(super) fn rule_file(context: &Context<'_>) -> Result<Option<(String, File)>,
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::{NodeId, promql},
-        render::{render, tests::fixture},
-    };
+    use crate::{fixture, render};
+    use watchkeep_model::{NodeId, promql};
 
     #[test]
     fn what_is_recorded_is_what_a_centre_copies() {

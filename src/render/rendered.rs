@@ -1,13 +1,15 @@
 //! What rendering gives: plain data, comparable, in a stable order.
 
-use crate::model::{
+use sha2::{Digest, Sha256};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::{Path, PathBuf},
+    time::Duration,
+};
+use watchkeep_model::{
     process::{Bind, ProcessSpec, RunAs, RunOnce},
     resource::Key,
 };
-use sha2::{Digest, Sha256};
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 /// Everything one node should run.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -5,10 +5,10 @@ use super::{
     Check, CheckArgument, Context, File, NodeFacts, Placement, RenderError, process::Frame, rules,
     settings, yaml,
 };
-use crate::model::{Kind, NodeId, cluster::DeclaredState, spec::RuleTest};
 use serde::Serialize;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
+use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, spec::RuleTest};
 
 /// Name of the test file in the tree of a [`Trial`].
 pub const TEST_FILE: &str = "test.yml";

@@ -1,14 +1,14 @@
 //! Rule groups as Prometheus' rule files: one file a group, named like it.
 
 use super::{Context, File, RenderError, spec, thanos, yaml};
-use crate::model::{
+use serde::Serialize;
+use sha2::{Digest, Sha256};
+use std::collections::BTreeMap;
+use watchkeep_model::{
     Kind, Resource,
     label::Labels,
     spec::{Rule, RuleGroup},
 };
-use serde::Serialize;
-use sha2::{Digest, Sha256};
-use std::collections::BTreeMap;
 
 /// Folder of the rule files, relative to `prometheus.yml`.
 pub(super) const DIR: &str = "rules";
@@ -108,11 +108,9 @@ pub(super) fn file_stem(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::NodeId,
-        render::{render, rule_test, tests::fixture},
-    };
+    use crate::{fixture, render, rule_test};
     use serde_json::json;
+    use watchkeep_model::NodeId;
 
     #[test]
     fn a_disabled_rule_is_not_run_and_a_test_of_it_still_tests_it() {

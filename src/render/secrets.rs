@@ -1,10 +1,9 @@
 //! Passwords and tokens that Prometheus shows to targets and to storage elsewhere. Objects name secrets, and
 //! Prometheus files: what is written into those is known to whoever can open secrets, never to rendering.
 
-use crate::model::reference::references;
-use crate::model::{Kind, cluster::DeclaredState};
 use serde_json::{Map, Value, json};
 use std::{collections::BTreeSet, path::Path};
+use watchkeep_model::{Kind, cluster::DeclaredState, reference::references};
 
 /// Where a login has the name of its secret, and the field of Prometheus for its file.
 const LOGINS: [(&str, &str, &str); 2] = [
@@ -32,13 +31,11 @@ pub(super) fn point(job: &mut Map<String, Value>, dir: &Path) {
 #[cfg(test)]
 mod tests {
     use crate::{
-        model::{Kind, NodeId},
-        render::{
-            render,
-            tests::fixture::{cluster, facts, put},
-        },
+        fixture::{cluster, facts, put},
+        render,
     };
     use serde_json::json;
+    use watchkeep_model::{Kind, NodeId};
 
     #[test]
     fn a_job_names_the_files_of_its_secrets() {

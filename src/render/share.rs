@@ -17,11 +17,11 @@
 //! cluster as a whole hold on every shard.
 
 use super::Context;
-use crate::model::{
+use serde_json::{Map, Value, json};
+use watchkeep_model::{
     Kind,
     shard::{Shard, Spread},
 };
-use serde_json::{Map, Value, json};
 
 /// Both are gone once relabelling is done, as all names are that begin like this.
 const HASH: &str = "__tmp_watchkeep_shard";
@@ -135,17 +135,18 @@ fn relabelled(mut rules: Vec<Value>, mut job: Map<String, Value>) -> Value {
 
 #[cfg(test)]
 mod tests {
-    use crate::model::{
+    use crate::{
+        Placement,
+        fixture::{put, two_shards, with_thanos},
+        render,
+    };
+    use serde_json::{Value, json};
+    use std::collections::{BTreeMap, BTreeSet};
+    use watchkeep_model::{
         Kind, UnixMs,
         cluster::DeclaredState,
         shard::{Settled, Shard},
     };
-    use crate::render::{
-        Placement, render,
-        tests::fixture::{put, two_shards, with_thanos},
-    };
-    use serde_json::{Value, json};
-    use std::collections::{BTreeMap, BTreeSet};
 
     fn shards(state: &mut DeclaredState, wanted: u16, settled: u16, running: u16) {
         put(state, Kind::Settings, "default", json!({"prometheus": {"shards": wanted}}));
@@ -161,7 +162,7 @@ mod tests {
             let config: Value = serde_saphyr::from_slice(config).unwrap();
             for pool in config["scrape_configs"].as_array().into_iter().flatten() {
                 let name = pool["job_name"].as_str().unwrap().to_owned();
-                if crate::render::job_of_pool(&name) == job {
+                if crate::job_of_pool(&name) == job {
                     let rules = pool["relabel_configs"].as_array().cloned().unwrap_or_default();
                     pools.insert((shard.number(), name), rules);
                 }

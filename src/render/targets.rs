@@ -7,7 +7,9 @@ use super::{
     CENTRAL_JOB, Context, EXPORTERS_JOB, File, HOSTS_JOB, OWN_JOB, RenderError, claims::Claims,
     known, process::socket, rules, share, spec,
 };
-use crate::model::{
+use serde::Serialize;
+use std::collections::BTreeMap;
+use watchkeep_model::{
     Kind, Resource,
     cluster::{DeclaredState, Member},
     host::{self, Choice},
@@ -15,8 +17,6 @@ use crate::model::{
     shard::Shard,
     spec::{Asked, Exporter, HOST_EXPORTER, Host, Target},
 };
-use serde::Serialize;
-use std::collections::BTreeMap;
 
 #[derive(Serialize)]
 struct Entry {

@@ -1,8 +1,6 @@
-use crate::{
-    model::{Kind, NodeId},
-    render::{render, tests::fixture},
-};
+use crate::{fixture, render};
 use serde_json::{Value, json};
+use watchkeep_model::{Kind, NodeId};
 
 #[test]
 fn each_host_is_asked_for_what_it_is_to_run() {

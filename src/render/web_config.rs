@@ -3,8 +3,8 @@
 //! would be let in by the others.
 
 use super::{Check, CheckArgument, Component, Context, File, RenderError, process::Frame, yaml};
-use crate::model::process::{LOGIN_USER, Probe};
 use serde_json::{Map, Value, json};
+use watchkeep_model::process::{LOGIN_USER, Probe};
 
 const FILE: &str = "web.yml";
 
@@ -106,13 +106,11 @@ fn leaves_address(rule: &Value) -> bool {
 #[cfg(test)]
 mod tests {
     use crate::{
-        model::{Kind, NodeId},
-        render::{
-            render,
-            tests::fixture::{cluster, facts, put},
-        },
+        fixture::{cluster, facts, put},
+        render,
     };
     use serde_json::{Value, json};
+    use watchkeep_model::{Kind, NodeId};
 
     /// The job as Prometheus gets it.
     fn rendered(spec: Value) -> Value {

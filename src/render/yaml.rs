@@ -16,13 +16,13 @@ pub(super) fn file<T: Serialize>(file: &str, document: &T) -> Result<Vec<u8>, Re
 }
 
 /// `document` as YAML text.
-pub(crate) fn text<T: Serialize>(document: &T) -> Result<String, String> {
+pub fn text<T: Serialize>(document: &T) -> Result<String, String> {
     let options = serde_saphyr::ser_options! { prefer_block_scalars: false };
     serde_saphyr::to_string_with_options(document, options).map_err(|error| error.to_string())
 }
 
 /// The same value with the keys of all its objects sorted.
-pub(crate) fn sorted(value: &Value) -> Value {
+pub fn sorted(value: &Value) -> Value {
     match value {
         Value::Object(map) => {
             let mut pairs: Vec<_> = map.iter().collect();

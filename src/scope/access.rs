@@ -5,14 +5,14 @@
 //! project is one of these" are the same. A project declared later is in scope from then on.
 
 use super::Projects;
-use crate::model::{
+use std::sync::Arc;
+use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     label::Labels,
     matcher::{Matcher, MatcherError},
     spec::{self, Role, RoleName, RoleRef},
 };
-use std::sync::Arc;
 
 /// The dimensions that a scope may speak of.
 pub const DIMENSIONS: [&str; 6] =

@@ -5,8 +5,8 @@
 //! beside it stays hidden until somebody decided about it.
 
 use super::{Projects, paths::Answer, projects::LABEL, request::Bounds};
-use crate::model::re2;
 use serde_json::{Map, Value, json};
+use watchkeep_model::re2;
 
 /// An answer that is not in the form it always has, and so cannot be shown in part.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

@@ -5,12 +5,12 @@
 //! and can be changed only by people who are not confined.
 
 use super::{Owner, Projects, answers::is_within, owner};
-use crate::model::{
-    Kind, Name, Resource, cluster::DeclaredState, reference::references, resource::Key,
-};
 use imbl::OrdMap;
 use serde_json::Value;
 use std::{collections::BTreeMap, sync::Arc};
+use watchkeep_model::{
+    Kind, Name, Resource, cluster::DeclaredState, reference::references, resource::Key,
+};
 
 /// Whether an object lies wholly within projects; what is shared lies within everything only.
 #[must_use]

@@ -6,13 +6,13 @@
 //! again by rendering and by sending, since two writes that were judged apart may meet.
 
 use super::answers::named_projects;
-use crate::model::{
+use serde_json::Value;
+use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     reference::{Reference, references},
     spec,
 };
-use serde_json::Value;
 
 /// Whose an object is.
 #[derive(Debug, Clone, PartialEq, Eq)]

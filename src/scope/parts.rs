@@ -5,8 +5,8 @@
 //! persistent maps tell without looking at them.
 
 use super::{Projects, declared::confine};
-use crate::model::{Kind, cluster::DeclaredState};
 use std::sync::{Arc, Mutex, PoisonError};
+use watchkeep_model::{Kind, cluster::DeclaredState};
 
 /// Parts that are kept, the last used ones.
 const KEPT: usize = 16;

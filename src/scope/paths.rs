@@ -2,7 +2,7 @@
 //! its own, in `render`: with every parameter that is passed on, and how the answer is brought into
 //! scope.
 
-use crate::model::label::is_label_name;
+use watchkeep_model::label::is_label_name;
 
 /// What a parameter is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,11 +1,11 @@
 //! The projects somebody may see.
 
-use crate::model::{
+use std::{collections::BTreeSet, sync::Arc};
+use watchkeep_model::{
     label::Labels,
     matcher::{Matcher, Op},
     re2,
 };
-use std::{collections::BTreeSet, sync::Arc};
 
 /// The label that says which project something belongs to.
 pub const LABEL: &str = "project";

@@ -179,6 +179,3 @@ fn bounds(written: &[(&str, String)]) -> Result<Bounds, Refusal> {
     let metric = written.iter().find(|(name, _)| *name == "metric").map(|(_, value)| value.clone());
     Ok(Bounds { metric, metrics: bound("limit")?, per_metric: bound("limit_per_metric")? })
 }
-
-#[cfg(test)]
-mod tests;

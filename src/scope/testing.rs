@@ -1,13 +1,13 @@
 //! Declared states for tests of this module.
 
-use crate::model::{
+use std::{collections::BTreeMap, sync::Arc};
+use watchkeep_model::{
     Kind, Resource, Revision, UnixMs,
     cluster::{ClusterMeta, DeclaredState},
 };
-use std::{collections::BTreeMap, sync::Arc};
 
 /// A cluster with these objects: `("project/shop", SPEC)`.
-pub(crate) fn state(objects: &[(&str, &str)]) -> DeclaredState {
+pub fn state(objects: &[(&str, &str)]) -> DeclaredState {
     let meta = ClusterMeta {
         cluster_id: "00".into(),
         name: "test".into(),

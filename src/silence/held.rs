@@ -1,8 +1,8 @@
 //! A silence as an Alertmanager has it (API v2), and the mark by which ours are known. Pure.
 
 use super::Wanted;
-use crate::model::{UnixMs, spec::SilenceMatcher};
 use serde::{Deserialize, Serialize};
+use watchkeep_model::{UnixMs, spec::SilenceMatcher};
 
 /// Where they are read and posted.
 pub const PATH: &str = "/api/v2/silences";

@@ -10,8 +10,8 @@ use super::{
     Wanted,
     held::{Held, Posted},
 };
-use crate::model::{NodeId, UnixMs};
 use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::{NodeId, UnixMs};
 
 /// Longer than Alertmanagers take to exchange all they have (once a minute).
 pub const GOSSIP_MS: u64 = 75_000;

@@ -1,7 +1,7 @@
 //! What is posted and ended, from what is wanted and what Alertmanagers hold.
 
 use super::*;
-use crate::model::spec::SilenceMatcher;
+use watchkeep_model::spec::SilenceMatcher;
 
 const NOW: UnixMs = UnixMs(1_000_000);
 

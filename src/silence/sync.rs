@@ -6,15 +6,13 @@ use super::{
     held::{PATH, path_of},
     plan::{Instance, Lacking, Step, plan},
 };
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{Kind, NodeId, UnixMs, cluster::DeclaredState},
-    store::Store,
-};
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use http::{Method, Request, Response, header};
 use std::{sync::Arc, time::Duration};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState};
+use watchkeep_store::Store;
 
 /// Between two rounds while nothing changes.
 const ROUND: Duration = Duration::from_secs(5);

@@ -1,6 +1,6 @@
 //! A silence as declared, read once, and which alerts it hides. Pure.
 
-use crate::model::{
+use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
     label::Labels,

@@ -17,10 +17,10 @@ use super::{
         outcome::{decode_outcome, encode_outcome},
     },
 };
-use crate::model::{Revision, cluster::DeclaredState, resource::Key};
 use bytes::Bytes;
 use redb::{ReadableTable, ReadableTableMetadata};
 use std::io;
+use watchkeep_model::{Revision, cluster::DeclaredState, resource::Key};
 
 /// Outcomes kept for repeated requests.
 const REQUESTS_KEPT: u64 = 10_000;

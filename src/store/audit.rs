@@ -3,7 +3,7 @@
 //!
 //! Rows of [`Space::Audit`]: `r` and the number (u64, big-endian) → hash (32 bytes), text;
 //! `a` → number and hash of the last record that was pruned. The head is the last row. What a
-//! record says is [`crate::model::audit`]'s; here only its number, the index and what really
+//! record says is [`watchkeep_model::audit`]'s; here only its number, the index and what really
 //! changed are added.
 
 use super::{
@@ -13,15 +13,15 @@ use super::{
     database::{File, io_error},
     tables::{ROWS, Tables, parse_row, row_key, row_value},
 };
-use crate::model::{
+use bytes::Bytes;
+use redb::ReadableTable;
+use std::io;
+use watchkeep_model::{
     Resource, Revision,
     audit::{End, GENESIS, Hash, Note, OBJECTS_MAX, Touched, Verb, link},
     cluster::{AUDIT_LEVEL, DeclaredState},
     resource::Key,
 };
-use bytes::Bytes;
-use redb::ReadableTable;
-use std::io;
 
 const ANCHOR: &[u8] = b"a";
 const RECORD: u8 = b'r';
@@ -36,7 +36,7 @@ pub struct AuditRow {
     pub seq: u64,
     /// SHA-256 over the hash before it and the text.
     pub hash: Hash,
-    /// JSON of a [`crate::model::audit::Record`].
+    /// JSON of a [`watchkeep_model::audit::Record`].
     pub text: String,
 }
 

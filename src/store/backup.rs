@@ -19,13 +19,6 @@ use super::{
     view::{Position, load},
     wire::raft::{LogIdWire, VoteWire},
 };
-use crate::{
-    base::atomic_file,
-    model::{
-        NodeId, Revision,
-        cluster::{AUDIT_LEVEL, DeclaredState},
-    },
-};
 use bytes::Bytes;
 use openraft::EmptyNode;
 use std::{
@@ -34,6 +27,11 @@ use std::{
     path::Path,
 };
 use tokio::sync::Mutex;
+use watchkeep_base::atomic_file;
+use watchkeep_model::{
+    NodeId, Revision,
+    cluster::{AUDIT_LEVEL, DeclaredState},
+};
 
 /// Revisions of a restored cluster go on this far above the backup's.
 const GAP: u64 = 1_000_000;

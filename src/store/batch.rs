@@ -8,10 +8,6 @@ use super::{
     types::{Op, Outcome, Raft},
     wire::raft::{ForwardedWire, OpWire, WritesWire, WrittenWire},
 };
-use crate::model::{
-    NodeId,
-    rpc::{Lane, Transport},
-};
 use futures_util::StreamExt as _;
 use openraft::errors::ClientWriteError;
 use std::{
@@ -20,6 +16,10 @@ use std::{
     time::Duration,
 };
 use tokio::sync::{Semaphore, mpsc, oneshot};
+use watchkeep_model::{
+    NodeId,
+    rpc::{Lane, Transport},
+};
 
 /// Messages on their way to one leader at the same time. Fewer make larger batches, more let a
 /// write leave earlier; a slow one (a large command) must not hold up the rest.

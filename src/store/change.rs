@@ -1,9 +1,9 @@
 //! What one command changes: rows and objects in the tables, in the state in memory, in the
 //! history and in the audit, together or (when this fails) not at all.
 
-use super::apply::Applied;
 use super::{
     HistoryEntry,
+    apply::Applied,
     audit::{self, Notes},
     command::{Change, Command, Space, Written},
     database::io_error,
@@ -11,18 +11,18 @@ use super::{
     types::Outcome,
     wire::history::{decode_history, encode_history, encode_resource},
 };
-use crate::model::{
-    Kind, Name, NodeId, Resource, Revision, UnixMs, cluster::DeclaredState, label::Labels,
-    resource::Key,
-};
 use bytes::Bytes;
 use redb::ReadableTableMetadata;
 use serde_json::Value;
 use std::{io, sync::Arc};
+use watchkeep_model::{
+    Kind, Name, NodeId, Resource, Revision, UnixMs, cluster::DeclaredState, label::Labels,
+    resource::Key,
+};
 
 /// History entries kept, over all objects.
 const HISTORY_KEPT: u64 = 10_000;
-/// The row that holds [`crate::model::cluster::ClusterMeta`].
+/// The row that holds [`watchkeep_model::cluster::ClusterMeta`].
 pub(super) const META_ROW: &[u8] = b"meta";
 
 /// Who and when, for everything one command changes.
@@ -209,7 +209,7 @@ pub(super) fn row_to_state(
             serde_json::from_slice(value).map(|meta| state.meta = meta).is_ok()
         }
         (Space::Member, Some(value)) => {
-            let member = serde_json::from_slice::<crate::model::cluster::Member>(value);
+            let member = serde_json::from_slice::<watchkeep_model::cluster::Member>(value);
             match member {
                 Ok(member) if member_id(key) == Some(member.id) => {
                     state.members.insert(member.id, member);

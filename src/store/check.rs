@@ -6,7 +6,7 @@ use super::{
     change::{META_ROW, member_id},
     command::{Change, Command, Precondition, Space},
 };
-use crate::model::{
+use watchkeep_model::{
     Kind,
     cluster::{AUDIT_LEVEL, ClusterMeta, FEATURE_LEVEL, Member},
     level,
@@ -114,7 +114,7 @@ fn space_needs(space: Space) -> (String, u32) {
 
 fn is_object(text: &str) -> bool {
     // Spliced into a record: must be an object with at least one field, and nothing around it.
-    text.starts_with("{\"") && serde_json::from_str::<crate::model::audit::Note>(text).is_ok()
+    text.starts_with("{\"") && serde_json::from_str::<watchkeep_model::audit::Note>(text).is_ok()
 }
 
 pub(super) fn too_large(bytes: usize) -> WriteError {

@@ -5,11 +5,9 @@
 //! guarded by preconditions. So a newer binary can change its judgement without a mixed cluster
 //! diverging.
 
-use crate::{
-    base::clock::now_unix_ms,
-    model::{Kind, Name, Revision, UnixMs, audit::Note, label::Labels, resource::Key},
-};
 use bytes::Bytes;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{Kind, Name, Revision, UnixMs, audit::Note, label::Labels, resource::Key};
 
 /// One write, applied whole or not at all. At most 1 MiB encoded; [`super::Store::write`] stages
 /// larger ones by itself.

@@ -5,10 +5,6 @@
 //! in between look like what it is: a blank state file without a log.
 
 use super::StoreError;
-use crate::{
-    base::{atomic_file, disk},
-    model::NodeId,
-};
 use redb::{Builder, Database, Durability, ReadTransaction, TableDefinition, WriteTransaction};
 use std::{
     fs::OpenOptions,
@@ -17,6 +13,8 @@ use std::{
     path::{Path, PathBuf},
     sync::{PoisonError, RwLock},
 };
+use watchkeep_base::{atomic_file, disk};
+use watchkeep_model::NodeId;
 
 /// Facts about the file itself and single values. Byte keys everywhere: redb's typed encodings
 /// may change between its majors, bytes do not.
@@ -27,7 +25,7 @@ const FORMAT: &[u8] = b"format";
 const FORMAT_1: &[u8] = b"1";
 
 /// An open file that can be closed while others still hold a handle.
-pub(super) struct File {
+pub(crate) struct File {
     path: PathBuf,
     database: RwLock<Option<Database>>,
 }

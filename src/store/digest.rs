@@ -9,11 +9,11 @@ use super::{
     codec::{Blob, CodecError, decode, encode},
     types::LogId,
 };
-use crate::model::observed::StateHash;
 use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use std::collections::VecDeque;
+use watchkeep_model::observed::StateHash;
 
 /// A state without a hash begins one at such an index.
 const BEGIN_EVERY: u64 = 1024;
@@ -141,7 +141,7 @@ impl Digests {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::types::LeaderId;
+    use crate::types::LeaderId;
 
     fn log_id(term: u64, index: u64) -> LogId {
         LogId { leader_id: LeaderId { term, node_id: 1 }, index }

@@ -16,15 +16,6 @@ use super::{
     watch, watched,
     work::Work,
 };
-use crate::{
-    base::shutdown::Shutdown,
-    model::{
-        Kind, NodeId,
-        cluster::DeclaredState,
-        observed::StateHash,
-        rpc::{Service, Transport},
-    },
-};
 use openraft::{
     EmptyNode,
     async_runtime::watch::WatchReceiver,
@@ -39,6 +30,13 @@ use std::{
 use tokio::{
     sync::{mpsc, watch as tokio_watch},
     time::Instant,
+};
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::{
+    Kind, NodeId,
+    cluster::DeclaredState,
+    observed::StateHash,
+    rpc::{Service, Transport},
 };
 
 /// Handle to the store. Cheap to clone.

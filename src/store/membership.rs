@@ -8,7 +8,6 @@ use super::{
     Store,
     types::{LogId, Types},
 };
-use crate::model::NodeId;
 use openraft::{
     ChangeMembers, EmptyNode, Instant as _,
     async_runtime::watch::WatchReceiver,
@@ -19,6 +18,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
+use watchkeep_model::NodeId;
 
 /// The Raft group as this node knows it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -52,7 +52,6 @@ pub struct VoterChange {
 
 /// Why a membership was not changed.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum MembershipError {
     /// Somebody else leads, or nobody.
     #[error("this node does not lead (any more)")]

@@ -12,10 +12,6 @@ use super::{
         VoteWire, VotedWire, encode_entry,
     },
 };
-use crate::model::{
-    NodeId,
-    rpc::{CallError, Lane, Transport},
-};
 use bytes::Bytes;
 use openraft::{
     EmptyNode, OptionalSend, RPCTypes, RaftNetworkFactory, RaftNetworkV2,
@@ -28,6 +24,10 @@ use openraft::{
 };
 use serde::{Serialize, de::DeserializeOwned};
 use std::{future::Future, pin::pin, sync::Arc, time::Duration};
+use watchkeep_model::{
+    NodeId,
+    rpc::{CallError, Lane, Transport},
+};
 
 /// Methods of ours.
 pub(super) const APPEND: &str = "raft/append";

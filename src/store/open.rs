@@ -5,10 +5,6 @@ use super::{
     log_store::LogStore, log_writer::Writer, network::Network, raft_runtime::RaftRuntime,
     state_machine::StateMachine, status, types::Raft, view::View, watched, work::Work,
 };
-use crate::{
-    base::{atomic_file, disk, shutdown::Shutdown},
-    model::{NodeId, rpc::Transport},
-};
 use openraft::{Config, SnapshotPolicy};
 use std::{
     fs, io,
@@ -18,6 +14,8 @@ use std::{
     time::Duration,
 };
 use tokio::sync::watch;
+use watchkeep_base::{atomic_file, disk, shutdown::Shutdown};
+use watchkeep_model::{NodeId, rpc::Transport};
 
 pub(super) const LOG_CACHE_BYTES: usize = 4 << 20;
 pub(super) const STATE_CACHE_BYTES: usize = 8 << 20;

@@ -7,8 +7,8 @@ use super::{
     reads,
     types::Outcome,
 };
-use crate::model::{Revision, resource::Key};
 use bytes::Bytes;
+use watchkeep_model::{Revision, resource::Key};
 
 impl Store {
     /// What a command under this request id wrote, as far as this node has applied it and still

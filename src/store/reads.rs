@@ -11,10 +11,10 @@ use super::{
     types::Outcome,
     wire::{history::decode_history, outcome::decode_outcome},
 };
-use crate::model::{Revision, resource::Key};
 use bytes::Bytes;
 use redb::ReadOnlyTable;
 use std::io;
+use watchkeep_model::{Revision, resource::Key};
 
 type Table = ReadOnlyTable<&'static [u8], &'static [u8]>;
 

@@ -4,9 +4,9 @@
 //! [`base::random`]: crate::base::random
 
 use super::watched::Watched;
-use crate::base::random;
 use openraft::{AsyncRuntime, OptionalSend, impls::TokioRuntime as Tokio};
 use std::{convert::Infallible, fmt, future::Future, io, time::Duration};
+use watchkeep_base::random;
 
 /// The async runtime of our type configuration.
 pub(super) struct Runtime(Tokio);

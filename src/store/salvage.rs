@@ -4,7 +4,6 @@
 //! to go on in its old cluster with them in its state, states would come apart.
 
 use super::{Options, Profile, StoreError, open::Storage, snapshot, types::LogId};
-use crate::model::NodeId;
 use openraft::{
     RaftLogReader as _,
     storage::{RaftLogStorage as _, RaftStateMachine as _},
@@ -13,6 +12,7 @@ use std::{
     fs, io,
     path::{Path, PathBuf},
 };
+use watchkeep_model::NodeId;
 
 /// Entries applied in one go.
 const STEP: u64 = 512;

@@ -12,10 +12,6 @@ use super::{
         TransferWire, TransferredWire, VoteWire, VotedWire, WritesWire, WrittenWire, decode_entry,
     },
 };
-use crate::model::{
-    NodeId,
-    rpc::{Refusal, Service},
-};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use openraft::{
@@ -26,6 +22,10 @@ use openraft::{
     },
 };
 use std::{fmt::Display, path::PathBuf, sync::Arc};
+use watchkeep_model::{
+    NodeId,
+    rpc::{Refusal, Service},
+};
 
 /// [`WritesWire`] → [`WrittenWire`].
 pub(super) const WRITE: &str = "store/write";

@@ -16,10 +16,6 @@ use super::{
     view::position,
     wire::raft::SnapshotMetaWire,
 };
-use crate::{
-    base::{atomic_file, random},
-    model::cluster::ClusterMeta,
-};
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use redb::{ReadTransaction, ReadableTable, WriteTransaction};
 use serde::{Deserialize, Serialize};
@@ -30,6 +26,8 @@ use std::{
     os::unix::fs::OpenOptionsExt,
     path::{Path, PathBuf},
 };
+use watchkeep_base::{atomic_file, random};
+use watchkeep_model::cluster::ClusterMeta;
 
 const MAGIC: &[u8; 8] = b"WKSNAP1\n";
 const SUFFIX: &str = ".wks";

@@ -18,10 +18,10 @@ use super::{
     watch::Changed,
     wire::raft::{LogIdWire, StoredMembershipWire},
 };
-use crate::model::cluster::DeclaredState;
 use openraft::EntryPayload;
 use std::{io, sync::Arc, time::Duration};
 use tokio::time::Instant;
+use watchkeep_model::cluster::DeclaredState;
 
 /// The state file is at most this far behind what was applied.
 const SYNC_EVERY: Duration = Duration::from_millis(200);

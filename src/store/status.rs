@@ -5,7 +5,6 @@ use super::{
     handle::Inner,
     types::{Raft, Types},
 };
-use crate::model::NodeId;
 use openraft::{
     Instant as _, RaftMetrics, ServerState, async_runtime::watch::WatchReceiver, errors::Fatal,
 };
@@ -14,6 +13,7 @@ use std::{
     time::Duration,
 };
 use tokio::{sync::watch, time::Instant};
+use watchkeep_model::NodeId;
 
 /// Ages are told in these steps, so that watchers are not woken by the passing of time alone.
 const AGE_STEP_MS: u64 = 500;

@@ -6,10 +6,10 @@ use super::{
     database::{META, io_error},
     digest::Trace,
 };
-use crate::model::{Kind, Revision, resource::Key};
 use bytes::Bytes;
 use redb::{Table, TableDefinition, TableHandle, WriteTransaction};
 use std::io;
+use watchkeep_model::{Kind, Revision, resource::Key};
 
 type Definition = TableDefinition<'static, &'static [u8], &'static [u8]>;
 type Open<'t> = Table<'t, &'static [u8], &'static [u8]>;

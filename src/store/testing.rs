@@ -1,10 +1,6 @@
 //! Stores for tests, of this module and of those above it.
 
 use super::{Options, Profile, Store, open::Tuning};
-use crate::model::{
-    NodeId,
-    rpc::{CallError, Lane, Service, Transport},
-};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use std::{
@@ -12,6 +8,10 @@ use std::{
     path::{Path, PathBuf},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Duration,
+};
+use watchkeep_model::{
+    NodeId,
+    rpc::{CallError, Lane, Service, Transport},
 };
 
 /// How long a test waits for something that must happen: longer than that takes on whatever machine.
@@ -109,7 +109,7 @@ impl MemoryTransport {
         to: NodeId,
         method: &'static str,
         timeout: Duration,
-        call: impl Future<Output = Result<Bytes, crate::model::rpc::Refusal>>,
+        call: impl Future<Output = Result<Bytes, watchkeep_model::rpc::Refusal>>,
     ) -> Result<Bytes, CallError> {
         let millis = timeout.as_millis();
         match tokio::time::timeout(timeout, call).await {

@@ -16,9 +16,11 @@ openraft::declare_raft_types!(
 );
 
 pub(super) type Entry = openraft::type_config::alias::EntryOf<Types>;
-pub(super) type LogId = openraft::type_config::alias::LogIdOf<Types>;
-pub(super) type Vote = openraft::type_config::alias::VoteOf<Types>;
-pub(super) type LeaderId = openraft::type_config::alias::LeaderIdOf<Types>;
+// Spelled out, not taken from `Types`: a `From` for an associated type would collide with every blanket `From` in the
+// crates above.
+pub(super) type LogId = openraft::LogId<LeaderId>;
+pub(super) type Vote = openraft::impls::Vote<LeaderId>;
+pub(super) type LeaderId = openraft::impls::leader_id_adv::LeaderId<u64, u64>;
 pub(super) type Membership = openraft::Membership<u64, openraft::EmptyNode>;
 pub(super) type StoredMembership = openraft::type_config::alias::StoredMembershipOf<Types>;
 pub(super) type SnapshotMeta = openraft::type_config::alias::SnapshotMetaOf<Types>;

@@ -16,10 +16,6 @@ use super::{
         raft::{LogIdWire, StoredMembershipWire},
     },
 };
-use crate::model::{
-    UnixMs,
-    cluster::{ClusterMeta, DeclaredState},
-};
 use redb::ReadableTable;
 use std::{
     collections::BTreeMap,
@@ -27,6 +23,10 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock},
 };
 use tokio::sync::watch;
+use watchkeep_model::{
+    UnixMs,
+    cluster::{ClusterMeta, DeclaredState},
+};
 
 /// Shared between the apply thread and the handle.
 pub(super) struct View {

@@ -4,13 +4,13 @@
 //! floor loses nothing; one below it is told to read the state again. Nobody is skipped silently.
 
 use super::{Event, command::Space};
-use crate::model::resource::Key;
 use bytes::Bytes;
 use std::{
     collections::VecDeque,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 use tokio::sync::{mpsc, watch};
+use watchkeep_model::resource::Key;
 
 /// Events kept.
 const RING_EVENTS: usize = 4096;

@@ -3,7 +3,6 @@
 //!
 //! Outside of a simulation there is no bell, and each call is tokio's alone.
 
-use crate::base::random;
 use futures_util::FutureExt as _;
 use openraft::{OptionalSend, OptionalSync, async_runtime::watch as raft};
 use std::{pin::pin, sync::Arc};
@@ -14,6 +13,7 @@ use tokio::{
     },
     task::coop::unconstrained,
 };
+use watchkeep_base::random;
 
 /// Sends values. Clones share the channel.
 #[derive(Debug)]

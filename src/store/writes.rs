@@ -17,10 +17,6 @@ use super::{
         raft::ReadIndexWire,
     },
 };
-use crate::{
-    base::{backoff::Backoff, random},
-    model::{NodeId, rpc::Lane},
-};
 use bytes::Bytes;
 use openraft::{
     ReadPolicy,
@@ -28,6 +24,8 @@ use openraft::{
 };
 use std::time::Duration;
 use tokio::time::{Instant, timeout_at};
+use watchkeep_base::{backoff::Backoff, random};
+use watchkeep_model::{NodeId, rpc::Lane};
 
 /// An entry's body is at most this large; a larger command is staged.
 const ENTRY_MAX: usize = 1 << 20;

@@ -4,17 +4,21 @@
 //! Then the records are checked against the machine: a marked process without a record (the
 //! file was lost) is ours too, but nobody knows its spec any more.
 
-use super::SuperviseError;
-use super::identity::{self, Identity};
-use super::process::{self, Process};
-use super::records::Record;
-use super::shared::Shared;
-use crate::model::observed::ProcessState;
-use std::collections::{BTreeMap, BTreeSet};
-use std::io;
-use std::sync::Arc;
-use std::time::Duration;
+use super::{
+    SuperviseError,
+    identity::{self, Identity},
+    process::{self, Process},
+    records::Record,
+    shared::Shared,
+};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    io,
+    sync::Arc,
+    time::Duration,
+};
 use tokio::time::{Instant, sleep};
+use watchkeep_model::observed::ProcessState;
 
 /// How long a launcher of ours may still need to become its program.
 const LAUNCH_PATIENCE: Duration = Duration::from_secs(2);

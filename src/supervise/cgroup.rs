@@ -80,7 +80,7 @@ mod tests {
     fn tree(controllers: &str) -> tempfile::TempDir {
         let dir = tempfile::tempdir().unwrap();
         let file = |path: &str, text: &str| {
-            crate::base::atomic_file::write(&dir.path().join(path), text.as_bytes(), 0o600)
+            watchkeep_base::atomic_file::write(&dir.path().join(path), text.as_bytes(), 0o600)
                 .unwrap();
         };
         fs::create_dir(dir.path().join(OWN_LEAF)).unwrap();

@@ -1,23 +1,26 @@
 //! The task that keeps one process running, and the only one that touches it.
 
-use super::health::{Health, Verdict};
-use super::logs;
-use super::probe::{self, ProbeError};
-use super::process::{Exit, Process};
-use super::shared::Shared;
-use super::start::start;
-use super::stop::{clean_up, stop};
-use super::words;
-use crate::base::{backoff::Backoff, clock::now_unix_ms, error_chain::ErrorChain};
-use crate::model::{
+use super::{
+    health::{Health, Verdict},
+    logs,
+    probe::{self, ProbeError},
+    process::{Exit, Process},
+    shared::Shared,
+    start::start,
+    stop::{clean_up, stop},
+    words,
+};
+use std::{sync::Arc, time::Duration};
+use tokio::{
+    sync::watch,
+    time::{Instant, sleep, sleep_until},
+};
+use watchkeep_base::{backoff::Backoff, clock::now_unix_ms, error_chain::ErrorChain};
+use watchkeep_model::{
     UnixMs,
     observed::{Failing, ProcessState},
     process::ProcessSpec,
 };
-use std::sync::Arc;
-use std::time::Duration;
-use tokio::sync::watch;
-use tokio::time::{Instant, sleep, sleep_until};
 
 /// How much of a log's end goes into an error.
 const MAX_LAST_WORDS_BYTES: usize = 1200;

@@ -1,19 +1,21 @@
 //! Brings the running set to the wanted one, in order. One task; the only one that starts and
 //! ends the tasks of children.
 
-use super::adopt::Leftover;
-use super::child::{Child, Goal};
-use super::process::Process;
-use super::shared::Shared;
-use super::stop::stop;
-use crate::model::observed::ProcessState;
-use crate::model::process::ProcessSpec;
+use super::{
+    adopt::Leftover,
+    child::{Child, Goal},
+    process::Process,
+    shared::Shared,
+    stop::stop,
+};
 use futures_util::future::{BoxFuture, FutureExt, join_all};
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
-use tokio::sync::watch;
-use tokio::task::JoinHandle;
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex, PoisonError},
+    time::Duration,
+};
+use tokio::{sync::watch, task::JoinHandle};
+use watchkeep_model::{observed::ProcessState, process::ProcessSpec};
 
 /// A spec and its launch hash.
 pub(super) type Hashed = (Arc<ProcessSpec>, String);

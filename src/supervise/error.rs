@@ -4,7 +4,6 @@ use std::{io, path::PathBuf, time::Duration};
 
 /// Why a process could not be started, watched or recorded.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum SuperviseError {
     /// A spec that could never be started; nothing of the set it came with was taken.
     #[error("process {name}: {reason}")]

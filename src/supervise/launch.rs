@@ -8,14 +8,16 @@
 //! The launcher does nothing before it has read all of it, and the header says how long "all"
 //! is: when we die half-way, so does the start. Both ends are always of the same build.
 
-use crate::model::process::{Bind, RunAs};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
-use std::ffi::OsStr;
-use std::io::{self, Read};
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
-use std::time::Duration;
+use std::{
+    collections::BTreeMap,
+    ffi::OsStr,
+    io::{self, Read},
+    path::{Path, PathBuf},
+    process::{Command, Stdio},
+    time::Duration,
+};
+use watchkeep_model::process::{Bind, RunAs};
 
 /// Environment variable that every child carries: `OWNER/NAME`.
 pub(super) const MARKER: &str = "WATCHKEEP_CHILD";

@@ -4,18 +4,24 @@
 //! of ours stays in memory. Runs before any thread is started (a user namespace can only be
 //! entered by a process of one thread), so the command line asks [`intercept`] first of all.
 
-use super::launch::{ANNOUNCEMENT, BUSY, BUSY_TRIES, Launch, MARKER, SUBCOMMAND, command};
-use super::{lease, namespace};
-use crate::base::{error_chain::ErrorChain, selinux};
-use crate::model::process::LEASE;
-use rustix::fs::StatVfsMountFlags;
-use rustix::process::{Resource, Rlimit};
-use std::ffi::OsString;
-use std::fs::{self, File};
-use std::io::{self, Seek, Write};
-use std::os::unix::{fs::PermissionsExt, process::CommandExt};
-use std::path::{Path, PathBuf};
-use std::process::ExitCode;
+use super::{
+    launch::{ANNOUNCEMENT, BUSY, BUSY_TRIES, Launch, MARKER, SUBCOMMAND, command},
+    lease, namespace,
+};
+use rustix::{
+    fs::StatVfsMountFlags,
+    process::{Resource, Rlimit},
+};
+use std::{
+    ffi::OsString,
+    fs::{self, File},
+    io::{self, Seek, Write},
+    os::unix::{fs::PermissionsExt, process::CommandExt},
+    path::{Path, PathBuf},
+    process::ExitCode,
+};
+use watchkeep_base::{error_chain::ErrorChain, selinux};
+use watchkeep_model::process::LEASE;
 
 /// Under memory pressure the kernel takes a component before it takes us.
 const OOM_SCORE_ADJ: &str = "200";
@@ -190,7 +196,7 @@ fn hand_over_stdin(stdin: &[u8]) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::atomic_file;
+    use watchkeep_base::atomic_file;
 
     #[test]
     fn selinux_is_named_where_nothing_else_forbids_a_program() {

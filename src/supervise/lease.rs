@@ -124,8 +124,8 @@ impl Watched {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::atomic_file;
     use std::os::unix::process::ExitStatusExt as _;
+    use watchkeep_base::atomic_file;
 
     #[test]
     fn a_lease_is_good_for_its_time_and_for_this_start_of_the_machine() {

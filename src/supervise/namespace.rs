@@ -7,17 +7,23 @@
 //! everything that was there, each entry bound in place, and has room for the new folder.
 //! Overlayfs would be one mount instead of many, but is missing or forbidden in many containers.
 
-use crate::model::process::Bind;
-use rustix::fs::{AtFlags, Mode, OFlags, StatVfsMountFlags, statvfs};
-use rustix::io::Errno;
-use rustix::mount::{MountFlags, MountPropagationFlags};
-use rustix::thread::UnshareFlags;
-use std::ffi::OsString;
-use std::fs::{self, File, FileType};
-use std::io;
-use std::os::fd::{AsRawFd, OwnedFd};
-use std::os::unix::fs::{MetadataExt, symlink};
-use std::path::{Path, PathBuf};
+use rustix::{
+    fs::{AtFlags, Mode, OFlags, StatVfsMountFlags, statvfs},
+    io::Errno,
+    mount::{MountFlags, MountPropagationFlags},
+    thread::UnshareFlags,
+};
+use std::{
+    ffi::OsString,
+    fs::{self, File, FileType},
+    io,
+    os::{
+        fd::{AsRawFd, OwnedFd},
+        unix::fs::{MetadataExt, symlink},
+    },
+    path::{Path, PathBuf},
+};
+use watchkeep_model::process::Bind;
 
 /// What could not be done, and where.
 #[derive(Debug, thiserror::Error)]

@@ -1,18 +1,15 @@
 //! Asks a program whether it is there: one GET, plain HTTP, a numeric address.
 
-use crate::{
-    base::{basic_auth, redact::Secret},
-    model::process::{LOGIN_USER, Probe},
-};
 use http::{
     Request, StatusCode, Uri,
     header::{AUTHORIZATION, HOST},
 };
 use http_body_util::Empty;
 use hyper_util::rt::TokioIo;
-use std::time::Duration;
-use std::{net::SocketAddr, path::Path};
+use std::{net::SocketAddr, path::Path, time::Duration};
 use tokio::net::TcpStream;
+use watchkeep_base::{basic_auth, redact::Secret};
+use watchkeep_model::process::{LOGIN_USER, Probe};
 
 /// Why a program does not count as ready.
 #[derive(Debug, thiserror::Error)]
@@ -93,7 +90,7 @@ mod tests {
     use super::*;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-    const TIMEOUT: Duration = crate::base::eventually::PATIENCE;
+    const TIMEOUT: Duration = watchkeep_base::eventually::PATIENCE;
 
     /// A server that gives one answer to the first connection.
     async fn answering(answer: &'static str) -> Probe {

@@ -1,10 +1,8 @@
 //! Says which protections work on this machine, by trying.
 
-use super::SuperviseError;
-use super::run_once::Runner;
-use crate::model::process::{Bind, RunOnce};
-use std::collections::BTreeMap;
-use std::time::Duration;
+use super::{SuperviseError, run_once::Runner};
+use std::{collections::BTreeMap, time::Duration};
+use watchkeep_model::process::{Bind, RunOnce};
 
 /// One sentence each, `…: on` or `…: off (why)`.
 pub(super) async fn list(runner: &Runner, no_cgroups: Option<&String>) -> Vec<String> {

@@ -3,16 +3,17 @@
 //! Written (whole, synced) before a child gets to run and after it has ended; a record may thus
 //! outlive its process, never the other way round.
 
-use super::SuperviseError;
-use super::identity;
-use crate::base::atomic_file;
-use crate::model::process::{Bind, ProcessSpec, RunAs};
+use super::{SuperviseError, identity};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
-use std::collections::BTreeMap;
-use std::io;
-use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::{
+    collections::BTreeMap,
+    io,
+    path::{Path, PathBuf},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+use watchkeep_base::atomic_file;
+use watchkeep_model::process::{Bind, ProcessSpec, RunAs};
 
 const FORMAT: u32 = 1;
 
@@ -154,8 +155,8 @@ pub(super) fn launch_hash(spec: &ProcessSpec) -> Result<String, SuperviseError> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::process::Probe;
     use std::time::Duration;
+    use watchkeep_model::process::Probe;
 
     fn spec() -> ProcessSpec {
         ProcessSpec {

@@ -1,18 +1,24 @@
 //! Runs a program to its end and hands back what it said: the checkers (promtool, amtool) and
 //! the tools of a bundle build.
 
-use super::SuperviseError;
-use super::launch::{self, ANNOUNCEMENT, BUSY, BUSY_TRIES, Launch, MARKER};
-use super::launcher;
-use crate::model::process::{RunOnce, RunOutput};
+use super::{
+    SuperviseError,
+    launch::{self, ANNOUNCEMENT, BUSY, BUSY_TRIES, Launch, MARKER},
+    launcher,
+};
 use rustix::process::{Pid, Signal, kill_process_group};
-use std::io;
-use std::path::{Path, PathBuf};
-use std::process::{ExitStatus, Stdio};
-use std::time::Duration;
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWriteExt};
-use tokio::process::{Child, ChildStdin, Command};
-use tokio::task::JoinHandle;
+use std::{
+    io,
+    path::{Path, PathBuf},
+    process::{ExitStatus, Stdio},
+    time::Duration,
+};
+use tokio::{
+    io::{AsyncRead, AsyncReadExt, AsyncWriteExt},
+    process::{Child, ChildStdin, Command},
+    task::JoinHandle,
+};
+use watchkeep_model::process::{RunOnce, RunOutput};
 
 /// Standard output and error are each kept up to here; the rest is read and dropped.
 pub const MAX_OUTPUT_BYTES: usize = 256 << 10;
@@ -263,9 +269,8 @@ fn text(bytes: &[u8]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::eventually::{PATIENCE, let_pass};
-    use std::collections::BTreeMap;
-    use std::time::Instant;
+    use std::{collections::BTreeMap, time::Instant};
+    use watchkeep_base::eventually::{PATIENCE, let_pass};
 
     fn shell(script: &str) -> RunOnce {
         RunOnce {
@@ -339,7 +344,10 @@ mod tests {
     #[tokio::test]
     async fn a_binary_that_is_no_launcher_is_never_taken_for_success() {
         let run = RunOnce {
-            binds: vec![crate::model::process::Bind { source: "/".into(), target: "/mnt".into() }],
+            binds: vec![watchkeep_model::process::Bind {
+                source: "/".into(),
+                target: "/mnt".into(),
+            }],
             ..shell("exit 0")
         };
         // This test's own binary would run no test and end with 0.

@@ -1,20 +1,16 @@
 //! What the tasks of one supervisor have in common.
 
-use super::cgroup::Cgroups;
-use super::config::Config;
-use super::logs;
-use super::records::Records;
-use crate::base::clock;
-use crate::base::shutdown::Shutdown;
-use crate::model::UnixMs;
-use crate::model::observed::{ProcessState, ProcessStatus};
-use std::collections::BTreeMap;
-use std::fs::File;
-use std::path::PathBuf;
+use super::{cgroup::Cgroups, config::Config, logs, records::Records};
+use std::{collections::BTreeMap, fs::File, path::PathBuf};
 use tokio::sync::watch;
+use watchkeep_base::{clock, shutdown::Shutdown};
+use watchkeep_model::{
+    UnixMs,
+    observed::{ProcessState, ProcessStatus},
+};
 
 /// By name.
-pub(super) type Statuses = BTreeMap<String, ProcessStatus>;
+pub(crate) type Statuses = BTreeMap<String, ProcessStatus>;
 
 /// Longest `ProcessStatus::error`.
 const MAX_ERROR_BYTES: usize = 2 << 10;

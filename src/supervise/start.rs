@@ -6,19 +6,22 @@
 //!                             │ we die here: adopted, or ended without having run
 //! ```
 
-use super::SuperviseError;
-use super::identity;
-use super::launch::{Launch, MARKER, launcher_command};
-use super::logs;
-use super::process::Process;
-use super::records::{Record, launch_hash};
-use super::shared::Shared;
-use crate::model::process::ProcessSpec;
-use std::fs::File;
-use std::io::{self, Read, Write};
-use std::path::{Path, PathBuf};
-use std::process::ChildStdin;
-use std::sync::Arc;
+use super::{
+    SuperviseError, identity,
+    launch::{Launch, MARKER, launcher_command},
+    logs,
+    process::Process,
+    records::{Record, launch_hash},
+    shared::Shared,
+};
+use std::{
+    fs::File,
+    io::{self, Read, Write},
+    path::{Path, PathBuf},
+    process::ChildStdin,
+    sync::Arc,
+};
+use watchkeep_model::process::ProcessSpec;
 
 /// Starts what `spec` says. When it returns, the process is recorded and has its orders; whether
 /// the program came up is seen by watching it.

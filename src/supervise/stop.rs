@@ -1,12 +1,13 @@
 //! Ends one child: SIGTERM, its grace, SIGKILL; then whatever it left behind.
 
-use super::identity;
-use super::process::{Exit, Process};
-use super::shared::Shared;
-use crate::model::observed::ProcessState;
+use super::{
+    identity,
+    process::{Exit, Process},
+    shared::Shared,
+};
 use rustix::process::Signal;
-use std::sync::Arc;
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
+use watchkeep_model::observed::ProcessState;
 
 /// How long SIGKILL may take before it is said that it does not help.
 const KILL_PATIENCE: Duration = Duration::from_secs(10);

@@ -12,24 +12,25 @@
 //! successor may be as broken as it likes. Whoever manages services (systemd, a test) starts a dead
 //! program again by itself, and sees it by its lock; only where nobody does is it the watch who does.
 
-use super::identity;
-use super::lasting::Lasting;
-use super::process::to_pid;
-use crate::base::atomic_file;
-use rustix::event::{PollFd, PollFlags, Timespec, poll};
-use rustix::fs::{FlockOperation, flock};
-use rustix::io::Errno;
-use rustix::process::{PidfdFlags, Signal, pidfd_open, pidfd_send_signal};
-use std::env;
-use std::ffi::OsString;
-use std::fs::{self, File};
-use std::io::{self, Write};
-use std::os::fd::OwnedFd;
-use std::os::unix::process::CommandExt;
-use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode, Stdio};
-use std::time::{Duration, Instant};
+use super::{identity, lasting::Lasting, process::to_pid};
+use rustix::{
+    event::{PollFd, PollFlags, Timespec, poll},
+    fs::{FlockOperation, flock},
+    io::Errno,
+    process::{PidfdFlags, Signal, pidfd_open, pidfd_send_signal},
+};
+use std::{
+    env,
+    ffi::OsString,
+    fs::{self, File},
+    io::{self, Write},
+    os::{fd::OwnedFd, unix::process::CommandExt},
+    path::{Path, PathBuf},
+    process::{Command, ExitCode, Stdio},
+    time::{Duration, Instant},
+};
 use tokio::io::{AsyncBufReadExt, BufReader};
+use watchkeep_base::atomic_file;
 
 /// The hidden subcommand.
 const SUBCOMMAND: &str = "successor-watch";

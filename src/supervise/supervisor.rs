@@ -1,22 +1,27 @@
 //! The handle: what should run goes in, what does run comes out.
 
-use super::adopt;
-use super::cgroup::Cgroups;
-use super::child::Goal;
-use super::config::Config;
-use super::converge::{Converge, Goals, Hashed, Wanted, lock};
-use super::records::{Records, launch_hash};
-use super::run_once::Runner;
-use super::shared::{Shared, Statuses};
-use super::{SuperviseError, keeper, protections, run_lock, wanted};
-use crate::base::shutdown::Shutdown;
-use crate::model::process::ProcessSpec;
-use std::collections::BTreeMap;
-use std::path::PathBuf;
-use std::sync::{Arc, Mutex};
-use tokio::sync::watch;
-use tokio::task::JoinHandle;
+use super::{
+    SuperviseError, adopt,
+    cgroup::Cgroups,
+    child::Goal,
+    config::Config,
+    converge::{Converge, Goals, Hashed, Wanted, lock},
+    keeper, protections,
+    records::{Records, launch_hash},
+    run_lock,
+    run_once::Runner,
+    shared::{Shared, Statuses},
+    wanted,
+};
+use std::{
+    collections::BTreeMap,
+    path::PathBuf,
+    sync::{Arc, Mutex},
+};
+use tokio::{sync::watch, task::JoinHandle};
 use tokio_util::sync::DropGuard;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::process::ProcessSpec;
 
 /// Keeps a set of processes running. Dropped without [`Supervisor::stop_all`] it leaves them
 /// running, for the next [`Supervisor::open`] to adopt.

@@ -1,9 +1,8 @@
 //! What is refused before anything is touched.
 
-use super::SuperviseError;
-use super::probe;
-use crate::model::process::ProcessSpec;
+use super::{SuperviseError, probe};
 use std::path::Path;
+use watchkeep_model::process::ProcessSpec;
 
 /// Whether `spec` could be started on some machine.
 pub(super) fn check(spec: &ProcessSpec) -> Result<(), SuperviseError> {

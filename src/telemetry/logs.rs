@@ -8,11 +8,20 @@ use tracing_subscriber::{EnvFilter, fmt, layer::SubscriberExt as _, util::Subscr
 /// us, once.
 const RAFT: &str = "openraft=error";
 
+/// A part, and a crate that belongs to it beside the one of its name. A name matches all that begin with it.
+const SPLIT_OFF: [(&str, &str); 6] = [
+    ("web", "api"),
+    ("web::api", "api"),
+    ("notify", "channel"),
+    ("notify", "egress"),
+    ("notify::channel", "channel"),
+    ("admission", "import"),
+];
+
 /// Starts logging. `filter` is a level or a `tracing` filter; a bad one falls back to `info` and
 /// says so. A second call in one process (tests) changes nothing.
 pub fn start(filter: &str, json: bool) {
-    let quiet = if filter.contains('=') { filter.to_owned() } else { format!("{filter},{RAFT}") };
-    let (parsed, bad) = match quiet.parse::<EnvFilter>() {
+    let (parsed, bad) = match directives(filter).parse::<EnvFilter>() {
         Ok(parsed) => (parsed, None),
         Err(error) => (EnvFilter::new("info"), Some(error)),
     };
@@ -27,5 +36,42 @@ pub fn start(filter: &str, json: bool) {
         && let Some(error) = bad
     {
         tracing::warn!(filter, %error, "log filter is not valid, using `info`");
+    }
+}
+
+/// Users name a part as `watchkeep::store`, and its events come from the crate `watchkeep_store`.
+fn directives(filter: &str) -> String {
+    let mut all = Vec::new();
+    for directive in filter.split(',') {
+        let Some(path) = directive.trim().strip_prefix("watchkeep::") else {
+            all.push(directive.to_owned());
+            continue;
+        };
+        all.push(format!("watchkeep_{path}"));
+        let (part, level) = path.split_at(path.find(['=', '[']).unwrap_or(path.len()));
+        let others = SPLIT_OFF.iter().filter(|(of, _)| *of == part);
+        all.extend(others.map(|(_, name)| format!("watchkeep_{name}{level}")));
+    }
+    if !filter.contains('=') {
+        all.push(RAFT.to_owned());
+    }
+    all.join(",")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tracing::{Level, enabled, subscriber::with_default};
+
+    #[test]
+    fn a_filter_names_parts_as_the_conf_file_documents() {
+        let filter = directives("info,watchkeep::store=debug,watchkeep::web=trace");
+        let subscriber = tracing_subscriber::registry().with(EnvFilter::new(filter));
+        with_default(subscriber, || {
+            assert!(enabled!(target: "watchkeep_store::apply", Level::DEBUG));
+            assert!(enabled!(target: "watchkeep_api_alerts::silences", Level::TRACE));
+            assert!(enabled!(target: "watchkeep_peer", Level::INFO));
+            assert!(!enabled!(target: "watchkeep_peer", Level::DEBUG));
+        });
     }
 }

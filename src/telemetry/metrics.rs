@@ -3,7 +3,6 @@
 //! What is measured lives where it happens (supervisor, store, notifier); a family here is a
 //! view of it, made when `/metrics` is asked. So nothing can be forgotten or counted twice.
 
-use crate::model::observed::{ConfigStatus, ProcessState, ProcessStatus};
 use prometheus_client::{
     collector::Collector,
     encoding::{DescriptorEncoder, EncodeMetric, text},
@@ -11,6 +10,7 @@ use prometheus_client::{
     registry::Registry,
 };
 use std::{collections::BTreeMap, fmt};
+use watchkeep_model::observed::{ConfigStatus, ProcessState, ProcessStatus};
 
 /// One family as of now: name without `_total`, help, kind, and samples as label pairs and value.
 #[derive(Debug, Clone, PartialEq)]

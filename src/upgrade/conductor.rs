@@ -4,17 +4,15 @@ use super::{
     decide::{Look, Step, decide},
     rows::{self, End, Plan},
 };
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    health::Cluster,
-    membership::command,
-    model::{
-        UnixMs,
-        audit::{Note, Verb},
-    },
-    store::{Store, StoreError},
-};
 use std::{sync::Arc, time::Duration};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_membership::command;
+use watchkeep_model::{
+    UnixMs,
+    audit::{Note, Verb},
+};
+use watchkeep_peer::cluster::Cluster;
+use watchkeep_store::{Store, StoreError};
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_millis(500);
@@ -99,18 +97,18 @@ impl Conductor {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        health::{ReachError, SeenNode},
-        model::NodeId,
-        peer::testing::member,
-        store::testing,
-        upgrade::rows::{
-            State,
-            tests::{a_plan, report},
-        },
+    use crate::rows::{
+        State,
+        tests::{a_plan, report},
     };
     use bytes::Bytes;
     use futures_util::{future::BoxFuture, stream::BoxStream};
+    use watchkeep_model::NodeId;
+    use watchkeep_peer::{
+        cluster::{ReachError, SeenNode},
+        testing::member,
+    };
+    use watchkeep_store::testing;
 
     const ME: NodeId = NodeId(1);
 
@@ -161,7 +159,7 @@ mod tests {
         };
         let me = member(ME.0, "127.0.0.1:8421".parse().unwrap());
         put(vec![
-            crate::membership::rows::put_member(&me).unwrap(),
+            watchkeep_membership::rows::put_member(&me).unwrap(),
             rows::put_plan(&a_plan("a")).unwrap(),
         ])
         .await;

@@ -1,15 +1,13 @@
 //! The next step of an upgrade, for the leader to do and for everybody to see. Pure.
 
 use super::rows::{Plan, Report, State};
-use crate::{
-    health::SeenNode,
-    model::{
-        NodeId,
-        cluster::Member,
-        observed::{ComponentStatus, NodeStatus, ProcessState},
-    },
-};
 use std::collections::BTreeMap;
+use watchkeep_model::{
+    NodeId,
+    cluster::Member,
+    observed::{ComponentStatus, NodeStatus, ProcessState},
+};
+use watchkeep_peer::cluster::SeenNode;
 
 /// A node that has said nothing for so long is not there.
 const FRESH_MS: u64 = 10_000;

@@ -1,13 +1,10 @@
 use super::*;
-use crate::{
-    model::{
-        UnixMs,
-        observed::{ComponentStatus, ConfigStatus},
-    },
-    render::tests::fixture,
-    upgrade::rows::tests::a_plan,
-};
+use crate::rows::tests::a_plan;
 use std::collections::BTreeSet;
+use watchkeep_model::{
+    UnixMs, fixture,
+    observed::{ComponentStatus, ConfigStatus},
+};
 
 const IDS: [NodeId; 3] = [NodeId(1), NodeId(2), NodeId(3)];
 

@@ -7,14 +7,12 @@ use super::{
     taker::{DEADLINE, Taker},
     trial::{Runs, Trial},
 };
-use crate::{
-    base::error_chain::ErrorChain,
-    model::observed::{ComponentStatus, ProcessState},
-    supervise::successor::{self, Watch},
-};
 use anyhow::Context as _;
 use std::{collections::BTreeMap, env, ffi::OsString, path::Path, time::Duration};
 use tokio::{task::spawn_blocking, time::sleep};
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_model::observed::{ComponentStatus, ProcessState};
+use watchkeep_supervise::successor::{self, Watch};
 
 /// A new binary must be healthy so long after the old one has begun to end; a bit more and the old one
 /// runs again.
@@ -158,7 +156,7 @@ fn is_back(component: &ComponentStatus, name: &str, pid: u32) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{NodeId, UnixMs};
+    use watchkeep_model::{NodeId, UnixMs};
 
     fn prometheus(state: ProcessState, pid: Option<u32>) -> ComponentStatus {
         ComponentStatus {

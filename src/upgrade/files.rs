@@ -10,10 +10,6 @@
 //! A file under its sum is complete: it was written under another name first. All functions block.
 
 use super::rows::Build;
-use crate::{
-    base::{atomic_file, random},
-    bundle::{Arch, sum},
-};
 use serde::{Deserialize, Serialize};
 use std::{
     env,
@@ -29,6 +25,8 @@ use std::{
     sync::Arc,
     time::Duration,
 };
+use watchkeep_base::{atomic_file, random};
+use watchkeep_bundle::{Arch, sum};
 
 /// Leads to the running program, also after its file was replaced.
 pub const OWN: &str = "/proc/self/exe";

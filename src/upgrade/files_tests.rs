@@ -1,5 +1,6 @@
 use super::*;
-use crate::{model::NodeId, upgrade::rows::tests::build};
+use crate::rows::tests::build;
+use watchkeep_model::NodeId;
 
 /// Keeps `text` as if it were a binary.
 fn kept(files: &Files, text: &str) -> Build {
@@ -21,7 +22,7 @@ fn a_binary_is_found_by_its_sum_and_goes_when_nobody_wants_it() {
     assert_eq!(files.known(&one.sha256), Some(known));
     assert_eq!((files.known(&two.sha256), files.known("../one")), (None, None));
     let on_its_way = files.incoming().unwrap();
-    atomic_file::write(on_its_way.path(), b"thr", 0o600).unwrap();
+    atomic_file::write(on_its_way.path(), b"half", 0o600).unwrap();
     files.retain(&[], Duration::from_hours(1)).unwrap();
     assert!(files.has(&one), "somebody may be about to take it");
     files.retain(&[&two.sha256], Duration::ZERO).unwrap();

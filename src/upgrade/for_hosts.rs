@@ -6,12 +6,6 @@ use super::{
     probe::Said,
     rows::{self, Build, Plan},
 };
-use crate::{
-    base::{clock::now_unix_ms, error_chain::ErrorChain},
-    bundle::{embed, sum},
-    model::{HostId, Revision, UnixMs, host::Kept},
-    store::{Store, StoreError, command::Space},
-};
 use axum::{
     Extension, Json, Router,
     body::Body,
@@ -30,6 +24,10 @@ use tokio::{
     time::{Instant, timeout},
 };
 use tokio_util::io::ReaderStream;
+use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain};
+use watchkeep_bundle::{embed, sum};
+use watchkeep_model::{HostId, Revision, UnixMs, host::Kept};
+use watchkeep_store::{Store, StoreError, command::Space};
 
 /// `GET`: the program that hosts are to run, as a [`Build`]; nothing where they go on as they are.
 pub(super) const PROGRAM: &str = "/host/v1/program";
@@ -192,15 +190,13 @@ impl Own {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        membership::command,
-        model::host::Report,
-        store::{command::Change, testing},
-        upgrade::rows::{
-            End,
-            tests::{a_plan, build},
-        },
+    use crate::rows::{
+        End,
+        tests::{a_plan, build},
     };
+    use watchkeep_membership::command;
+    use watchkeep_model::host::Report;
+    use watchkeep_store::{command::Change, testing};
 
     #[tokio::test]
     async fn hosts_are_told_once_the_upgrade_to_this_program_is_done() {

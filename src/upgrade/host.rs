@@ -10,12 +10,6 @@ use super::{
     taker::GoOnAs,
     trial::{Runs, Trial},
 };
-use crate::{
-    base::random,
-    bundle::embed,
-    peer::{blob, host::HostClient},
-    supervise::successor,
-};
 use anyhow::{Context as _, bail};
 use axum::body::{Body, to_bytes};
 use http::{Request, Response, StatusCode};
@@ -24,6 +18,10 @@ use std::{
     collections::BTreeMap, convert::Infallible, io, path::PathBuf, sync::Arc, time::Duration,
 };
 use tokio::{sync::watch, task::spawn_blocking, time::sleep};
+use watchkeep_base::random;
+use watchkeep_bundle::embed;
+use watchkeep_peer::{blob, host::HostClient};
+use watchkeep_supervise::successor;
 
 /// Between two looks, and as much again at most: hosts come one after the other.
 const LOOK: Duration = Duration::from_secs(15);

@@ -3,13 +3,13 @@
 //! Nothing is kept of it: what hosts say of themselves is enough. An agent that the program does not suit goes back
 //! by itself, and nobody follows it: what works nowhere is tried by a few.
 
-use crate::model::{
-    HostId,
-    deployment::{CANARY, share},
-};
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
+};
+use watchkeep_model::{
+    HostId,
+    deployment::{CANARY, share},
 };
 
 /// So many are first, however few hosts there are: one may be off.

@@ -6,9 +6,6 @@ use super::{
     probe::{self, ProbeError, Said},
     rows::Build,
 };
-use crate::bundle::{
-    Arch, Bundle, BundleError, ImportReport, Item, Library, Trust, manifest::ItemKind, version,
-};
 use std::{
     fs::File,
     io,
@@ -18,6 +15,9 @@ use std::{
 use tokio::{
     sync::{Mutex, Notify},
     task::spawn_blocking,
+};
+use watchkeep_bundle::{
+    Arch, Bundle, BundleError, ImportReport, Item, Library, Trust, manifest::ItemKind, version,
 };
 
 /// Whom this node believes, as of now.
@@ -54,7 +54,6 @@ pub struct Taken {
 
 /// Why a file is not taken.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum IntakeError {
     /// Neither binary nor bundle.
     #[error("it is neither a Watchkeep binary nor a bundle")]
@@ -244,16 +243,11 @@ fn build(sha256: String, size: u64, said: Said) -> Build {
 }
 
 #[cfg(test)]
-pub(crate) mod tests {
+mod tests {
     use super::*;
-    use crate::{base::atomic_file, bundle::sum, model::NodeId};
-
-    /// The intake of a node that takes unsigned bundles.
-    pub(crate) fn intake(data_dir: &Path) -> Intake {
-        let believes = || Trust { keys: Vec::new(), allow_unsigned: true };
-        let files = Files::new(data_dir, NodeId(1));
-        Intake::new(files, data_dir, Arc::new(believes), Arc::default())
-    }
+    use crate::testing::intake;
+    use watchkeep_base::atomic_file;
+    use watchkeep_bundle::sum;
 
     async fn take(intake: &Intake, bytes: &[u8]) -> Result<Taken, IntakeError> {
         let file = intake.incoming().unwrap();

@@ -1,12 +1,6 @@
 //! Asks a binary what it is, by running it with the very command line of this node: what answers runs on
 //! this machine, and takes its flags and conf file.
 
-use crate::{
-    base::error_chain::ErrorChain,
-    bundle::Arch,
-    model::{level::FEATURE_LEVEL, process::RunOnce},
-    supervise::{lasting::Lasting, run_once},
-};
 use serde::{Deserialize, Serialize};
 use std::{
     env,
@@ -16,6 +10,10 @@ use std::{
     path::Path,
     time::Duration,
 };
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_bundle::Arch;
+use watchkeep_model::{level::FEATURE_LEVEL, process::RunOnce};
+use watchkeep_supervise::{lasting::Lasting, run_once};
 
 /// The hidden subcommand that answers. Its arguments after `--` are a command line to be looked at.
 pub const SUBCOMMAND: &str = "self-check";
@@ -39,7 +37,6 @@ pub struct Said {
 
 /// Why a binary will not do.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ProbeError {
     /// Another machine's, or no program.
     #[error("it does not run on this machine: {0}")]
@@ -137,7 +134,7 @@ pub async fn ask(program: &Path, line: &[String]) -> Result<Said, ProbeError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::atomic_file;
+    use watchkeep_base::atomic_file;
 
     /// What a program of these lines answers to the command line `up`.
     async fn answer(lines: &str) -> Result<Said, ProbeError> {

@@ -1,17 +1,15 @@
 //! What is to run, and how far each node is: rows of [`Space::Upgrade`]. The plan is written by whoever
 //! asks for it and from then on by the leader, a report by its node alone.
 
-use crate::{
-    bundle::Arch,
-    model::{NodeId, UnixMs},
-    store::{
-        Store, StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use watchkeep_bundle::Arch;
+use watchkeep_model::{NodeId, UnixMs};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Precondition, Space},
+};
 
 const PLAN: &[u8] = b"plan";
 const REPORT: &str = "node/";
@@ -176,27 +174,9 @@ fn all_reports(store: &Store) -> Result<Vec<(Bytes, Bytes)>, StoreError> {
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
-    use crate::{membership::command, store::testing};
-
-    pub(crate) fn build(version: &str) -> Build {
-        let sha256 = crate::bundle::sum::of_bytes(version.as_bytes());
-        let arch = Arch::current();
-        Build { sha256, size: 1, version: version.to_owned(), level: 3, arch }
-    }
-
-    pub(crate) fn a_plan(id: &str) -> Plan {
-        Plan {
-            id: id.to_owned(),
-            to: build("2.0.0"),
-            back: Some(build("1.0.0")),
-            signer: None,
-            rehearsal: false,
-            by: "ann".to_owned(),
-            at: UnixMs(1),
-            turn: None,
-            end: None,
-        }
-    }
+    pub(crate) use crate::testing::{a_plan, build};
+    use watchkeep_membership::command;
+    use watchkeep_store::testing;
 
     pub(crate) fn report(plan: &str, state: State) -> Report {
         Report { plan: plan.to_owned(), state, why: String::new(), at: UnixMs(0) }

@@ -6,18 +6,15 @@ use super::{
     probe::{self, Said},
     rows::{self, Build, Plan, Report, State},
 };
-use crate::{
-    base::{clock::now_unix_ms, disk, error_chain::ErrorChain, shutdown::Shutdown},
-    bundle::{Arch, sum},
-    health::Cluster,
-    membership::command,
-    model::{NodeId, UnixMs},
-    peer::{blob::fetch_blob, client::PeerClient},
-    store::{Event, Store, command::Space},
-};
 use anyhow::Context as _;
 use std::{fs::File, io, path::PathBuf, sync::Arc, time::Duration};
 use tokio::{sync::mpsc, task::spawn_blocking, time::sleep};
+use watchkeep_base::{clock::now_unix_ms, disk, error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_bundle::{Arch, sum};
+use watchkeep_membership::command;
+use watchkeep_model::{NodeId, UnixMs};
+use watchkeep_peer::{blob::fetch_blob, client::PeerClient, cluster::Cluster};
+use watchkeep_store::{Event, Store, command::Space};
 
 /// Looks again for what could not be had.
 const LOOK_AGAIN: Duration = Duration::from_secs(5);
@@ -247,7 +244,7 @@ async fn concerned(events: &mut mpsc::Receiver<Event>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::upgrade::rows::tests::{a_plan, report};
+    use crate::rows::tests::{a_plan, report};
 
     #[test]
     fn people_hear_of_a_node_that_did_not_take_part() {

@@ -9,11 +9,6 @@
 //! contract between versions: fields are only added.
 
 use super::files::{self, OWN};
-use crate::{
-    base::atomic_file,
-    bundle::sum,
-    supervise::successor::{self, Verdict},
-};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::BTreeMap,
@@ -21,6 +16,9 @@ use std::{
     io,
     path::{Path, PathBuf},
 };
+use watchkeep_base::atomic_file;
+use watchkeep_bundle::sum;
+use watchkeep_supervise::successor::{self, Verdict};
 
 const FILE: &str = "run/trial.json";
 /// A binary that ends is tried again: anything may end once, by a person or for want of memory.

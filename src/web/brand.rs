@@ -5,10 +5,8 @@ use super::{
     Front,
     error::Problem,
     router::{GuardedRouter, no_such_path},
-    routes::routes,
 };
-use crate::access::Policy;
-use crate::model::PRODUCT;
+use crate::routes;
 use axum::{
     extract::State,
     http::{HeaderValue, header},
@@ -21,6 +19,8 @@ use std::{
     path::{Path, PathBuf},
     sync::Arc,
 };
+use watchkeep_access::Policy;
+use watchkeep_model::PRODUCT;
 
 /// Where the logo is, below the portal's own address.
 const LOGO: &str = "brand/logo";
@@ -47,7 +47,6 @@ struct Logo {
 
 /// Why a name or a logo cannot be used.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum BrandError {
     /// The name does not fit where it is shown.
     #[error("[brand] name: it must be one line of 1 to {NAME_MOST} characters")]
@@ -89,12 +88,12 @@ impl Brand {
     }
 
     /// Whether there is a logo besides ours.
-    pub(super) const fn has_logo(&self) -> bool {
+    pub const fn has_logo(&self) -> bool {
         self.logo.is_some()
     }
 
     /// The template of the page with icon and manifest of the site.
-    pub(super) fn link(&self, template: &str) -> String {
+    pub fn link(&self, template: &str) -> String {
         let (icon, mime) = self.icon();
         let links = format!(
             "<link rel=\"manifest\" href=\"./brand/manifest\" />\
@@ -131,7 +130,7 @@ fn mime(bytes: &[u8]) -> Option<&'static str> {
     (text.starts_with('<') && text.contains("<svg")).then_some("image/svg+xml")
 }
 
-pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
+pub fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Open, routes!(logo)).add(Policy::Open, routes!(manifest))
 }
 

@@ -2,10 +2,9 @@
 //! proxy passed it on, writes problems with that id, and catches panics.
 
 use super::{
-    Front, auth::RemoteAddress, consul, error::Problem, guard::Recognised, language,
-    proxies::Scheme,
+    Front, auth::RemoteAddress, error::Problem, guard::Recognised, language, proxies::Scheme,
 };
-use crate::{base::unguessable, web::origin::RequestId};
+use crate::origin::RequestId;
 use axum::{
     extract::{Request, State},
     http::{HeaderName, HeaderValue, StatusCode, header},
@@ -14,18 +13,15 @@ use axum::{
 };
 use futures_util::FutureExt as _;
 use std::panic::AssertUnwindSafe;
+use watchkeep_base::unguessable;
 
 /// Log index as of which an answer is true.
-pub(crate) const INDEX: HeaderName = HeaderName::from_static("x-wk-index");
+pub const INDEX: HeaderName = HeaderName::from_static("x-wk-index");
 /// Half a year.
 const HSTS: &str = "max-age=15552000";
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 
-pub(crate) async fn context(
-    State(front): State<Front>,
-    mut request: Request,
-    next: Next,
-) -> Response {
+pub async fn context(State(front): State<Front>, mut request: Request, next: Next) -> Response {
     let request_id = unguessable::text::<12>();
     request.extensions_mut().insert(RequestId(request_id.as_str().into()));
     let path = request.uri().path().to_owned();
@@ -48,8 +44,8 @@ pub(crate) async fn context(
     if let Some(problem) = answer.extensions_mut().remove::<Problem>() {
         log(&problem, &method, &path, &request_id);
         let allow = answer.headers_mut().remove(header::ALLOW);
-        answer = match path.starts_with(consul::PREFIX) {
-            true => consul::told(&problem),
+        answer = match path.starts_with(crate::consul_compat::PREFIX) {
+            true => crate::consul_compat::told(&problem),
             false => problem.into_answer(&path, &request_id, language),
         };
         if let Some(allow) = allow {

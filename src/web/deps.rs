@@ -2,42 +2,37 @@
 //! composition and tests can give it what they like.
 
 use super::error::Problem;
-use crate::{
-    access::{self, Identity, Sight},
-    admission::Admission,
-    base::redact::Secret,
-    health::Replicas,
-    model::{NodeId, UnixMs, cluster::DeclaredState, resource::Declared},
-    notify::{
-        Inbound,
-        alert::Fingerprint,
-        book::Episode,
-        channel::SecretValue,
-        delivery::DeliveryId,
-        outgoing::Lookup,
-        push::{Push, PushError, Pushed},
-        receipt::{self, Filter},
-        secret::SecretError,
-        tally::Tally,
-        trial::{TestError, TestResult, Tried},
-    },
-    observe::metadata::Metadata,
-    peer::data_key::DataKey,
-    region::Regions,
-    scope::{Parts, Projects},
-    store::{
-        Store, WriteError,
-        command::{Change, Precondition, Written},
-    },
-    upgrade::Intake,
-};
 use futures_util::future::BoxFuture;
 use std::sync::Arc;
-
-pub use crate::{
-    access::WRITE_DEADLINE,
-    health::{Cluster, ReachError, SeenNode},
+use watchkeep_access::{self as access, Identity, Sight};
+use watchkeep_admission::{Admission, authorize::Authorizer};
+use watchkeep_base::redact::Secret;
+use watchkeep_channel::alert::Fingerprint;
+use watchkeep_egress::outgoing::{Lookup, SecretValue};
+use watchkeep_health::Replicas;
+use watchkeep_model::{NodeId, UnixMs, audit, cluster::DeclaredState, resource::Declared};
+use watchkeep_notify::{
+    Inbound,
+    book::Episode,
+    delivery::DeliveryId,
+    push::{Push, PushError, Pushed},
+    receipt::{self, Filter},
+    secret::SecretError,
+    tally::Tally,
+    trial::{TestError, TestResult, Tried},
 };
+use watchkeep_observe::metadata::Metadata;
+use watchkeep_peer::data_key::DataKey;
+use watchkeep_region::Regions;
+use watchkeep_scope::{Parts, Projects};
+use watchkeep_store::{
+    Store, WriteError,
+    command::{Change, Precondition, Written},
+};
+use watchkeep_upgrade::Intake;
+
+pub use watchkeep_access::WRITE_DEADLINE;
+pub use watchkeep_peer::cluster::{Cluster, ReachError, SeenNode};
 
 /// Answer of the alert intake.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -191,9 +186,28 @@ impl Deps {
         self.store.state()
     }
 
+    /// What a client sees as of now.
+    #[must_use]
+    pub fn sight(&self, identity: &Identity) -> Sight {
+        Sight::new(identity.access.clone(), self.whole(), self.parts.clone())
+    }
+
+    /// Decides what a client may change, by the state as of now.
+    #[must_use]
+    pub fn authorizer(&self, identity: &Identity) -> Authorizer {
+        Authorizer::new(self.store.clone(), self.parts.clone(), identity.clone())
+    }
+
+    /// `NUMBER:HASH` of the newest audit record on this node.
+    #[must_use]
+    pub fn audit_head(&self) -> String {
+        let head = self.store.audit_ends().map(|ends| ends.head);
+        head.map(|head| format!("{}:{}", head.seq, audit::hex(&head.hash))).unwrap_or_default()
+    }
+
     /// The way to the instances of the programs.
     #[must_use]
-    pub(crate) fn replicas(&self) -> Replicas {
+    pub fn replicas(&self) -> Replicas {
         Replicas { cluster: self.cluster.clone(), me: self.node }
     }
 
@@ -201,7 +215,7 @@ impl Deps {
     ///
     /// # Errors
     /// The node's key is none: a bug.
-    pub(crate) fn key(&self) -> Result<DataKey, Problem> {
+    pub fn key(&self) -> Result<DataKey, Problem> {
         DataKey::from_base64(self.data_key.expose())
             .ok_or_else(|| Problem::internal("the data key is not a key"))
     }
@@ -221,18 +235,11 @@ impl Deps {
     }
 }
 
-impl Sight {
-    /// What somebody sees as of now.
-    pub(crate) fn of(deps: &Deps, identity: &Identity) -> Self {
-        Self::new(identity.access.clone(), deps.whole(), deps.parts.clone())
-    }
-}
-
 /// Does what takes long on a large site on a thread of its own: other requests go on meanwhile.
 ///
 /// # Errors
 /// 500: it panicked.
-pub(crate) fn off_runtime<T: Send + 'static>(
+pub fn off_runtime<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> impl Future<Output = Result<T, Problem>> {
     let work = tokio::task::spawn_blocking(work);
@@ -242,5 +249,5 @@ pub(crate) fn off_runtime<T: Send + 'static>(
 /// The wall clock.
 #[must_use]
 pub fn now() -> UnixMs {
-    UnixMs(crate::base::clock::now_unix_ms())
+    UnixMs(watchkeep_base::clock::now_unix_ms())
 }

@@ -4,75 +4,24 @@
 //! A handler returns a [`Problem`]; the outermost middleware (`super::context`) adds `instance`
 //! and `request_id` and writes the body, so that no error leaves without them.
 
-use super::codes;
-use crate::{
-    access::AccessError,
-    base::error_chain::ErrorChain,
-    health::replica::Unanswered,
-    model::{Revision, language::Language},
-    store::{StoreError, WriteError},
-};
 use axum::{
     body::Body,
     http::{HeaderValue, Response, StatusCode, header},
     response::IntoResponse,
 };
-use serde::{Deserialize, Serialize};
+use watchkeep_access::AccessError;
+use watchkeep_admission::authorize::Denial;
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_health::replica::Unanswered;
+use watchkeep_model::{Revision, language::Language};
+use watchkeep_protocol::{
+    codes,
+    problem::{ProblemBody, ProblemItem},
+};
+use watchkeep_store::{StoreError, WriteError};
 
 /// Says that the code of a second factor is still to be given, or was wrong.
-pub(crate) const CODE_NEEDED: &str = "WK-2026";
-
-/// One thing wrong in what was declared.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-pub struct ProblemItem {
-    /// Where: `rule-group/web/spec/rules/0/expr`.
-    pub path: String,
-    /// Stable code, `WK-1234`.
-    pub code: String,
-    /// What is wrong there.
-    pub message: String,
-    /// Line in the text that was sent, from 1, where that is known.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub line: Option<u32>,
-    /// Column in that line, from 1.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub column: Option<u32>,
-}
-
-impl ProblemItem {
-    /// An item without a place in a text.
-    #[must_use]
-    pub fn new(path: impl Into<String>, code: &str, message: impl Into<String>) -> Self {
-        let (path, message) = (path.into(), message.into());
-        Self { path, code: code.into(), message, line: None, column: None }
-    }
-}
-
-/// What a client sees of a problem (RFC 9457).
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
-#[schema(as = Problem)]
-pub struct ProblemBody {
-    /// `/help/WK-1234`
-    #[serde(rename = "type")]
-    pub kind: String,
-    /// One line, the same for all problems of this code; in the language of `Accept-Language`.
-    pub title: String,
-    /// HTTP status.
-    pub status: u16,
-    /// What happened this time.
-    pub detail: String,
-    /// Path of the request.
-    pub instance: String,
-    /// Stable code, `WK-1234`.
-    pub code: String,
-    /// What to do about it; in the language of `Accept-Language`.
-    pub hint: String,
-    /// The single faults, where there are several.
-    #[serde(default)]
-    pub errors: Vec<ProblemItem>,
-    /// The log lines of this request carry it.
-    pub request_id: String,
-}
+pub const CODE_NEEDED: &str = "WK-2026";
 
 /// Why a request was not done.
 #[derive(Debug, Clone)]
@@ -284,6 +233,23 @@ impl From<WriteError> for Problem {
                 Self::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2030", "this node is stopping")
                     .retry(2)
             }
+        }
+    }
+}
+
+impl From<Denial> for Problem {
+    fn from(denial: Denial) -> Self {
+        match denial {
+            Denial::Access(error) => error.into(),
+            Denial::Forbidden(detail) => Self::forbidden(detail),
+            Denial::Invalid(errors) => Self::invalid(errors),
+            Denial::Changed { key, expected, found } => {
+                Self::changed(&key.to_string(), &expected.to_string(), found)
+            }
+            Denial::OwnRoute(_) => {
+                Self::new(StatusCode::UNPROCESSABLE_ENTITY, "WK-2011", denial.to_string())
+            }
+            Denial::Store(error) => error.into(),
         }
     }
 }

@@ -7,16 +7,17 @@ use super::{
     guard::Seen,
     listener::body::TooSlow,
 };
-use crate::access::Identity;
 use axum::{
     body::Bytes,
     extract::{FromRequest, FromRequestParts, Request},
     http::{StatusCode, header, request::Parts},
 };
 use serde::de::DeserializeOwned;
+use watchkeep_access::Identity;
+use watchkeep_model::{Kind, Name};
 
 /// The formed node's handles, confined to what the request may see; 503 before.
-pub(crate) struct Opened(pub(crate) Deps);
+pub struct Opened(pub Deps);
 
 impl FromRequestParts<Front> for Opened {
     type Rejection = Problem;
@@ -37,7 +38,7 @@ impl FromRequestParts<Front> for Identity {
 }
 
 /// Query parameters; unknown ones are refused where the type says so.
-pub(crate) struct Query<T>(pub(crate) T);
+pub struct Query<T>(pub T);
 
 impl<T: DeserializeOwned> FromRequestParts<Front> for Query<T> {
     type Rejection = Problem;
@@ -49,7 +50,7 @@ impl<T: DeserializeOwned> FromRequestParts<Front> for Query<T> {
 }
 
 /// Path parameters, percent-decoded.
-pub(crate) struct Path<T>(pub(crate) T);
+pub struct Path<T>(pub T);
 
 impl<T: DeserializeOwned + Send> FromRequestParts<Front> for Path<T> {
     type Rejection = Problem;
@@ -62,7 +63,7 @@ impl<T: DeserializeOwned + Send> FromRequestParts<Front> for Path<T> {
 }
 
 /// The whole body, up to the limit of the route.
-pub(crate) struct Raw(pub(crate) Bytes);
+pub struct Raw(pub Bytes);
 
 impl FromRequest<Front> for Raw {
     type Rejection = Problem;
@@ -81,7 +82,7 @@ impl FromRequest<Front> for Raw {
 }
 
 /// A JSON object as body: 415 for another type, 400 with line, column and path for malformed text.
-pub(crate) struct Json<T>(pub(crate) T);
+pub struct Json<T>(pub T);
 
 impl<T: DeserializeOwned> FromRequest<Front> for Json<T> {
     type Rejection = Problem;
@@ -91,7 +92,7 @@ impl<T: DeserializeOwned> FromRequest<Front> for Json<T> {
 }
 
 /// As [`Json`], for a body that may hold a hundred thousand objects.
-pub(crate) struct Large<T>(pub(crate) T);
+pub struct Large<T>(pub T);
 
 impl<T: DeserializeOwned + Send + 'static> FromRequest<Front> for Large<T> {
     type Rejection = Problem;
@@ -120,7 +121,7 @@ pub(crate) fn object<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
 }
 
 /// A JSON object that holds a secret: its errors say where, and never what was sent.
-pub(crate) struct Hushed<T>(pub(crate) T);
+pub struct Hushed<T>(pub T);
 
 impl<T: DeserializeOwned> FromRequest<Front> for Hushed<T> {
     type Rejection = Problem;
@@ -130,7 +131,7 @@ impl<T: DeserializeOwned> FromRequest<Front> for Hushed<T> {
 }
 
 /// As [`object`], for what holds a secret: parsers name values and unknown fields in their errors.
-pub(crate) fn hushed<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
+pub fn hushed<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     object(body).map_err(|_| {
         let place = serde_json::from_slice::<T>(body).err();
         let place = place.filter(|error| error.line() > 0);
@@ -142,7 +143,7 @@ pub(crate) fn hushed<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
 }
 
 /// Parses JSON with the place in the error.
-pub(crate) fn json<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
+pub fn json<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     let mut reader = serde_json::Deserializer::from_slice(body);
     let value = serde_path_to_error::deserialize(&mut reader).map_err(|error| {
         let path: String = error.path().to_string().chars().take(200).collect();
@@ -155,17 +156,33 @@ pub(crate) fn json<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
 }
 
 /// Media type without parameters, in lower case; empty where there is none.
-pub(crate) fn media_type(headers: &axum::http::HeaderMap) -> String {
+pub fn media_type(headers: &axum::http::HeaderMap) -> String {
     let text = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
     text.unwrap_or_default().split(';').next().unwrap_or_default().trim().to_ascii_lowercase()
 }
 
 /// 415.
-pub(crate) fn unsupported(got: &str, wanted: &str) -> Problem {
+pub fn unsupported(got: &str, wanted: &str) -> Problem {
     let got = if got.is_empty() { "no Content-Type" } else { got };
     let detail =
         format!("this path accepts {wanted}, not {}", got.chars().take(80).collect::<String>());
     Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "WK-2003", detail)
+}
+
+/// A query parameter that is `true`, `false` or absent.
+pub fn flag(name: &str, text: Option<&str>) -> Result<bool, Problem> {
+    match text {
+        None | Some("false") => Ok(false),
+        Some("true" | "") => Ok(true),
+        Some(_) => Err(Problem::bad_query(format!("`{name}` must be true or false"))),
+    }
+}
+
+/// A name out of a path: what is no name does not exist.
+pub fn parse_name(kind: Kind, text: &str) -> Result<Name, Problem> {
+    text.parse().map_err(|error: watchkeep_model::name::NameError| {
+        Problem::missing(format!("{kind} `{}`", error.text))
+    })
 }
 
 #[cfg(test)]

@@ -6,11 +6,6 @@ use super::{
     fresh::Wish,
     listener::body::{OpenBody, whole_within},
 };
-use crate::{
-    access::{Identity, Origin, Policy, Via, audit, policy},
-    model::audit::{Note, Verb},
-    scope::Projects,
-};
 use axum::{
     extract::{MatchedPath, Request, State},
     http::StatusCode,
@@ -18,6 +13,9 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use std::sync::Arc;
+use watchkeep_access::{Identity, Policy, Via, audit, policy};
+use watchkeep_model::audit::{Note, Verb};
+use watchkeep_scope::Projects;
 
 /// The projects that a request is about at most; put there by the guard only.
 #[derive(Clone)]
@@ -33,7 +31,7 @@ pub(crate) async fn guard(
     next: Next,
 ) -> Response {
     let (mut parts, body) = request.into_parts();
-    let origin = Arc::new(Origin::of(&parts));
+    let origin = Arc::new(crate::origin::of(&parts));
     let route = declared_route(&parts);
     let (mut who, mut known) = (None, false);
     let mut answer = match admit(&front, policy, &parts, &mut who).await {

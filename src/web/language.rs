@@ -3,30 +3,26 @@
 //! keeps the choice in a cookie that says nothing else.
 
 use super::deps::Deps;
-use crate::model::{Kind, language::Language, spec::Settings};
 use axum::http::{HeaderMap, header};
+use watchkeep_model::{Kind, language::Language, spec::Settings};
 
 /// Written by the portal.
 const COOKIE: &str = "wk_language";
 
 /// One of the languages the portal speaks, for `<html lang>`.
-pub(super) fn of(
-    account: Option<Language>,
-    site: Option<Language>,
-    headers: &HeaderMap,
-) -> Language {
+pub fn of(account: Option<Language>, site: Option<Language>, headers: &HeaderMap) -> Language {
     let chosen = account.or_else(|| chosen(headers)).or(site);
     chosen.or_else(|| asked_for(headers)).unwrap_or_default()
 }
 
 /// What the site speaks, where it says so.
-pub(super) fn of_site(deps: &Deps) -> Option<Language> {
+pub fn of_site(deps: &Deps) -> Option<Language> {
     deps.whole().get(Kind::Settings, "default")?.spec_as::<Settings>().ok()?.language
 }
 
 /// Of what a program is answered, and the portal is one: English unless the request itself asks for another
 /// one. What a site speaks or a cookie remembers changes nothing for a script.
-pub(super) fn of_answer(headers: &HeaderMap) -> Language {
+pub fn of_answer(headers: &HeaderMap) -> Language {
     asked_for(headers).unwrap_or_default()
 }
 

@@ -4,11 +4,9 @@
 //! Nobody holds a connection by doing nothing with it: handshake, header, body, the next request
 //! and the taking of an answer each have their time, and no source has all connections.
 
-pub(crate) mod body;
+pub mod body;
 mod quiet;
 mod slots;
-#[cfg(test)]
-mod tests;
 
 pub use slots::Limits;
 
@@ -16,7 +14,6 @@ use super::{
     auth::RemoteAddress,
     proxies::{Proxies, Scheme},
 };
-use crate::base::shutdown::Shutdown;
 use axum::{
     Router,
     body::Body,
@@ -44,6 +41,7 @@ use tokio::{
 };
 use tokio_rustls::TlsAcceptor;
 use tower::ServiceExt as _;
+use watchkeep_base::shutdown::Shutdown;
 
 /// How long open requests may go on after shutdown.
 pub(crate) const DRAIN: Duration = Duration::from_secs(5);
@@ -273,4 +271,21 @@ fn location(head: &str, own: SocketAddr) -> Option<String> {
         && host.bytes().all(|b| b.is_ascii_alphanumeric() || b".-:[]_".contains(&b));
     let good_path = path.starts_with('/') && path.bytes().all(|b| b.is_ascii_graphic());
     (good_host && good_path).then(|| format!("https://{host}{path}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_redirect_keeps_host_port_and_path_and_takes_nothing_odd() {
+        let own: SocketAddr = "10.0.0.1:8420".parse().unwrap();
+        let to = |head: &str| location(head, own);
+        let head = "GET /targets?a=b HTTP/1.1\r\nHost: mon1:8420\r\n\r\n";
+        assert_eq!(to(head).as_deref(), Some("https://mon1:8420/targets?a=b"));
+        assert_eq!(to("GET / HTTP/1.0\r\n\r\n").as_deref(), Some("https://10.0.0.1:8420/"));
+        assert_eq!(to("GET / HTTP/1.1\r\nHost: a/evil\r\n\r\n"), None);
+        assert_eq!(to("GET evil HTTP/1.1\r\nHost: a\r\n\r\n"), None);
+        assert_eq!(to("\r\n"), None);
+    }
 }

@@ -1,27 +1,24 @@
 //! Where a request comes from, as the audit keeps it.
 
 use super::auth::{RemoteAddress, SocketPeer};
-use crate::access::{Origin, audit::cut};
 use axum::http::{header, request::Parts};
 use std::sync::Arc;
+use watchkeep_access::{Origin, audit::cut};
 
 /// Id of the request; put there by `super::context` only.
 #[derive(Debug, Clone)]
 pub(crate) struct RequestId(pub(crate) Arc<str>);
 
-impl Origin {
-    /// Of a request.
-    #[must_use]
-    pub(crate) fn of(parts: &Parts) -> Self {
-        let peer = parts.extensions.get::<SocketPeer>().map(|peer| format!("uid {}", peer.uid));
-        let remote = parts.extensions.get::<RemoteAddress>();
-        let remote = remote.map(|RemoteAddress(address)| address.to_canonical().to_string());
-        let agent = parts.headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok());
-        Self {
-            from: peer.or(remote),
-            agent: agent.map(cut).filter(|agent| !agent.is_empty()),
-            request: parts.extensions.get::<RequestId>().map(|RequestId(id)| id.to_string()),
-            route: cut(&format!("{} {}", parts.method, parts.uri.path())),
-        }
+#[must_use]
+pub fn of(parts: &Parts) -> Origin {
+    let peer = parts.extensions.get::<SocketPeer>().map(|peer| format!("uid {}", peer.uid));
+    let remote = parts.extensions.get::<RemoteAddress>();
+    let remote = remote.map(|RemoteAddress(address)| address.to_canonical().to_string());
+    let agent = parts.headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok());
+    Origin {
+        from: peer.or(remote),
+        agent: agent.map(cut).filter(|agent| !agent.is_empty()),
+        request: parts.extensions.get::<RequestId>().map(|RequestId(id)| id.to_string()),
+        route: cut(&format!("{} {}", parts.method, parts.uri.path())),
     }
 }

@@ -4,7 +4,7 @@ use super::{Front, proxies::Scheme};
 use axum::http::{HeaderMap, Uri, header};
 
 /// `https://mon1:8420/`, with the base path; `None` where the request names no host.
-pub(crate) fn own_url(
+pub fn own_url(
     front: &Front,
     scheme: Option<Scheme>,
     uri: &Uri,

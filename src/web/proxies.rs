@@ -43,13 +43,13 @@ impl From<Vec<Network>> for Proxies {
 
 /// How a request came to the first server of ours: there where that is known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Scheme {
+pub enum Scheme {
     Http,
     Https,
 }
 
 impl Scheme {
-    pub(crate) const fn as_str(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Http => "http",
             Self::Https => "https",
@@ -97,7 +97,7 @@ impl Proxies {
     }
 
     /// What a trusted proxy says of how the request came to it.
-    pub(crate) fn scheme(&self, peer: IpAddr, headers: &HeaderMap) -> Option<Scheme> {
+    pub fn scheme(&self, peer: IpAddr, headers: &HeaderMap) -> Option<Scheme> {
         // Each proxy in a row adds its own or puts it in place of what was there: the one that
         // talks to us is believed.
         let last = headers.get_all(FORWARDED_PROTO).iter().next_back();

@@ -2,36 +2,15 @@
 //! the peer's user id.
 
 use super::{auth::SocketPeer, listener};
-use crate::base::shutdown::Shutdown;
 use axum::{Router, http::Extensions};
-use sha2::{Digest as _, Sha256};
+use sha2::Digest as _;
 use std::{
     fs, io,
     os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _},
-    path::{Path, PathBuf},
+    path::Path,
 };
 use tokio::net::UnixListener;
-
-/// Longest path the kernel takes for a socket.
-const PATH_MAX: usize = 107;
-
-/// Where the socket of a data directory is: in it, or in the run folder where the path would be
-/// too long. Both ends ask this function.
-#[must_use]
-pub fn path_for(data_dir: &Path, own_uid: u32) -> PathBuf {
-    let beside = data_dir.join("api.sock");
-    if beside.as_os_str().len() <= PATH_MAX {
-        return beside;
-    }
-    let digest = Sha256::digest(data_dir.as_os_str().as_encoded_bytes());
-    let name = format!("{}.sock", data_encoding::HEXLOWER.encode(&digest[..12]));
-    let folder = if own_uid == 0 {
-        PathBuf::from("/run/watchkeep")
-    } else {
-        PathBuf::from(format!("/tmp/watchkeep-{own_uid}"))
-    };
-    folder.join(name)
-}
+use watchkeep_base::shutdown::Shutdown;
 
 /// Binds the socket, taking the place of one that a dead process left behind.
 ///
@@ -107,6 +86,7 @@ pub async fn serve(listener: UnixListener, router: Router, shutdown: Shutdown) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use watchkeep_protocol::socket::path_for;
 
     #[tokio::test]
     async fn a_leftover_socket_is_replaced_and_a_living_one_is_not() {
@@ -117,17 +97,5 @@ mod tests {
         assert_eq!(fs::metadata(&path).unwrap().mode() & 0o777, 0o600);
         assert_eq!(bind(&path, 1000).unwrap_err().kind(), io::ErrorKind::AddrInUse);
         drop(living);
-    }
-
-    #[test]
-    fn a_path_too_long_for_the_kernel_moves_to_the_run_folder() {
-        let long = PathBuf::from(format!("/{}", "d".repeat(120)));
-        let moved = path_for(&long, 1000);
-        assert!(moved.as_os_str().len() <= PATH_MAX);
-        assert_ne!(moved, path_for(&long.join("x"), 1000));
-        assert_eq!(
-            path_for(Path::new("/var/lib/watchkeep"), 0),
-            Path::new("/var/lib/watchkeep/api.sock")
-        );
     }
 }

@@ -15,15 +15,13 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::{sync::mpsc, task::JoinSet, time::timeout_at};
-use watchkeep::{
-    base::open_files,
-    bundle::Arch,
-    model::{host::Report, standing::HOST_ROLE},
-    peer::{
-        host::{Enrol, EnrolClient, Enrolled, HostClient, HostKey},
-        join::NodeToken,
-        resolve::Endpoint,
-    },
+use watchkeep_base::open_files;
+use watchkeep_bundle::Arch;
+use watchkeep_model::{host::Report, standing::HOST_ROLE};
+use watchkeep_peer::{
+    host::{Enrol, EnrolClient, Enrolled, HostClient, HostKey},
+    join::NodeToken,
+    resolve::Endpoint,
 };
 
 /// `WATCHKEEP_BENCH_HOSTS` says another number.

@@ -17,7 +17,7 @@ use std::{
     os::unix::fs::{PermissionsExt as _, symlink},
     path::{Path, PathBuf},
 };
-use watchkeep::model::UnixMs;
+use watchkeep_model::UnixMs;
 
 const ADDRESS: &str = "127.0.2.1";
 /// Names a bundle with it.
@@ -81,7 +81,7 @@ async fn all_ready(node: &Node, admin: &str) -> Vec<Value> {
     eventually("all programs to have run for a while", PATIENCE * 4, || async {
         let (_, status) = node.call(admin, "GET", "/api/v1/status", Value::Null).await?;
         let programs = status["components"].as_array().cloned().unwrap_or_default();
-        let now = UnixMs(watchkeep::base::clock::now_unix_ms());
+        let now = UnixMs(watchkeep_base::clock::now_unix_ms());
         let is_settled = |one: &Value| {
             let since = one["since"].as_str().and_then(|since| UnixMs::parse(since).ok());
             one["state"] == "ready" && since.is_some_and(|since| now.since(since) > SETTLED_MS)

@@ -28,7 +28,8 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::net::TcpListener;
-use watchkeep::{base::open_files, model::shard::PROMETHEUS};
+use watchkeep_base::open_files;
+use watchkeep_model::shard::PROMETHEUS;
 
 const NET: &str = "127.0.4";
 /// Of all targets, which have addresses of their own.

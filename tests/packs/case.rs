@@ -60,7 +60,7 @@ pub struct Fault {
 }
 
 impl Case {
-    pub fn read(pack: &watchkeep::model::Name) -> Self {
+    pub fn read(pack: &watchkeep_model::Name) -> Self {
         let cases = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/packs/cases");
         let text = fs::read_to_string(cases.join(format!("{pack}.yaml")));
         let text = text.unwrap_or_else(|error| panic!("{pack} has no case: {error}"));

@@ -35,7 +35,7 @@ use std::{
 };
 use tokio::runtime::Handle;
 use watch::Watch;
-use watchkeep::pack::{self, Pack};
+use watchkeep_pack::{self as pack, Pack};
 
 /// Real servers, real faults. Needs root, and says so when it has to skip.
 #[derive(Debug, Parser)]

@@ -12,11 +12,9 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::time::sleep;
-use watchkeep::{
-    dashboard::built_in,
-    model::language::Language,
-    pack::{FieldKind, Pack},
-};
+use watchkeep_dashboard::built_in;
+use watchkeep_model::language::Language;
+use watchkeep_pack::{FieldKind, Pack};
 
 /// How far rules look back here.
 pub const SPAN: &str = "20s";

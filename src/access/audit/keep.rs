@@ -1,16 +1,14 @@
 //! How long records are kept: `settings.audit` says, the leader removes what is past it, in its own
 //! command and recorded itself. What is left is still a chain, from the anchor on.
 
-use crate::{
-    access::write,
-    model::{
-        Kind, UnixMs,
-        audit::{Note, Record, Verb},
-        cluster::AUDIT_LEVEL,
-        spec::{AuditSettings, Settings},
-    },
-    store::{Store, StoreError, command::Change},
+use crate::write;
+use watchkeep_model::{
+    Kind, UnixMs,
+    audit::{Note, Record, Verb},
+    cluster::AUDIT_LEVEL,
+    spec::{AuditSettings, Settings},
 };
+use watchkeep_store::{Store, StoreError, command::Change};
 
 const DAY_MS: u64 = 24 * 3_600_000;
 
@@ -25,7 +23,7 @@ fn settings(store: &Store) -> AuditSettings {
 ///
 /// # Errors
 /// Reading failed; what cannot be written is left for the next time.
-pub(crate) async fn prune(store: &Store, at: UnixMs) -> Result<u64, StoreError> {
+pub async fn prune(store: &Store, at: UnixMs) -> Result<u64, StoreError> {
     let level = store.state().meta.feature_level;
     if (1..AUDIT_LEVEL).contains(&level) {
         return Ok(0);

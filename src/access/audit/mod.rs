@@ -9,7 +9,7 @@ pub mod refusals;
 pub mod repeats;
 
 use super::{Identity, Via, writes::now};
-use crate::model::audit::{Note, Verb};
+use watchkeep_model::audit::{Note, Verb};
 
 /// Longest text of a client that is kept, in characters.
 const TEXT_MAX: usize = 200;
@@ -30,7 +30,7 @@ pub struct Origin {
 impl Origin {
     /// A note of what was done from here.
     #[must_use]
-    pub(crate) fn note(&self, actor: &str, verb: Verb) -> Note {
+    pub fn note(&self, actor: &str, verb: Verb) -> Note {
         let Self { from, agent, request, route } = self.clone();
         let route = Some(route).filter(|route| !route.is_empty());
         Note { from, agent, request, route, ..Note::done(now(), actor, verb) }
@@ -38,20 +38,20 @@ impl Origin {
 }
 
 /// Text of somebody else's as it may be kept: short, and without control characters.
-pub(crate) fn cut(text: &str) -> String {
+pub fn cut(text: &str) -> String {
     text.chars().filter(|c| !c.is_control()).take(TEXT_MAX).collect()
 }
 
 impl Identity {
     /// A note of what this identity did.
     #[must_use]
-    pub(crate) fn note(&self, verb: Verb) -> Note {
+    pub fn note(&self, verb: Verb) -> Note {
         Note { via: Some(via_text(self.via).into()), ..self.origin.note(&self.actor, verb) }
     }
 }
 
 /// How somebody proved who they are, as the audit says it.
-pub(crate) const fn via_text(via: Via) -> &'static str {
+pub const fn via_text(via: Via) -> &'static str {
     match via {
         Via::Session => "session",
         Via::Token => "token",

@@ -10,16 +10,7 @@
 //! A refusal changes nothing, so it may wait some seconds in memory; killed in between, a node
 //! forgets those. Written by one task ([`run`]).
 
-use crate::{
-    access::writes::{now, write},
-    base::shutdown::Shutdown,
-    model::{
-        UnixMs,
-        audit::{Ending, Note, Verb},
-        cluster::AUDIT_LEVEL,
-    },
-    store::{Store, WriteError, command::Change},
-};
+use crate::writes::{now, write};
 use std::{
     collections::BTreeMap,
     sync::{
@@ -29,6 +20,13 @@ use std::{
     time::Duration,
 };
 use tokio::sync::Notify;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::{
+    UnixMs,
+    audit::{Ending, Note, Verb},
+    cluster::AUDIT_LEVEL,
+};
+use watchkeep_store::{Store, WriteError, command::Change};
 
 /// The same refusal again within so long only counts.
 const WINDOW_MS: u64 = 60_000;
@@ -84,7 +82,7 @@ const NO_RIGHT: &str = "WK-2022";
 
 impl Refusals {
     /// Notes a refusal of a request on the declared route `route`.
-    pub(crate) fn add(&self, mut note: Note, code: &str, route: &str) {
+    pub fn add(&self, mut note: Note, code: &str, route: &str) {
         note.outcome = Ending::Refused;
         note.code = Some(code.to_owned());
         if code != NO_RIGHT {
@@ -108,12 +106,7 @@ impl Refusals {
     ///
     /// # Errors
     /// As [`Store::write`]; what was not written waits for the next time.
-    pub(crate) async fn flush(
-        &self,
-        store: &Store,
-        at: UnixMs,
-        all: bool,
-    ) -> Result<(), WriteError> {
+    pub async fn flush(&self, store: &Store, at: UnixMs, all: bool) -> Result<(), WriteError> {
         let notes = self.pending().take(at, all);
         let level = store.state().meta.feature_level;
         if notes.is_empty() || (1..AUDIT_LEVEL).contains(&level) {

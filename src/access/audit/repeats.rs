@@ -5,18 +5,16 @@
 //! Counted by the records of the audit, which everything that changes something leaves, and by this
 //! node's own clock, since those of the writers may differ.
 
-use crate::{
-    base::shutdown::Shutdown,
-    model::{
-        audit::{Ending, Record, Verb},
-        cluster::DeclaredState,
-    },
-    store::{Store, StoreError},
-};
 use std::{
     collections::{BTreeMap, VecDeque},
     time::Duration,
 };
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::{
+    audit::{Ending, Record, Verb},
+    cluster::DeclaredState,
+};
+use watchkeep_store::{Store, StoreError};
 
 /// Between two looks, and how many of them are added up: a minute.
 const LOOK: Duration = Duration::from_secs(10);
@@ -132,10 +130,7 @@ fn words(deed: &Deed, n: u32, state: &DeclaredState) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::{UnixMs, audit::Note},
-        render::tests::fixture,
-    };
+    use watchkeep_model::{UnixMs, audit::Note, fixture};
 
     fn records(n: u64, actor: &str, about: impl Fn(u64) -> String) -> Vec<Record> {
         let note = |n| Note::done(UnixMs(0), actor, Verb::BundleAdd).about(about(n));

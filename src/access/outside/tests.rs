@@ -1,9 +1,7 @@
 use super::*;
-use crate::{
-    model::spec::RoleName,
-    scope::{Projects, testing},
-};
 use serde_json::json;
+use watchkeep_model::spec::RoleName;
+use watchkeep_scope::{Projects, testing};
 
 const ISSUER: &str = "https://id.example";
 

@@ -2,40 +2,38 @@
 //! any of it.
 
 use super::{Row, has_ended, key};
-use crate::{
-    access::{Identity, writes::now},
-    model::{UnixMs, cluster::DeclaredState},
-    store::{
-        Store, StoreError,
-        command::{Change, Space},
-    },
-};
+use crate::{Identity, writes::now};
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
+use watchkeep_model::{UnixMs, cluster::DeclaredState};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Space},
+};
 
 /// Rows read at once.
 const STRIDE: usize = 500;
 
 /// A session as people see it; the cookie cannot be told from it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Shown {
+pub struct Shown {
     /// Names it in requests: 20 hexadecimal digits.
-    pub(crate) handle: String,
-    pub(crate) user: String,
-    pub(crate) created: UnixMs,
+    pub handle: String,
+    pub user: String,
+    pub created: UnixMs,
     /// Last use, at most half an hour old.
-    pub(crate) last: UnixMs,
-    pub(crate) expires: UnixMs,
-    pub(crate) from: Option<String>,
-    pub(crate) last_from: Option<String>,
-    pub(crate) agent: Option<String>,
+    pub last: UnixMs,
+    pub expires: UnixMs,
+    pub from: Option<String>,
+    pub last_from: Option<String>,
+    pub agent: Option<String>,
     /// The change that ends it.
     key: Bytes,
 }
 
 impl Shown {
     /// The change that ends it.
-    pub(crate) fn end(&self) -> Change {
+    pub fn end(&self) -> Change {
         Change::DeleteRow(Space::Session, self.key.clone())
     }
 }
@@ -62,13 +60,13 @@ impl Row {
 const HANDLE: usize = 10;
 
 /// What names the session of a cookie to people.
-pub(crate) fn handle(id: &str) -> String {
+pub fn handle(id: &str) -> String {
     HEXLOWER.encode(&key(id)[..HANDLE])
 }
 
 /// Whose sessions are meant.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Selection<'a> {
+pub enum Selection<'a> {
     /// Of all.
     Everybodys,
     /// Of this name, whoever has it.
@@ -95,7 +93,7 @@ impl Selection<'_> {
 }
 
 /// Sessions that count now, newest first.
-pub(crate) fn all(store: &Store, whose: Selection<'_>) -> Result<Vec<Shown>, StoreError> {
+pub fn all(store: &Store, whose: Selection<'_>) -> Result<Vec<Shown>, StoreError> {
     let (at, mut shown, mut start) = (now(), Vec::new(), Vec::new());
     let state = store.state();
     loop {
@@ -119,13 +117,11 @@ pub(crate) fn all(store: &Store, whose: Selection<'_>) -> Result<Vec<Shown>, Sto
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        access::{Origin, Via, outside::Person, session::open_outside, write},
-        model::{Kind, label::Labels},
-        store::testing,
-    };
+    use crate::{Origin, Via, outside::Person, session::open_outside, write};
     use serde_json::json;
     use std::sync::Arc;
+    use watchkeep_model::{Kind, label::Labels};
+    use watchkeep_store::testing;
 
     fn find(store: &Store, id: &str) -> Option<Identity> {
         super::super::find(store, id).unwrap().map(|held| held.identity)

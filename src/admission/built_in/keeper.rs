@@ -3,25 +3,23 @@
 //! many try, and whenever one is killed, the group and the note of what was delivered agree.
 
 use super::{EDITION, GROUP, ORIGIN, merge::merged, shipped};
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{
-        Kind, Name, UnixMs,
-        audit::{Note, Verb},
-        cluster::DeclaredState,
-        label::Labels,
-        resource::Key,
-        spec::RuleGroup,
-    },
-    store::{
-        Store,
-        command::{Change, Command, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::time::Duration;
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{
+    Kind, Name, UnixMs,
+    audit::{Note, Verb},
+    cluster::DeclaredState,
+    label::Labels,
+    resource::Key,
+    spec::RuleGroup,
+};
+use watchkeep_store::{
+    Store,
+    command::{Change, Command, Precondition, Space},
+};
 
 /// Row of [`Space::Cluster`] with what was delivered. Binaries that do not know it leave it alone.
 const ROW: &[u8] = b"built_in_rules";

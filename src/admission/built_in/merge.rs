@@ -1,6 +1,6 @@
 //! A newer release's rules into a group that people may have changed since. Pure.
 
-use crate::model::spec::{Rule, RuleGroup};
+use watchkeep_model::spec::{Rule, RuleGroup};
 
 /// A group of nobody's without rules.
 pub(super) const fn nothing() -> RuleGroup {

@@ -11,9 +11,9 @@ mod merge;
 
 pub use keeper::Keeper;
 
-use crate::model::spec::{Rule, RuleGroup};
 use serde::Deserialize;
 use std::sync::LazyLock;
+use watchkeep_model::spec::{Rule, RuleGroup};
 
 /// Name of the group.
 pub const GROUP: &str = "watchkeep";

@@ -1,17 +1,15 @@
 use super::*;
-use crate::{
-    base::{atomic_file, shutdown::Shutdown},
-    model::{Kind, UnixMs, process::RunOnce, resource::Key},
-    render::tests::{checkers, fixture},
-    store::{
-        Store,
-        command::{Change, Command, Space},
-        testing,
-    },
-};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, time::Duration};
+use watchkeep_base::{atomic_file, shutdown::Shutdown};
+use watchkeep_model::{Kind, UnixMs, fixture, process::RunOnce, resource::Key};
+use watchkeep_render::checkers;
+use watchkeep_store::{
+    Store,
+    command::{Change, Command, Space},
+    testing,
+};
 
 const DEADLINE: Duration = testing::PATIENCE;
 
@@ -24,7 +22,7 @@ fn a_change_of_the_rules_comes_with_a_new_edition() {
 
 #[test]
 fn the_real_promtool_finds_that_the_rules_do_what_they_should() {
-    let Some(programs) = checkers::programs() else { return };
+    let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();
     atomic_file::write(&dir.path().join("rules.yml"), RULES.as_bytes(), 0o644).unwrap();
     atomic_file::write(

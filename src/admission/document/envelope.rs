@@ -1,14 +1,14 @@
 //! The envelope that every kind shares: `kind`, `name`, `labels`, `spec`.
 
 use super::{Code, FieldError, Node};
-use crate::admission::request::{Expect, Put};
-use crate::model::{
+use crate::request::{Expect, Put};
+use serde_json::{Map, Value};
+use watchkeep_model::{
     Kind, Name,
     kind::UnknownKind,
     label::{Labels, is_label_name},
     resource::Declared,
 };
-use serde_json::{Map, Value};
 
 /// Accepted on input and ignored, so that an export can be applied again.
 const SERVER_FIELDS: [&str; 4] = ["revision", "created", "updated", "by"];

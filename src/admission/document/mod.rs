@@ -1,7 +1,7 @@
 //! Texts to declared objects: YAML with one or more documents, and JSON (one object or a list).
 //! A list is taken for its items in YAML too. Everything wrong is reported, each with its place.
 
-pub(super) mod raw;
+pub mod raw;
 
 mod envelope;
 mod tree;
@@ -9,8 +9,8 @@ mod tree;
 pub use tree::Places;
 
 use super::{code::Code, field_error::FieldError, request::Put};
-use crate::model::{Resource, resource::Declared};
 use tree::Node;
+use watchkeep_model::{Resource, resource::Declared};
 
 /// What a text held.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -34,7 +34,7 @@ pub fn parse_yaml(text: &str) -> Parsed {
 ///
 /// # Errors
 /// What is no YAML, with its place.
-pub(super) fn parse_one(text: &str) -> Result<(serde_json::Value, Places), FieldError> {
+pub fn parse_one(text: &str) -> Result<(serde_json::Value, Places), FieldError> {
     let documents = serde_saphyr::from_multiple_with_options::<Node>(text, tree::options())
         .map_err(|error| not_yaml(&error))?;
     let first = documents.into_iter().next();
@@ -103,7 +103,7 @@ pub fn to_yaml<'a>(resources: impl IntoIterator<Item = &'a Resource>) -> Result<
     let mut text = String::new();
     for resource in resources {
         text.push_str("---\n");
-        text.push_str(&crate::render::yaml::text(resource)?);
+        text.push_str(&watchkeep_render::yaml::text(resource)?);
     }
     Ok(text)
 }

@@ -8,13 +8,13 @@ use super::{
 
 /// A value with its place, line and column from 1 (0 = nobody knows).
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(in crate::admission) struct Raw {
-    pub(in crate::admission) value: RawValue,
-    pub(in crate::admission) place: (u32, u32),
+pub struct Raw {
+    pub value: RawValue,
+    pub place: (u32, u32),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(in crate::admission) enum RawValue {
+pub enum RawValue {
     Null,
     /// A text, in quotes or by its form.
     Text(String),
@@ -26,7 +26,7 @@ pub(in crate::admission) enum RawValue {
 }
 
 /// Reads YAML; one value a document. JSON is YAML.
-pub(in crate::admission) fn parse(text: &str) -> Result<Vec<Raw>, FieldError> {
+pub fn parse(text: &str) -> Result<Vec<Raw>, FieldError> {
     let documents = serde_saphyr::from_multiple_with_options::<Located>(text, tree::options())
         .map_err(|error| not_yaml(&error))?;
     Ok(documents.into_iter().map(|document| raw(document, text)).collect())

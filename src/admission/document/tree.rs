@@ -35,7 +35,7 @@ impl Places {
     }
 
     /// Notes where `path` stands.
-    pub(in crate::admission) fn set(&mut self, path: &str, place: (u32, u32)) {
+    pub fn set(&mut self, path: &str, place: (u32, u32)) {
         if place.0 > 0 {
             self.0.insert(path.to_owned(), place);
         }

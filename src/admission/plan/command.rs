@@ -5,15 +5,15 @@ use super::{
     Action, ObjectPlan,
     selection::Selection,
 };
-use crate::access::session::disabled_row;
-use crate::model::{
+use std::collections::BTreeSet;
+use watchkeep_access::session::disabled_row;
+use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     reference::references,
     resource::{Declared, Key},
 };
-use crate::store::command::{Change, Command, Precondition, Space};
-use std::collections::BTreeSet;
+use watchkeep_store::command::{Change, Command, Precondition, Space};
 
 /// The changes in the order of kinds, guarded by what the request expects, by the existence of
 /// what it refers to, and by the admin who is left where one goes.

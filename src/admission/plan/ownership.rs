@@ -1,18 +1,18 @@
 //! What a project owns is used by that project alone: also by admins, who would otherwise make
 //! somebody else the one who decides where a message or a password goes.
 
-use super::super::{code::Code, field_error::FieldError, request::Put};
-use super::selection::locate;
-use crate::{
-    model::{
-        Kind,
-        cluster::DeclaredState,
-        reference::{Reference, references},
-        resource::Key,
-    },
-    scope::{Owner, owner},
+use super::{
+    super::{code::Code, field_error::FieldError, request::Put},
+    selection::locate,
 };
 use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    reference::{Reference, references},
+    resource::Key,
+};
+use watchkeep_scope::{Owner, owner};
 
 /// What a put refers to and may not use in `candidate`.
 pub(super) fn misuses(put: &Put, candidate: &DeclaredState) -> Vec<Reference> {

@@ -1,22 +1,24 @@
 //! Which part of a request is good: what is wrong is left out, then what refers to it.
 
-use super::super::{
-    code::Code,
-    field_error::FieldError,
-    request::{Delete, Put, Request},
-    validate::validate,
+use super::{
+    super::{
+        code::Code,
+        field_error::FieldError,
+        request::{Delete, Put, Request},
+        validate::validate,
+    },
+    ownership,
 };
-use super::ownership;
-use crate::model::{
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+use watchkeep_model::{
     Kind, Name, Resource, Revision,
     cluster::DeclaredState,
     reference::{Reference, references},
     resource::Key,
     spec::{RoleName, User},
-};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
 };
 
 /// The part of a request that is good.

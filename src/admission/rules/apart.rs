@@ -6,8 +6,8 @@
 //! programs are scraped by every shard: what asks for these alone may do as it likes.
 
 use super::reach;
-use crate::model::promql;
 use promql_parser::parser::{AggregateExpr, BinaryExpr, Call, Expr, LabelModifier};
+use watchkeep_model::promql;
 
 /// What tells one target from another.
 const TARGET: &str = "instance";
@@ -15,13 +15,13 @@ const TARGET: &str = "instance";
 const OF_ALL: [&str; 3] = ["absent", "absent_over_time", "scalar"];
 
 /// What in an expression needs the targets of all shards; `None` = nothing, or nobody can read it.
-pub(in crate::admission) fn needs_all(expression: &str) -> Option<String> {
+pub(crate) fn needs_all(expression: &str) -> Option<String> {
     of(&promql::read(expression).ok()?)
 }
 
 /// Walks the expression; its depth is bounded by whoever read it.
 fn of(expr: &Expr) -> Option<String> {
-    if reach::all_have(expr, "job", crate::render::OWN_JOB) {
+    if reach::all_have(expr, "job", watchkeep_render::OWN_JOB) {
         return None;
     }
     match expr {

@@ -1,18 +1,18 @@
 //! One rule, before it is saved.
 
 use super::lint;
-use crate::admission::{
+use crate::{
     code::Code,
     field_error::{FieldError, Findings},
     validate,
 };
-use crate::model::{
+use serde_json::Value;
+use watchkeep_model::{
     cluster::DeclaredState,
     metric::MetricFacts,
     promql::{self, Fault},
     spec::Rule,
 };
-use serde_json::Value;
 
 /// What is wrong with a rule, and what looks wrong. Paths are relative to the rule; line and
 /// column are those in the field's own text.
@@ -56,9 +56,8 @@ pub fn check(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::metric::NoFacts;
-    use crate::render::tests::fixture;
     use serde_json::json;
+    use watchkeep_model::{fixture, metric::NoFacts};
 
     fn errors(project: Option<&str>, rule: Value) -> Vec<String> {
         let mut state = fixture::cluster(1);

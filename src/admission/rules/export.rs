@@ -1,15 +1,15 @@
 //! Rule groups as one Prometheus rule file, and tests of rules as promtool's test files.
 
-use crate::model::{
+use serde::Serialize;
+use serde_json::{Map, Value};
+use std::collections::BTreeSet;
+use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     label::Labels,
     spec::{Rule, RuleGroup, RuleTest},
 };
-use crate::render::yaml;
-use serde::Serialize;
-use serde_json::{Map, Value};
-use std::collections::BTreeSet;
+use watchkeep_render::yaml;
 
 #[derive(Serialize)]
 struct RuleFile {
@@ -94,8 +94,8 @@ pub fn test_file(test: &RuleTest) -> Result<String, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::tests::fixture;
     use serde_json::json;
+    use watchkeep_model::fixture;
 
     #[test]
     fn what_is_exported_is_imported_unchanged() {

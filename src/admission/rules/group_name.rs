@@ -1,9 +1,9 @@
 //! Names of imported rule groups. A group's own name may be any text, a resource's may not, and
 //! resources of all projects share one space; so the name is derived, the same one each time.
 
-use crate::model::{Kind, Name, Resource, cluster::DeclaredState};
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeSet;
+use watchkeep_model::{Kind, Name, Resource, cluster::DeclaredState};
 
 /// Longest part of a group's own name that goes into a resource name.
 const LONGEST: usize = 100;
@@ -77,9 +77,9 @@ fn slug(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::tests::fixture;
     use proptest::prelude::*;
     use serde_json::json;
+    use watchkeep_model::fixture;
 
     fn names(groups: &[&str], state: &DeclaredState) -> Vec<String> {
         let groups: Vec<String> = groups.iter().map(ToString::to_string).collect();

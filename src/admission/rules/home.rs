@@ -6,19 +6,15 @@
 //! `alerts`.
 
 use super::{import::Group, reach};
-use crate::model::{Kind, Resource, cluster::DeclaredState};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
+use watchkeep_model::{Kind, Resource, cluster::DeclaredState};
 
 /// What makes two groups behave alike, beside their labels and owners.
 const CONTENT: [&str; 5] = ["rules", "labels", "interval", "limit", "query_offset"];
 
 /// The project; empty = none of its own. `named` is where it was to go.
-pub(in crate::admission) fn of(
-    group: &Group,
-    named: Option<&str>,
-    state: &DeclaredState,
-) -> String {
+pub fn of(group: &Group, named: Option<&str>, state: &DeclaredState) -> String {
     let keeps_to = |project: &str| {
         let rules = group.spec["rules"].as_array().into_iter().flatten();
         let mut exprs = rules.filter_map(|rule| rule["expr"].as_str()).peekable();
@@ -31,12 +27,12 @@ pub(in crate::admission) fn of(
     named.filter(is_there).unwrap_or_default().to_owned()
 }
 
-pub(in crate::admission) fn belongs(stored: &Resource, home: &str) -> bool {
+pub fn belongs(stored: &Resource, home: &str) -> bool {
     stored.spec["project"].as_str() == Some(home)
 }
 
 /// Whether a stored group does what this one does, whatever either is called.
-pub(in crate::admission) fn is_same(stored: &Resource, group: &Group) -> bool {
+pub fn is_same(stored: &Resource, group: &Group) -> bool {
     let has_rules = group.spec["rules"].as_array().is_some_and(|rules| !rules.is_empty());
     has_rules
         && CONTENT.iter().all(|field| {
@@ -46,7 +42,7 @@ pub(in crate::admission) fn is_same(stored: &Resource, group: &Group) -> bool {
 }
 
 /// Whether a stored group is an earlier one of the same: it has the name, and a rule in common.
-pub(in crate::admission) fn is_alike(stored: &Resource, home: &str, group: &Group) -> bool {
+pub fn is_alike(stored: &Resource, home: &str, group: &Group) -> bool {
     let is_called =
         |text: &str| stored.name.as_str() == text || stored.spec["title"] == json!(text);
     if !belongs(stored, home) || !is_called(&group.name) {

@@ -5,7 +5,7 @@
 //! are planning's, which knows their places from here.
 
 use super::{group_name, home, yaml::Reader};
-use crate::admission::{
+use crate::{
     code::Code,
     document::{
         Parsed, Places,
@@ -14,9 +14,9 @@ use crate::admission::{
     field_error::FieldError,
     request::{Expect, Put},
 };
-use crate::model::{Kind, Name, cluster::DeclaredState, resource::Declared, spec::RuleGroup};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
+use watchkeep_model::{Kind, Name, cluster::DeclaredState, resource::Declared, spec::RuleGroup};
 
 const GROUP_FIELDS: &str = "name, interval, limit, query_offset, labels or rules";
 const RULE_FIELDS: &str = "alert, record, expr, for, keep_firing_for, labels or annotations";
@@ -68,7 +68,7 @@ fn declare(groups: Vec<Group>, project: &str, state: &DeclaredState, parsed: &mu
 }
 
 /// The groups of a rule file as it was read, and what is wrong with it.
-pub(in crate::admission) fn read(documents: Vec<Raw>) -> (Vec<Group>, Vec<FieldError>) {
+pub fn read(documents: Vec<Raw>) -> (Vec<Group>, Vec<FieldError>) {
     let mut reader = Reader::default();
     let groups = file(&mut reader, documents);
     (groups, reader.errors)
@@ -77,7 +77,7 @@ pub(in crate::admission) fn read(documents: Vec<Raw>) -> (Vec<Group>, Vec<FieldE
 /// Whether a YAML text is a rule file rather than declared objects.
 #[must_use]
 pub fn is_rule_file(text: &str) -> bool {
-    use crate::admission::document::raw::RawValue;
+    use crate::document::raw::RawValue;
     raw::parse(text).is_ok_and(|documents| {
         matches!(documents.first().map(|first| &first.value), Some(RawValue::Map(pairs))
             if pairs.iter().any(|(key, _)| key == "groups")
@@ -86,23 +86,18 @@ pub fn is_rule_file(text: &str) -> bool {
 }
 
 /// A group as the file has it.
-pub(in crate::admission) struct Group {
+pub struct Group {
     path: String,
-    pub(in crate::admission) place: (u32, u32),
-    pub(in crate::admission) name: String,
-    pub(in crate::admission) spec: Map<String, Value>,
+    pub place: (u32, u32),
+    pub name: String,
+    pub spec: Map<String, Value>,
     places: Places,
 }
 
 impl Group {
     /// What the file does not speak of stays as it is stored: labels of the object, and the
     /// title where the name needs none.
-    pub(in crate::admission) fn into_put(
-        mut self,
-        name: Name,
-        project: &str,
-        state: &DeclaredState,
-    ) -> Put {
+    pub fn into_put(mut self, name: Name, project: &str, state: &DeclaredState) -> Put {
         let stored = state.get(Kind::RuleGroup, name.as_str());
         let labels = stored.map(|stored| stored.labels.clone()).unwrap_or_default();
         let title = if name.as_str() == self.name {

@@ -1,6 +1,6 @@
 use super::*;
-use crate::admission::{Action, Request, plan};
-use crate::render::tests::fixture;
+use crate::{Action, Request, plan};
+use watchkeep_model::fixture;
 
 fn state() -> DeclaredState {
     let mut state = fixture::cluster(1);

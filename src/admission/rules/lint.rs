@@ -1,17 +1,19 @@
 //! What the types of metrics say about an expression: only ever warnings, since types are what
 //! targets claim and a metric may still be to come.
 
-use crate::admission::{code::Code, field_error::Findings};
-use crate::model::{metric::MetricKind, spec::Rule};
-use promql_parser::label::MatchOp;
-use promql_parser::parser::{AggregateExpr, BinaryExpr, Call, Expr, VectorSelector, parse};
+use crate::{code::Code, field_error::Findings};
+use promql_parser::{
+    label::MatchOp,
+    parser::{AggregateExpr, BinaryExpr, Call, Expr, VectorSelector, parse},
+};
 use std::collections::BTreeSet;
+use watchkeep_model::{metric::MetricKind, spec::Rule};
 
 mod buckets;
 mod known;
 
 use buckets::Shape;
-pub(in crate::admission) use known::Known;
+pub(crate) use known::Known;
 
 /// Functions that give how fast a counter grows.
 const OF_COUNTERS: [&str; 3] = ["rate", "irate", "increase"];
@@ -35,12 +37,7 @@ const PASSING: [&str; 15] = [
 ];
 
 /// Warns of every doubtful use in a rule's expression; one that does not parse has none.
-pub(in crate::admission) fn rule(
-    path: &str,
-    rule: &Rule,
-    known: &Known<'_>,
-    warnings: &mut Findings,
-) {
+pub(crate) fn rule(path: &str, rule: &Rule, known: &Known<'_>, warnings: &mut Findings) {
     let Ok(expr) = parse(&rule.expr) else { return };
     let mut lint = Lint { known, found: Vec::new() };
     lint.expr(&expr);

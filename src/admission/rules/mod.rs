@@ -9,7 +9,7 @@ pub mod import;
 pub mod unit_test;
 
 pub(super) mod apart;
-pub(super) mod home;
+pub mod home;
 pub(super) mod lint;
 pub(super) mod whose;
 
@@ -18,5 +18,5 @@ mod reach;
 mod yaml;
 
 pub use check::{Checked, check};
-pub(super) use import::{Group, read};
+pub use import::{Group, read};
 pub use import::{import, import_general, is_rule_file};

@@ -1,11 +1,11 @@
 //! Which series a rule is about.
 
-use crate::model::promql;
 use promql_parser::{
     label::MatchOp,
     parser::{Expr, VectorSelector},
     util::{ExprVisitor, walk_expr},
 };
+use watchkeep_model::promql;
 
 /// Whether an expression asks for the series of this project alone. One that nobody can read asks
 /// for nothing.

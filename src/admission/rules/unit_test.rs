@@ -1,18 +1,18 @@
 //! Which tests of rules a change must pass, and whose fault it is when one does not.
 
-use crate::admission::{
+use crate::{
     code::Code,
     field_error::FieldError,
     plan::{ObjectPlan, Plan},
 };
-use crate::model::{
+use serde_json::Value;
+use std::collections::BTreeSet;
+use watchkeep_model::{
     Kind,
     cluster::{DeclaredState, dimension_labels},
     resource::Key,
     spec::RuleTest,
 };
-use serde_json::Value;
-use std::collections::BTreeSet;
 
 /// How a test ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -24,17 +24,17 @@ pub struct TestOutcome {
 }
 
 /// One test that a change has to pass.
-pub(in crate::admission) struct Due {
-    pub(in crate::admission) key: Key,
-    pub(in crate::admission) test: RuleTest,
+pub(crate) struct Due {
+    pub(crate) key: Key,
+    pub(crate) test: RuleTest,
     /// Objects of the change that can make it fail: the test itself, groups it names, and
     /// projects of those groups.
-    pub(in crate::admission) changed: Vec<Key>,
+    pub(crate) changed: Vec<Key>,
 }
 
 /// The tests of `plan`'s candidate that were changed, that name a group that was, or a group of a
 /// project whose labels were: its alerts carry them. The others have passed when they were saved.
-pub(in crate::admission) fn due(plan: &Plan) -> Vec<Due> {
+pub(crate) fn due(plan: &Plan) -> Vec<Due> {
     let changed = plan.objects.iter().filter(|object| matters(object)).map(|object| &object.key);
     let changed: BTreeSet<&Key> = changed.collect();
     if changed.is_empty() {
@@ -85,7 +85,7 @@ fn behind(state: &DeclaredState, test: &RuleTest) -> impl Iterator<Item = Key> {
 
 impl Due {
     /// The error of a test that does not pass.
-    pub(in crate::admission) fn failed(&self, words: &str) -> FieldError {
+    pub(crate) fn failed(&self, words: &str) -> FieldError {
         let of_projects = self.changed.iter().all(|key| key.kind == Kind::Project);
         let words = match of_projects {
             true => {

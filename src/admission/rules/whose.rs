@@ -1,18 +1,16 @@
 //! Whether what a rule gives still says whose it is. A general rule leaves that to the series that it is
 //! about: an expression that takes the label `project` away makes alerts of which no project is told.
 
-use crate::{
-    admission::{code::Code, field_error::Findings},
-    model::{promql, spec::RuleGroup},
-    scope::projects::LABEL as PROJECT,
-};
+use crate::{code::Code, field_error::Findings};
 use promql_parser::{
     label::Labels,
     parser::{AggregateExpr, BinaryExpr, Call, Expr, LabelModifier, VectorMatchCardinality},
 };
+use watchkeep_model::{promql, spec::RuleGroup};
+use watchkeep_scope::projects::LABEL as PROJECT;
 
 /// Warns of the rules of a group without a project whose results have none either.
-pub(in crate::admission) fn group(group: &RuleGroup, warnings: &mut Findings) {
+pub(crate) fn group(group: &RuleGroup, warnings: &mut Findings) {
     if !group.project.is_empty() || group.labels.contains_key(PROJECT) {
         return;
     }

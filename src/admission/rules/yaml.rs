@@ -1,12 +1,12 @@
 //! Reads values of a Prometheus rule file as Prometheus does, noting every one that does not
 //! fit, with its place.
 
-use crate::admission::{
+use crate::{
     code::Code,
     document::raw::{Raw, RawValue},
     field_error::FieldError,
 };
-use crate::model::label::Labels;
+use watchkeep_model::label::Labels;
 
 /// Gathers what is wrong with a file.
 #[derive(Default)]

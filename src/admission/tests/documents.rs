@@ -1,21 +1,21 @@
 //! Texts in and out.
 
 use super::{puts, shop};
-use crate::admission::{Put, document, schema};
-use crate::model::{Kind, label::Labels, resource::Declared, spec};
+use crate::{Put, document, schema};
 use proptest::prelude::*;
 use serde_json::{Value, json};
+use watchkeep_model::{Kind, label::Labels, resource::Declared, spec};
 
 #[test]
 fn an_export_can_be_applied_again_and_changes_nothing() {
     let state = shop();
     let resources = Kind::ALL.iter().flat_map(|kind| state.of(*kind));
     let text = document::to_yaml(resources).unwrap();
-    let request = crate::admission::Request { puts: puts(&text), ..Default::default() };
+    let request = crate::Request { puts: puts(&text), ..Default::default() };
     assert_eq!(request.puts.len(), 14);
-    let plan = crate::admission::plan(&state, &request);
+    let plan = crate::plan(&state, &request);
     assert_eq!(plan.errors, []);
-    assert!(plan.objects.iter().all(|object| object.action == crate::admission::Action::Unchanged));
+    assert!(plan.objects.iter().all(|object| object.action == crate::Action::Unchanged));
     assert_eq!(plan.command, None);
 }
 
@@ -88,10 +88,10 @@ fn every_kind_has_a_schema_that_knows_its_fields() {
 #[test]
 fn a_dashboard_comes_back_from_yaml_as_it_was() {
     for seed in 0..500 {
-        let mut chance = crate::dashboard::tests::Chance(seed);
-        let mut state = crate::render::tests::fixture::empty();
+        let mut chance = watchkeep_dashboard::testing::Chance(seed);
+        let mut state = watchkeep_model::fixture::empty();
         let spec = json!({"title": "T", "panels": [chance.fields(6)], "own": chance.value(6)});
-        crate::render::tests::fixture::put(&mut state, Kind::Dashboard, "d", spec.clone());
+        watchkeep_model::fixture::put(&mut state, Kind::Dashboard, "d", spec.clone());
         let text = document::to_yaml(state.of(Kind::Dashboard)).unwrap();
         assert_eq!(puts(&text)[0].declared.spec, spec, "seed {seed}: {text}");
     }
@@ -103,9 +103,9 @@ proptest! {
         title in "\\PC{0,60}",
         words in proptest::collection::vec("[ -~\n\t]{0,40}|yes|no|null|~|0x1f|012|1e3|12:30:45|2026-01-01|<<|=|- a|# b", 0..6),
     ) {
-        let mut state = crate::render::tests::fixture::empty();
+        let mut state = watchkeep_model::fixture::empty();
         let spec = json!({"title": title, "words": words});
-        crate::render::tests::fixture::put(&mut state, Kind::Project, "p", spec.clone());
+        watchkeep_model::fixture::put(&mut state, Kind::Project, "p", spec.clone());
         let text = document::to_yaml(state.of(Kind::Project)).unwrap();
         let read: Vec<Declared> = puts(&text).into_iter().map(|put| put.declared).collect();
         prop_assert_eq!(&read[0].spec, &spec, "{}", text);
@@ -124,11 +124,11 @@ proptest! {
         for spec in specs {
             let object: Value = json!({"kind": kind, "name": "x", "spec": spec});
             if let Ok(declared) = document::parse_value(object) {
-                let request = crate::admission::Request {
+                let request = crate::Request {
                     puts: vec![Put::new(declared)],
                     ..Default::default()
                 };
-                let _ = crate::admission::plan(&shop(), &request);
+                let _ = crate::plan(&shop(), &request);
             }
         }
     }

@@ -1,8 +1,8 @@
 //! Tests of admission as a whole.
 
-mod corpus;
 mod documents;
 mod newer_promql;
+mod packs;
 mod planning;
 mod refused;
 mod rule_tests;
@@ -11,8 +11,7 @@ mod shards;
 mod writing;
 
 use super::{Plan, Put, Request, document};
-use crate::model::{UnixMs, cluster::DeclaredState};
-use crate::render::tests::fixture;
+use watchkeep_model::{UnixMs, cluster::DeclaredState, fixture};
 
 /// Three nodes with everything a small site declares.
 fn shop() -> DeclaredState {

@@ -1,12 +1,12 @@
 //! Expressions that only the running Prometheus can read.
 
 use super::{messages, request, writing::store};
-use crate::admission::{Admission, CheckFailure, Checker, Request};
-use crate::model::{Kind, NodeId};
-use crate::render::{Component, NodeFacts, Trial, tests::fixture};
-use crate::store::testing::PATIENCE;
+use crate::{Admission, CheckFailure, Checker, Request};
 use futures_util::future::BoxFuture;
 use std::sync::Arc;
+use watchkeep_model::{Kind, NodeId};
+use watchkeep_render::{Component, NodeFacts, Trial, fixture};
+use watchkeep_store::testing::PATIENCE;
 
 /// A promtool that calculates with times, and still wants brackets to be closed.
 struct Newer;

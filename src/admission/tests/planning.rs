@@ -1,13 +1,13 @@
 //! What a request would do.
 
 use super::{messages, puts, request, shop};
-use crate::admission::{
+use crate::{
     Action, Affected, Conflict, Delete, Effect, Expect, affected::on_all_nodes, plan,
     request::Request,
 };
-use crate::model::{Kind, NodeId, Revision, resource::Key};
-use crate::render::tests::fixture;
-use crate::store::command::{Change, Precondition};
+use watchkeep_model::{Kind, NodeId, Revision, resource::Key};
+use watchkeep_render::fixture;
+use watchkeep_store::command::{Change, Precondition};
 
 fn key(kind: Kind, name: &str) -> Key {
     Key { kind, name: name.parse().unwrap() }
@@ -191,7 +191,7 @@ fn a_change_says_which_programs_notice_and_how() {
     let effects = |text: &str| {
         let plan = plan(&state, &request(text));
         assert_eq!(plan.errors, []);
-        let placed = crate::render::Placement::of(&state).prometheus;
+        let placed = watchkeep_render::Placement::of(&state).prometheus;
         let node = placed.into_values().next().unwrap();
         let affected = on_all_nodes(&state, &plan.candidate, node, &fixture::facts()).unwrap();
         let paths = |it: &Affected| it.files.iter().map(|file| file.path.clone()).collect();
@@ -215,7 +215,7 @@ fn a_change_says_which_programs_notice_and_how() {
 #[test]
 fn a_node_without_prometheus_is_not_affected_by_targets() {
     let state = shop();
-    let placed = crate::render::Placement::of(&state).prometheus;
+    let placed = watchkeep_render::Placement::of(&state).prometheus;
     let bare = (1..=3).map(NodeId).find(|id| !placed.values().any(|on| on == id)).unwrap();
     let target = "kind: target\nname: t\nspec: {job: node, project: web, targets: ['a:1']}\n";
     let plan = plan(&state, &request(target));

@@ -1,14 +1,13 @@
 //! Invalid declarations with their exact messages: `tests/golden/admission/NAME.yaml` and, beside
 //! it, `NAME.errors`. `BLESS=1` writes the latter anew; read the difference.
 
-use crate::admission::{FieldError, Request, document, plan};
-use crate::base::atomic_file;
-use crate::render::tests::fixture;
-use std::path::Path;
+use crate::{FieldError, Request, document, plan};
+use watchkeep_base::atomic_file;
+use watchkeep_model::fixture;
 
 #[test]
 fn invalid_declarations_are_refused_with_these_messages() {
-    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden/admission");
+    let dir = watchkeep_base::testing::repository_path("tests/golden/admission");
     let mut n_cases = 0;
     for entry in std::fs::read_dir(&dir).unwrap() {
         let path = entry.unwrap().path();

@@ -1,14 +1,11 @@
 //! Tests of rules are run by the real promtool when they are saved and when a group they name is.
 
 use super::{messages, request, writing::store};
-use crate::admission::{Admission, CheckFailure, Checker, Request};
-use crate::model::{Kind, NodeId};
-use crate::render::{
-    Component, NodeFacts, Trial,
-    tests::{checkers, fixture},
-};
+use crate::{Admission, CheckFailure, Checker, Request};
 use futures_util::future::BoxFuture;
 use std::{path::PathBuf, sync::Arc, time::Duration};
+use watchkeep_model::{Kind, NodeId};
+use watchkeep_render::{Component, NodeFacts, Trial, checkers, fixture};
 
 const DEADLINE: Duration = Duration::from_secs(60);
 
@@ -76,7 +73,7 @@ fn group(limit: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_change_that_fails_a_test_is_refused_in_promtools_words() {
-    let Some(programs) = checkers::programs() else { return };
+    let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();
     let store = store(dir.path()).await;
     let admission = Admission::new(store.clone(), Arc::new(Trying { programs }));
@@ -110,7 +107,7 @@ async fn a_change_that_fails_a_test_is_refused_in_promtools_words() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_labels_of_a_project_are_part_of_what_its_rule_tests_expect() {
-    let Some(programs) = checkers::programs() else { return };
+    let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();
     let store = store(dir.path()).await;
     let admission = Admission::new(store.clone(), Arc::new(Trying { programs }));
@@ -169,7 +166,7 @@ spec:
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_alert_of_a_rule_for_everybody_has_the_project_of_its_series() {
-    let Some(programs) = checkers::programs() else { return };
+    let programs = checkers::programs();
     let dir = tempfile::tempdir().unwrap();
     let store = store(dir.path()).await;
     let admission = Admission::new(store.clone(), Arc::new(Trying { programs }));

@@ -1,8 +1,8 @@
 //! What the demo declares, looked at without a cluster.
 
-use crate::admission::{Request, document, plan};
-use crate::model::{UnixMs, label::Labels};
-use crate::render::{routing, tests::fixture};
+use crate::{Request, document, plan};
+use watchkeep_model::{UnixMs, fixture, label::Labels};
+use watchkeep_render::routing;
 
 #[test]
 fn the_demo_declares_what_is_valid_and_tells_somebody_of_everything() {

@@ -1,10 +1,8 @@
 //! More than one shard: what stands in the way is named, from whichever side it comes.
 
 use super::{messages, request, shop};
-use crate::{
-    admission::{plan, shards::without_entry},
-    render::{entry, tests::fixture},
-};
+use crate::{plan, shards::without_entry};
+use watchkeep_render::{entry, fixture};
 
 const TWO: &str = "kind: settings\nname: default\nspec: {prometheus: {shards: 2}}\n---\n";
 const OF_EACH: &str =

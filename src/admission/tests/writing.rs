@@ -1,12 +1,12 @@
 //! Requests all the way into a real store.
 
 use super::{messages, request, shop};
-use crate::admission::{Action, Admission, CheckFailure, Checker, Expect, Outcome, Request};
-use crate::model::{Kind, NodeId, UnixMs, cluster::DeclaredState};
-use crate::render::{Component, NodeFacts, tests::fixture};
-use crate::store::{Store, command::Command, testing};
+use crate::{Action, Admission, CheckFailure, Checker, Expect, Outcome, Request};
 use futures_util::future::BoxFuture;
 use std::sync::{Arc, Mutex};
+use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState};
+use watchkeep_render::{Component, NodeFacts, fixture};
+use watchkeep_store::{Store, command::Command, testing};
 
 const DEADLINE: std::time::Duration = testing::PATIENCE;
 
@@ -55,11 +55,11 @@ pub(super) async fn store(dir: &std::path::Path) -> Store {
     for member in state.members.values() {
         let key = member.id.to_string().into_bytes().into();
         let row = serde_json::to_vec(member).unwrap().into();
-        let space = crate::store::command::Space::Member;
-        changes.push(crate::store::command::Change::PutRow(space, key, row));
+        let space = watchkeep_store::command::Space::Member;
+        changes.push(watchkeep_store::command::Change::PutRow(space, key, row));
     }
     for resource in Kind::ALL.iter().flat_map(|kind| state.of(*kind)) {
-        changes.push(crate::store::command::Change::Put {
+        changes.push(watchkeep_store::command::Change::Put {
             kind: resource.kind,
             name: resource.name.clone(),
             labels: resource.labels.clone(),
@@ -142,7 +142,7 @@ async fn what_turned_bad_by_itself_keeps_nobody_from_changing_something_else() {
         why: String::new(),
         at: UnixMs(2),
         preconditions: Vec::new(),
-        changes: vec![crate::store::command::Change::Put {
+        changes: vec![watchkeep_store::command::Change::Put {
             kind: Kind::RuleGroup,
             name: "old".parse().unwrap(),
             labels: std::collections::BTreeMap::new(),
@@ -178,7 +178,10 @@ async fn a_reference_that_vanishes_between_check_and_write_refuses_the_write() {
             ];
             let changes = changes.map(|(kind, name)| {
                 let name = name.parse().unwrap();
-                crate::store::command::Change::Delete(crate::model::resource::Key { kind, name })
+                watchkeep_store::command::Change::Delete(watchkeep_model::resource::Key {
+                    kind,
+                    name,
+                })
             });
             let command = Command {
                 request: 99,
@@ -227,7 +230,7 @@ async fn an_update_that_lost_the_race_is_a_conflict_and_not_an_overwrite() {
 fn the_fixture_is_itself_valid() {
     let state = shop();
     let puts = Kind::ALL.iter().flat_map(|kind| state.of(*kind)).map(|resource| {
-        crate::admission::Put::new(crate::model::resource::Declared {
+        crate::Put::new(watchkeep_model::resource::Declared {
             kind: resource.kind,
             name: resource.name.clone(),
             labels: resource.labels.clone(),
@@ -235,5 +238,5 @@ fn the_fixture_is_itself_valid() {
         })
     });
     let request = Request { puts: puts.collect(), ..Request::default() };
-    assert_eq!(crate::admission::plan(&fixture::cluster(3), &request).errors, []);
+    assert_eq!(crate::plan(&fixture::cluster(3), &request).errors, []);
 }

@@ -1,14 +1,9 @@
 //! Roles, and accounts and tokens: where their roles are held.
 
 use super::{Code, Findings};
-use crate::{
-    model::{
-        spec,
-        spec::{Role, RoleName},
-    },
-    scope::access,
-};
 use std::collections::BTreeSet;
+use watchkeep_model::spec::{self, Role, RoleName};
+use watchkeep_scope::access;
 
 pub(super) fn role(name: &str, role: &Role, findings: &mut Findings) {
     if RoleName::of(name).is_some() {

@@ -1,7 +1,7 @@
 //! Silences, and when a token ends.
 
 use super::{Code, Findings, accounts, labels, regexp};
-use crate::model::{
+use watchkeep_model::{
     UnixMs,
     label::Labels,
     matcher::{Matcher, Op},

@@ -2,8 +2,8 @@
 //! type's own, and no expression is judged, since variables stand in them.
 
 use super::{Code, Findings};
-use crate::dashboard::{LARGEST, is_like_one};
 use serde_json::Value;
+use watchkeep_dashboard::{LARGEST, is_like_one};
 
 const MOST_PANELS: usize = 500;
 /// Lists and objects within each other. YAML is read a little deeper.

@@ -1,7 +1,7 @@
 //! Projects.
 
 use super::{Code, Findings};
-use crate::model::spec::Project;
+use watchkeep_model::spec::Project;
 
 pub(super) fn project(project: &Project, findings: &mut Findings) {
     let dimensions = [

@@ -1,12 +1,12 @@
 //! Exporters on hosts. Whether a bundle has the program is for the hosts to say: it may come later.
 
 use super::{Code, Findings, labels, matcher};
-use crate::model::{
+use std::collections::BTreeSet;
+use watchkeep_model::{
     cluster::DeclaredState,
     label::is_label_name,
     spec::{Asked, Exporter, ExporterSecret, HOST_EXPORTER},
 };
-use std::collections::BTreeSet;
 
 /// The agent says where it listens.
 const LISTEN: &str = "web.listen-address";
@@ -160,11 +160,8 @@ fn one_line(value: &str) -> Result<(), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::{Kind, resource::Key},
-        render::tests::fixture,
-    };
     use serde_json::{Value, json};
+    use watchkeep_model::{Kind, fixture, resource::Key};
 
     fn wrong(name: &str, more: Value) -> Vec<String> {
         let mut spec = json!({"program": "mysqld_exporter", "hosts": ["db-1"]});

@@ -2,13 +2,13 @@
 //! take its alerts from the people who wait for them.
 
 use super::{Code, Findings, labels};
-use crate::model::{
+use std::{collections::BTreeSet, net::IpAddr};
+use watchkeep_model::{
     HostId, Kind,
     cluster::DeclaredState,
     label::{DIMENSIONS, Labels},
     spec::Host,
 };
-use std::{collections::BTreeSet, net::IpAddr};
 
 pub(super) fn check(host: &Host, own: &Labels, state: &DeclaredState, findings: &mut Findings) {
     let agent = host.agent.parse::<HostId>().map(drop);
@@ -62,8 +62,8 @@ fn is_declared(name: &str, value: &str, state: &DeclaredState) -> Result<(), Str
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{model::resource::Key, render::tests::fixture};
     use serde_json::json;
+    use watchkeep_model::{fixture, resource::Key};
 
     fn wrong(own: &[(&str, &str)]) -> Vec<String> {
         let mut state = fixture::empty();

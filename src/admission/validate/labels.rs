@@ -1,7 +1,7 @@
 //! Label names, and the dimensions that only a project sets.
 
 use super::{Code, Findings};
-use crate::model::label::{Labels, is_label_name};
+use watchkeep_model::label::{Labels, is_label_name};
 
 /// Checks the labels at `path`: names valid, none reserved, none a dimension that `project`
 /// (its dimension labels) sets.

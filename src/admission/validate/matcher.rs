@@ -1,7 +1,7 @@
 //! Alertmanager's matchers, with the codes of what is wrong with them.
 
 use super::{Code, Findings};
-use crate::model::matcher::{Matcher, MatcherError};
+use watchkeep_model::matcher::{Matcher, MatcherError};
 
 /// Notes which of `texts` at `path` are no matchers.
 pub(super) fn check(findings: &mut Findings, path: &str, texts: &[String]) {

@@ -5,12 +5,12 @@ mod address;
 mod alerting;
 mod dashboard;
 mod dimensions;
-pub(super) mod duration;
+pub mod duration;
 mod exporter;
 mod host;
 mod labels;
 mod matcher;
-pub(super) mod notification;
+pub mod notification;
 mod people;
 mod regexp;
 mod region;
@@ -26,17 +26,17 @@ mod storage;
 mod target;
 mod template;
 
-pub(super) use remote_storage::is_secretive_header;
+pub use remote_storage::is_secretive_header;
 pub(super) use rule_group::check_rule;
-pub(super) use scrape_job::is_forbidden_in_job;
+pub use scrape_job::is_forbidden_in_job;
 pub(super) use shape::read;
 pub use storage::check_storage;
-pub(super) use target::probes;
+pub use target::probes;
 pub use target::steers_scrape;
 pub use template::asks as template_asks;
 
 use super::{Code, FieldError, field_error::Findings};
-use crate::model::{
+use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     promql,

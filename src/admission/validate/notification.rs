@@ -1,8 +1,9 @@
 //! Channels and receivers.
 
 use super::{Code, Findings};
-use crate::base::mailbox::Mailbox;
-use crate::model::{
+use std::collections::BTreeSet;
+use watchkeep_base::mailbox::Mailbox;
+use watchkeep_model::{
     Kind, body,
     cluster::DeclaredState,
     spec::{
@@ -11,7 +12,6 @@ use crate::model::{
     },
     wall_clock, wording,
 };
-use std::collections::BTreeSet;
 
 /// Headers that carry credentials: they would be stored and shown in the clear.
 const SECRET_HEADERS: [&str; 4] = ["authorization", "proxy-authorization", "cookie", "x-api-key"];
@@ -184,7 +184,7 @@ fn check_address(text: &str) -> Result<(), String> {
         .map_err(|error| format!("not an email address ({error}); write it like ops@example.org"))
 }
 
-pub(in crate::admission) fn check_url(text: &str) -> Result<(), String> {
+pub fn check_url(text: &str) -> Result<(), String> {
     let url: http::Uri = text
         .parse()
         .map_err(|error| format!("not a URL ({error}); write it like https://host/path"))?;

@@ -1,13 +1,13 @@
 //! Contacts, and who is on call.
 
 use super::{Code, Findings};
-use crate::model::{
+use std::collections::BTreeSet;
+use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     quiet_hours, rotation,
     spec::{Channel, Contact, Rotation},
 };
-use std::collections::BTreeSet;
 
 pub(super) fn contact(contact: &Contact, state: &DeclaredState, findings: &mut Findings) {
     if let Some(mail) = &contact.mail {

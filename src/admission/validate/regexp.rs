@@ -1,6 +1,6 @@
 //! RE2 patterns.
 
-use crate::model::re2;
+use watchkeep_model::re2;
 
 /// Checks a pattern as the programs use it: anchored at both ends.
 pub(super) fn check(pattern: &str) -> Result<(), String> {

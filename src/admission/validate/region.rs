@@ -1,9 +1,9 @@
 //! Regions: where they are, and what is copied from them.
 
 use super::{Code, Findings, duration, notification::check_url};
-use crate::model::{promql, spec::Region};
 use promql_parser::parser::Expr;
 use std::{collections::BTreeSet, time::Duration};
+use watchkeep_model::{promql, spec::Region};
 
 /// One a node is enough.
 const SERVERS: usize = 16;

@@ -5,9 +5,9 @@ use super::{
     notification::{check_certificates, check_url},
     scrape_job::relabel,
 };
-use crate::model::spec::{RemoteQueue, RemoteStorage};
 use serde_json::Value;
 use std::{ops::RangeInclusive, time::Duration};
+use watchkeep_model::spec::{RemoteQueue, RemoteStorage};
 
 /// Prometheus sets them itself, and refuses a whole configuration that has one.
 const RESERVED: [&str; 12] = [
@@ -90,7 +90,7 @@ fn login(it: &RemoteStorage, findings: &mut Findings) {
 }
 
 /// Whether a header carries credentials, by its name.
-pub(in crate::admission) fn is_secretive_header(name: &str) -> bool {
+pub fn is_secretive_header(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     SECRETIVE.iter().any(|end| name.ends_with(end))
 }

@@ -1,12 +1,11 @@
 //! Who is told, when, and what is held back: routes, policies, time intervals, inhibitions.
 
 use super::{Code, Findings, duration, labels, matcher};
-use crate::model::{
+use std::{collections::BTreeSet, time::Duration};
+use watchkeep_model::{
     spec::{Inhibition, Policy, PolicyStep, Route, TimeInterval},
     time_interval,
 };
-use std::collections::BTreeSet;
-use std::time::Duration;
 
 /// Three times Alertmanager's peer timeout: below that a node could send what another one has
 /// already seen resolved.

@@ -1,17 +1,15 @@
 //! Rule groups.
 
 use super::{Code, Findings, duration, labels, template};
-use crate::{
-    admission::shards,
-    model::{
-        cluster::DeclaredState,
-        heartbeat,
-        label::Labels,
-        promql,
-        spec::{Rule, RuleGroup, RuleTest},
-    },
-};
+use crate::shards;
 use std::time::Duration;
+use watchkeep_model::{
+    cluster::DeclaredState,
+    heartbeat,
+    label::Labels,
+    promql,
+    spec::{Rule, RuleGroup, RuleTest},
+};
 
 pub(super) fn check(group: &RuleGroup, state: &DeclaredState, findings: &mut Findings) {
     let project = state.project_labels(&group.project);
@@ -39,12 +37,7 @@ pub(super) fn test(test: &RuleTest, findings: &mut Findings) {
 
 /// Checks one rule, whose fields are at `path` below the spec, as one of a project with these
 /// dimension labels.
-pub(in crate::admission) fn check_rule(
-    path: &str,
-    rule: &Rule,
-    project: &Labels,
-    findings: &mut Findings,
-) {
+pub(crate) fn check_rule(path: &str, rule: &Rule, project: &Labels, findings: &mut Findings) {
     match (&rule.alert, &rule.record) {
         (Some(alert), None) => check_alert(path, alert, rule, findings),
         (None, Some(record)) => check_record(path, record, rule, findings),

@@ -1,10 +1,10 @@
 //! Scrape jobs: what promtool cannot know. Everything else in them it judges itself.
 
 use super::{Code, Findings, duration, labels, regexp};
-use crate::model::{Kind, cluster::DeclaredState, spec};
-use crate::render::OWN_JOB;
 use serde_json::{Map, Value};
 use std::time::Duration;
+use watchkeep_model::{Kind, cluster::DeclaredState, spec};
+use watchkeep_render::OWN_JOB;
 
 /// Secrets: none may stand in a job. Files and references are told by how their names end.
 const SECRETS: [&str; 8] = [
@@ -19,10 +19,10 @@ const SECRETS: [&str; 8] = [
 ];
 
 /// Maps whose keys are no fields of Prometheus.
-pub(in crate::admission) const NAMED_BY_OTHERS: [&str; 2] = ["params", "http_headers"];
+pub(crate) const NAMED_BY_OTHERS: [&str; 2] = ["params", "http_headers"];
 
 /// Whether a field is a secret, names a file of the node, or refers to a secret of Prometheus' own.
-pub(in crate::admission) fn is_forbidden_in_job(field: &str) -> bool {
+pub fn is_forbidden_in_job(field: &str) -> bool {
     let is_file = field.ends_with("_file") && field != "ca_file";
     SECRETS.contains(&field) || is_file || field.ends_with("_ref")
 }

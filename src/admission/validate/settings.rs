@@ -1,18 +1,16 @@
 //! The one settings object.
 
 use super::{Code, Findings, duration, routing, sign_in, storage};
-use crate::{
-    admission::shards,
-    bundle::PublicKey,
-    model::{
-        cluster::DeclaredState,
-        spec::{OutgoingSettings, Settings, VirtualIp},
-        wall_clock,
-    },
-    pack::{self, Pack},
-};
+use crate::shards;
 use ipnet::IpNet;
 use std::{net::SocketAddr, time::Duration};
+use watchkeep_bundle::PublicKey;
+use watchkeep_model::{
+    cluster::DeclaredState,
+    spec::{OutgoingSettings, Settings, VirtualIp},
+    wall_clock,
+};
+use watchkeep_pack::{self as pack, Pack};
 
 pub(super) fn check(
     name: &str,

@@ -1,10 +1,10 @@
 //! Settings of signing in through somebody else.
 
 use super::{Code, Findings, accounts};
-use crate::model::spec::{GroupGrant, LdapSettings, OidcSettings, Settings};
 use http::Uri;
 use rustls_pki_types::{CertificateDer, pem::PemObject as _};
 use std::net::SocketAddr;
+use watchkeep_model::spec::{GroupGrant, LdapSettings, OidcSettings, Settings};
 
 /// Longest contact, in characters.
 const MAX_CONTACT: usize = 200;

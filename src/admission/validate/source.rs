@@ -4,11 +4,11 @@ use super::{
     Code, Findings, duration,
     notification::{check_certificates, check_url},
 };
-use crate::model::{
+use std::time::Duration;
+use watchkeep_model::{
     Name,
     spec::{RecordType, Source, SourceType},
 };
-use std::time::Duration;
 
 /// What is asked more often is in its way.
 const LEAST: Duration = Duration::from_secs(5);
@@ -79,8 +79,8 @@ fn names(it: &Source, findings: &mut Findings) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{Kind, resource::Key};
     use serde_json::{Value, json};
+    use watchkeep_model::{Kind, resource::Key};
 
     fn wrong(spec: Value) -> Vec<String> {
         let key = Key { kind: Kind::Source, name: "s".parse().unwrap() };

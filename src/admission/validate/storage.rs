@@ -1,13 +1,13 @@
 //! Settings of the object store.
 
 use super::{Code, FieldError, Findings, duration, sign_in};
-use crate::model::spec::{
-    DirectoryPlace, S3Encryption, S3Place, Settings, SitePlace, StoragePlace, StorageRetention,
-};
 use http::uri::Authority;
 use std::{
     path::{Component, Path},
     time::Duration,
+};
+use watchkeep_model::spec::{
+    DirectoryPlace, S3Encryption, S3Place, Settings, SitePlace, StoragePlace, StorageRetention,
 };
 
 /// Samples of five minutes are made of blocks of so long, those of an hour of ten days: what is deleted
@@ -141,8 +141,8 @@ fn is_folder(text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{Kind, resource::Key};
     use serde_json::{Value, json};
+    use watchkeep_model::{Kind, resource::Key};
 
     /// What is said of `storage`, each as `path: message`.
     fn said(storage: Value) -> Vec<String> {

@@ -1,16 +1,14 @@
 //! Targets.
 
 use super::{Code, Findings, address, labels};
-use crate::{
-    admission::shards,
-    model::{
-        Kind,
-        cluster::DeclaredState,
-        label::Labels,
-        spec::{ScrapeJob, Target},
-    },
-};
+use crate::shards;
 use serde_json::Value;
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    label::Labels,
+    spec::{ScrapeJob, Target},
+};
 
 /// The `__` labels that steer a scrape; the others are Prometheus' own.
 const STEERING: [&str; 4] =
@@ -47,7 +45,7 @@ pub fn steers_scrape(name: &str) -> bool {
 }
 
 /// A job that rewrites `__address__` takes what an exporter is to probe: a URL, for instance.
-pub(in crate::admission) fn probes(state: &DeclaredState, job: &str) -> bool {
+pub fn probes(state: &DeclaredState, job: &str) -> bool {
     let Some(resource) = state.get(Kind::ScrapeJob, job) else { return false };
     let Ok(ScrapeJob(job)) = resource.spec_as() else { return false };
     let rules = job.get("relabel_configs").and_then(Value::as_array);

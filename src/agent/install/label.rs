@@ -2,9 +2,10 @@
 //! data directory later does not: so the folder of those programs is labelled, and what is put there takes it over.
 
 use super::{Machine, Manager, PROGRAM, run, said};
-use crate::{base::selinux, bundle};
 use anyhow::{Context as _, bail};
 use std::{fs, path::Path};
+use watchkeep_base::selinux;
+use watchkeep_bundle as bundle;
 
 /// Where the system has its own programs.
 const TOOLS: [&str; 4] = ["usr/sbin", "usr/bin", "sbin", "bin"];
@@ -70,7 +71,7 @@ impl Machine {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::atomic_file;
+    use watchkeep_base::atomic_file;
 
     #[tokio::test]
     async fn nothing_is_labelled_where_selinux_is_off() {

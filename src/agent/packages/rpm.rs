@@ -2,17 +2,15 @@
 //! be: whoever reads them locks them, and leaves the lock when it is ended.
 
 use super::{Programs, is_program};
-use crate::{
-    model::{
-        host::Package,
-        process::{RunOnce, RunOutput},
-    },
-    pack::is_packaged,
-    supervise,
-};
 use anyhow::{Context as _, bail};
 use std::{collections::BTreeMap, time::Duration};
 use tokio::runtime::Handle;
+use watchkeep_model::{
+    host::Package,
+    process::{RunOnce, RunOutput},
+};
+use watchkeep_pack::is_packaged;
+use watchkeep_supervise as supervise;
 
 pub(super) const DATABASE: &str = "var/lib/rpm/rpmdb.sqlite";
 /// It takes a fraction of a second.

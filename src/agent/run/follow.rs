@@ -2,14 +2,12 @@
 
 use super::{Agent, PlanStatus};
 use crate::{
-    agent::{
-        exporter,
-        plan::Plan,
-        states::{self, Processes},
-    },
-    peer::host::HostClient,
+    exporter,
+    plan::Plan,
+    states::{self, Processes},
 };
 use anyhow::Context as _;
+use watchkeep_peer::host::HostClient;
 
 impl Agent {
     /// Follows a plan, and lets the nodes know when it cannot. Says whether nothing is left to be tried

@@ -2,17 +2,15 @@
 
 use super::Agent;
 use crate::{
-    agent::{
-        plan::{PLAN, Plan},
-        talk,
-    },
-    bundle::Arch,
-    peer::host::HostClient,
+    plan::{PLAN, Plan},
+    talk,
 };
 use axum::body::Body;
 use http::{Request, StatusCode, header};
 use std::time::Duration;
 use tokio::time::sleep;
+use watchkeep_bundle::Arch;
+use watchkeep_peer::host::HostClient;
 
 /// What a node says to the question for the plan.
 pub(super) enum PlanAnswer {

@@ -8,28 +8,10 @@ use super::{
     roll::concerns_us,
 };
 use crate::{
-    agent::{
-        exporter,
-        plan::{Order, Plan},
-        programs::{self, Places, Programs},
-        states::{self, Processes, States},
-    },
-    base::{atomic_file, backoff::Backoff, clock::now_unix_ms, shutdown::Shutdown},
-    bundle::{Arch, Item},
-    membership,
-    model::{
-        Kind, NodeId, Resource, UnixMs,
-        host::{ExporterReport, Kept, Report, node_row},
-        process::RunAs,
-        shard::Shard,
-        spec::Exporter,
-    },
-    peer::scrape_port::ScrapePort,
-    render::Placement,
-    store::{
-        Event, Store,
-        command::{Change, Space},
-    },
+    exporter,
+    plan::{Order, Plan},
+    programs::{self, Places, Programs},
+    states::{self, Processes, States},
 };
 use anyhow::Context as _;
 use std::{
@@ -44,6 +26,22 @@ use std::{
 use tokio::{
     sync::{mpsc, watch},
     time::{Instant, sleep},
+};
+use watchkeep_base::{atomic_file, backoff::Backoff, clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_bundle::{Arch, Item};
+use watchkeep_membership as membership;
+use watchkeep_model::{
+    Kind, NodeId, Resource, UnixMs,
+    host::{ExporterReport, Kept, Report, node_row},
+    process::RunAs,
+    shard::Shard,
+    spec::Exporter,
+};
+use watchkeep_peer::scrape_port::ScrapePort;
+use watchkeep_render::Placement;
+use watchkeep_store::{
+    Event, Store,
+    command::{Change, Space},
 };
 
 /// Below the node's data directory: their logs and ports.

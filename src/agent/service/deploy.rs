@@ -3,23 +3,21 @@
 //! Invariant: a wave is one write, of the exporter and of how far its deployment is, and holds only if
 //! neither has changed since: two leaders, or somebody who edits the exporter, cost a look and no host.
 
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    membership,
-    model::{
-        Kind, Name, Resource, Revision, UnixMs,
-        cluster::DeclaredState,
-        deployment::{Deployment, Outcome, Phase, Step, with_hosts},
-        host::{ExporterState, Kept},
-        spec::Host,
-    },
-    store::{
-        Store,
-        command::{Change, Command, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use std::time::Duration;
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_membership as membership;
+use watchkeep_model::{
+    Kind, Name, Resource, Revision, UnixMs,
+    cluster::DeclaredState,
+    deployment::{Deployment, Outcome, Phase, Step, with_hosts},
+    host::{ExporterState, Kept},
+    spec::Host,
+};
+use watchkeep_store::{
+    Store,
+    command::{Change, Command, Precondition, Space},
+};
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_secs(5);
@@ -135,16 +133,14 @@ fn outcome(store: &Store, state: &DeclaredState, host: &Name, exporter: &str) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::{
-            HostId,
-            host::{ExporterReport, Report},
-            resource::Key,
-            spec::Exporter,
-        },
-        store::testing,
-    };
     use serde_json::json;
+    use watchkeep_model::{
+        HostId,
+        host::{ExporterReport, Report},
+        resource::Key,
+        spec::Exporter,
+    };
+    use watchkeep_store::testing;
 
     async fn write(store: &Store, changes: Vec<Change>) {
         let command = membership::command("test".into(), String::new(), Vec::new(), changes);

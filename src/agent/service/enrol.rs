@@ -1,30 +1,28 @@
 //! Lets machines enrol as hosts: judges who asks, declares the host and certifies its key. On any node.
 
 use super::judge::{Facts, Verdict, judge};
-use crate::{
-    base::clock::now_unix_ms,
-    membership::{self, gate::Refused, rows},
-    model::{
-        HostId, Kind, Name, UnixMs,
-        audit::{Note, Verb},
-        label::Labels,
-        resource::Key,
-        spec::Host,
-        standing::FORMATION_TOKEN_ID,
-    },
-    peer::{
-        ca::{CaError, Role},
-        formation::Formed,
-        host::{Enrol, Enrolled, Papers, Registrar, received},
-        join::{Credential, Way, token_hash},
-    },
-    store::{
-        Store, WriteError,
-        command::{Change, Precondition},
-    },
-};
 use futures_util::future::BoxFuture;
 use std::{net::IpAddr, sync::Arc, time::Duration};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_membership::{self as membership, gate::Refused, rows};
+use watchkeep_model::{
+    HostId, Kind, Name, UnixMs,
+    audit::{Note, Verb},
+    label::Labels,
+    resource::Key,
+    spec::Host,
+    standing::FORMATION_TOKEN_ID,
+};
+use watchkeep_peer::{
+    ca::{CaError, Role},
+    formation::Formed,
+    host::{Enrol, Enrolled, Papers, Registrar, received},
+    join::{Credential, Way, token_hash},
+};
+use watchkeep_store::{
+    Store, WriteError,
+    command::{Change, Precondition},
+};
 
 /// For finding a quorum, and for the write.
 const DEADLINE: Duration = Duration::from_secs(5);

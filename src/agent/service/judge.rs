@@ -1,15 +1,13 @@
 //! Whether a machine that asks may enrol. Pure.
 
-use crate::{
-    model::{
-        HostId, Kind, Name, UnixMs,
-        cluster::DeclaredState,
-        spec::Host,
-        standing::{HOST_ROLE, JoinToken},
-    },
-    peer::host::Enrol,
-};
 use std::net::IpAddr;
+use watchkeep_model::{
+    HostId, Kind, Name, UnixMs,
+    cluster::DeclaredState,
+    spec::Host,
+    standing::{HOST_ROLE, JoinToken},
+};
+use watchkeep_peer::host::Enrol;
 
 /// Everything it depends on.
 pub(super) struct Facts<'a> {
@@ -69,7 +67,7 @@ pub(super) fn judge(facts: &Facts<'_>) -> Verdict {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{model::resource::Resource, render::tests::fixture};
+    use watchkeep_model::{fixture, resource::Resource};
 
     fn ask(name: &str) -> Enrol {
         Enrol { name: name.into(), address: None, port: 8422, key: String::new() }

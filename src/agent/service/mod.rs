@@ -1,12 +1,12 @@
 //! What a node has for hosts: it lets them enrol, tells each what to run, and gives it the programs.
 
 mod central;
-mod deploy;
+pub mod deploy;
 mod enrol;
 mod judge;
 mod orders;
 mod plans;
-mod renew;
+pub mod renew;
 mod reports;
 mod roll;
 

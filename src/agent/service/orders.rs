@@ -1,16 +1,14 @@
 //! What a host is told of an exporter that was declared for it.
 
-use crate::{
-    agent::plan::Order,
-    base::redact::Secret,
-    model::{
-        Kind, Resource,
-        cluster::DeclaredState,
-        spec::{Exporter, ExporterSecret},
-    },
-    scope::Owner,
-};
+use crate::plan::Order;
 use std::sync::Arc;
+use watchkeep_base::redact::Secret;
+use watchkeep_model::{
+    Kind, Resource,
+    cluster::DeclaredState,
+    spec::{Exporter, ExporterSecret},
+};
+use watchkeep_scope::Owner;
 
 /// Opens the value of a secret; errors are for people and never hold it.
 pub type OpenSecret = Arc<dyn Fn(&str) -> Result<Secret<String>, String> + Send + Sync>;
@@ -54,8 +52,8 @@ pub(super) fn order(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::tests::fixture;
     use serde_json::json;
+    use watchkeep_model::fixture;
 
     #[test]
     fn an_exporter_gets_its_secrets_and_nobody_elses() {

@@ -1,16 +1,7 @@
 //! The routes for hosts that have enrolled.
 
 use super::{Registry, Roll, reports, roll};
-use crate::{
-    agent::plan::{CERTIFICATE, CLOCK, PLAN, Plan, REPORT},
-    bundle::{Arch, Item},
-    model::HostId,
-    peer::{
-        blob::{self, FindBlob},
-        host::{Papers, received},
-    },
-    store::Store,
-};
+use crate::plan::{CERTIFICATE, CLOCK, PLAN, Plan, REPORT};
 use axum::{
     Extension, Json, Router,
     extract::{DefaultBodyLimit, Query, Request, State},
@@ -22,6 +13,13 @@ use axum::{
 use serde::Deserialize;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::{sync::watch, time::Instant};
+use watchkeep_bundle::{Arch, Item};
+use watchkeep_model::HostId;
+use watchkeep_peer::{
+    blob::{self, FindBlob},
+    host::{Papers, received},
+};
+use watchkeep_store::Store;
 
 /// How long a question for a plan that is the same is held back.
 const HOLD: Duration = Duration::from_secs(60);
@@ -144,7 +142,7 @@ async fn certificate(
     let address = address.filter(|_| id == host).ok_or(StatusCode::FORBIDDEN)?;
     let papers = service.registry.certify(host, address, &key);
     papers.map(Json).map_err(|error| {
-        tracing::error!(%host, error = %crate::base::error_chain::ErrorChain(&error), "not certified");
+        tracing::error!(%host, error = %watchkeep_base::error_chain::ErrorChain(&error), "not certified");
         StatusCode::INTERNAL_SERVER_ERROR
     })
 }

@@ -4,26 +4,24 @@
 //! Invariant: a step is one write, which holds only if nobody has taken another one since.
 
 use super::roll::Renewals;
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    bundle::{Arch, Item, left},
-    membership,
-    model::{
-        Kind, Name, Resource, UnixMs,
-        audit::{Note, Verb},
-        cluster::DeclaredState,
-        deployment::Outcome,
-        host::{Choice, ExporterReport, Kept, Report},
-        renewal::{Course, Failed, Renewal, Word, course, does, word},
-        spec::{Exporter, HOST_EXPORTER, Host},
-    },
-    store::{
-        Store, StoreError,
-        command::{Change, Command, Precondition, Space},
-    },
-};
 use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
 use tokio::sync::watch;
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_bundle::{Arch, Item, left};
+use watchkeep_membership as membership;
+use watchkeep_model::{
+    Kind, Name, Resource, UnixMs,
+    audit::{Note, Verb},
+    cluster::DeclaredState,
+    deployment::Outcome,
+    host::{Choice, ExporterReport, Kept, Report},
+    renewal::{Course, Failed, Renewal, Word, course, does, word},
+    spec::{Exporter, HOST_EXPORTER, Host},
+};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Command, Precondition, Space},
+};
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_secs(5);

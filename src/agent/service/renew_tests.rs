@@ -1,11 +1,9 @@
 use super::*;
-use crate::{
-    bundle::manifest::{Install, ItemKind, Source},
-    model::{HostId, host::ExporterState},
-    store::testing,
-};
 use serde_json::json;
 use std::path::Path;
+use watchkeep_bundle::manifest::{Install, ItemKind, Source};
+use watchkeep_model::{HostId, host::ExporterState};
+use watchkeep_store::testing;
 
 fn item(version: &str) -> Item {
     Item {

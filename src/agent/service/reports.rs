@@ -1,22 +1,20 @@
 //! What hosts say of themselves, kept as one row each. Any node takes it.
 
 use super::{HostService, roll};
-use crate::{
-    base::clock::now_unix_ms,
-    membership,
-    model::{
-        HostId, UnixMs,
-        host::{Kept, Report, node_row},
-    },
-    peer::host::From,
-    store::{
-        Store,
-        command::{Change, Space},
-    },
-};
 use axum::{Extension, Json, extract::State, http::StatusCode};
 use bytes::Bytes;
 use std::{sync::Arc, time::Duration};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_membership as membership;
+use watchkeep_model::{
+    HostId, UnixMs,
+    host::{Kept, Report, node_row},
+};
+use watchkeep_peer::host::From;
+use watchkeep_store::{
+    Store,
+    command::{Change, Space},
+};
 
 /// For the write.
 const DEADLINE: Duration = Duration::from_secs(5);
@@ -103,10 +101,8 @@ pub(super) async fn sweep(store: &Store) -> anyhow::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        model::{Kind, label::Labels},
-        store::testing,
-    };
+    use watchkeep_model::{Kind, label::Labels};
+    use watchkeep_store::testing;
 
     fn kept(store: &Store, host: HostId) -> Option<Kept> {
         let (_, row) = store.row(Space::Host, &key(host)).unwrap()?;

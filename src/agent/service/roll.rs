@@ -5,24 +5,22 @@ use super::{
     orders::{self, OpenSecret},
     renew, reports,
 };
-use crate::{
-    agent::plan::Order,
-    base::shutdown::Shutdown,
-    model::{
-        HostId, Kind, Name, Resource,
-        cluster::DeclaredState,
-        host::Choice,
-        renewal::Renewal,
-        spec::{Exporter, Host},
-    },
-    store::{Event, Store, command::Space},
-};
+use crate::plan::Order;
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::IpAddr,
     sync::Arc,
 };
 use tokio::sync::watch;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::{
+    HostId, Kind, Name, Resource,
+    cluster::DeclaredState,
+    host::Choice,
+    renewal::Renewal,
+    spec::{Exporter, Host},
+};
+use watchkeep_store::{Event, Store, command::Space};
 
 /// All hosts, by the id of their agent.
 pub type Roll = Arc<BTreeMap<HostId, Entry>>;
@@ -130,16 +128,14 @@ pub async fn follow(store: Store, open: OpenSecret, roll: watch::Sender<Roll>, s
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        base::redact::Secret,
-        model::{
-            UnixMs,
-            deployment::{Deployment, Phase},
-            renewal::Next,
-        },
-        render::tests::fixture,
-    };
     use serde_json::json;
+    use watchkeep_base::redact::Secret;
+    use watchkeep_model::{
+        UnixMs,
+        deployment::{Deployment, Phase},
+        fixture,
+        renewal::Next,
+    };
 
     #[test]
     fn each_host_is_told_what_was_declared_for_it() {

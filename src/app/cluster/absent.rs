@@ -2,15 +2,13 @@
 //! every caller would say of each attempt is left out of the log (`telemetry::logs`).
 
 use super::board::Board;
-use crate::{
-    base::shutdown::Shutdown,
-    model::{NodeId, cluster::Member},
-    store::Store,
-};
 use std::{
     collections::BTreeMap,
     time::{Duration, Instant},
 };
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::{NodeId, cluster::Member};
+use watchkeep_store::Store;
 
 const LOOK: Duration = Duration::from_secs(2);
 /// As in the status.

@@ -1,16 +1,6 @@
 //! Every node tells every other how it is: at once when something changed, and every few seconds
 //! as a sign of life. Nothing of this is replicated; it is as old as it says.
 
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{
-        NodeId, UnixMs,
-        observed::NodeStatus,
-        rpc::{Lane, Refusal, Service, Transport},
-    },
-    store::Store,
-    web::deps::SeenNode,
-};
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use std::{
@@ -19,6 +9,14 @@ use std::{
     time::Duration,
 };
 use tokio::{sync::watch, time::Instant};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{
+    NodeId, UnixMs,
+    observed::NodeStatus,
+    rpc::{Lane, Refusal, Service, Transport},
+};
+use watchkeep_store::Store;
+use watchkeep_web::deps::SeenNode;
 
 /// Sign of life.
 const EVERY: Duration = Duration::from_secs(3);

@@ -1,15 +1,13 @@
 //! The other nodes as those see them who undo changes.
 
 use super::view::ClusterView;
-use crate::{
-    model::{NodeId, shard::Shard},
-    reconcile::safety::{Fleet, Seen},
-    web::deps::Cluster as _,
-};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{Request, StatusCode};
 use tokio::sync::watch;
+use watchkeep_model::{NodeId, shard::Shard};
+use watchkeep_reconcile::safety::{Fleet, Seen};
+use watchkeep_web::deps::Cluster as _;
 
 impl Fleet for ClusterView {
     fn nodes(&self) -> Vec<Seen> {

@@ -1,6 +1,5 @@
 //! Logs of this node's components, for its own API and for other nodes.
 
-use crate::supervise::{Follower, log_path, tail};
 use axum::{
     Router,
     body::Body,
@@ -9,10 +8,14 @@ use axum::{
     routing::get,
 };
 use bytes::Bytes;
-use futures_util::{StreamExt as _, stream, stream::BoxStream};
+use futures_util::{
+    StreamExt as _,
+    stream::{self, BoxStream},
+};
 use http::StatusCode;
 use serde::Deserialize;
 use std::{io, path::PathBuf, time::Duration};
+use watchkeep_supervise::{Follower, log_path, tail};
 
 /// Between two looks for new lines.
 const LOOK: Duration = Duration::from_millis(300);

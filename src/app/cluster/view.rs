@@ -1,17 +1,6 @@
 //! The other nodes as the API sees them: their status, their components, their logs.
 
 use super::{board::Board, logs};
-use crate::{
-    model::NodeId,
-    model::observed::ProcessState,
-    peer::{
-        client::PeerClient,
-        forward::{Forwarder, OWN_ANSWER},
-        local_port,
-    },
-    silence::sync::Alertmanagers,
-    web::deps::{Cluster, ReachError, SeenNode},
-};
 use axum::body::Body;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt, future::BoxFuture, stream::BoxStream};
@@ -19,6 +8,14 @@ use http::{Request, Response, StatusCode};
 use http_body_util::{BodyExt as _, Limited};
 use std::{io, path::PathBuf};
 use tokio::sync::watch;
+use watchkeep_model::{NodeId, observed::ProcessState};
+use watchkeep_peer::{
+    client::PeerClient,
+    forward::{Forwarder, OWN_ANSWER},
+    local_port,
+};
+use watchkeep_silence::sync::Alertmanagers;
+use watchkeep_web::deps::{Cluster, ReachError, SeenNode};
 
 /// Largest answer of a component that is passed on.
 const MAX_ANSWER: usize = 64 << 20;

@@ -1,7 +1,7 @@
 //! The path below which people reach the portal, where another web server stands in front of it.
 
-use crate::web::router;
 use serde::Deserialize;
+use watchkeep_web::router;
 
 /// `/` or `/monitor/`: with a slash at both ends.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

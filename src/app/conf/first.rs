@@ -1,13 +1,11 @@
 //! `[first]`: what a new cluster begins with, so that nobody has to sit at its first start. It counts
 //! once, at formation.
 
-use crate::{
-    access::password,
-    base::redact::Secret,
-    model::{Name, language::Language, wall_clock},
-};
 use serde::Deserialize;
 use std::path::PathBuf;
+use watchkeep_access::password;
+use watchkeep_base::redact::Secret;
+use watchkeep_model::{Name, language::Language, wall_clock};
 
 /// `[first]`
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
@@ -75,10 +73,7 @@ impl FirstConf {
     }
 
     /// Makes paths independent of the working directory.
-    pub(in crate::app) fn settle<E>(
-        self,
-        absolute: impl Fn(PathBuf) -> Result<PathBuf, E>,
-    ) -> Result<Self, E> {
+    pub fn settle<E>(self, absolute: impl Fn(PathBuf) -> Result<PathBuf, E>) -> Result<Self, E> {
         let settled = |path: Option<PathBuf>| path.map(&absolute).transpose();
         Ok(Self {
             password_hash_file: settled(self.password_hash_file)?,

@@ -31,7 +31,7 @@ pub(super) fn named(text: &str, table: &str, key: &str, wrong: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::app::conf::ConfFile;
+    use crate::conf::ConfFile;
 
     fn refused(text: &str) -> String {
         ConfFile::parse(text).unwrap_err()

@@ -1,11 +1,11 @@
 //! Whether the programs here may ping. Linux lets nobody at first but root, and not every system changes that at boot.
 
-use crate::model::process::RunAs;
 use std::{
     fs::{self, OpenOptions},
     io::{self, Write as _},
     path::Path,
 };
+use watchkeep_model::process::RunAs;
 
 /// First and last group that may; of this network alone.
 const RANGE: &str = "/proc/sys/net/ipv4/ping_group_range";
@@ -31,7 +31,7 @@ fn widen(range: &Path, gid: u32) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::atomic_file;
+    use watchkeep_base::atomic_file;
 
     #[test]
     fn only_where_nobody_may_ping_our_programs_are_let() {

@@ -1,12 +1,10 @@
 //! What a node's machine runs out of: room on the disk with the data directory, and time on its
 //! certificates. Read anew for each scrape.
 
-use crate::{
-    app::conf::{PublicConf, TlsMode},
-    peer::{ca, cert},
-    telemetry::metrics::{Family, to_f64},
-};
+use crate::conf::{PublicConf, TlsMode};
 use std::path::{Path, PathBuf};
+use watchkeep_peer::{ca, cert};
+use watchkeep_telemetry::metrics::{Family, to_f64};
 
 /// Where to look.
 pub struct Machine {

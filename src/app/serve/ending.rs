@@ -3,15 +3,13 @@
 //! somebody wants that, or with the membership.
 
 use super::{Node, working::Reconciling};
-use crate::{
-    app::{machine, removed},
-    base::error_chain::ErrorChain,
-    model::NodeId,
-    peer::identity::NodeDir,
-    reconcile::secret_files,
-};
+use crate::{machine, removed};
 use std::time::Duration;
 use tokio::task::JoinSet;
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_model::NodeId;
+use watchkeep_peer::identity::NodeDir;
+use watchkeep_reconcile::secret_files;
 
 /// For handing leadership over before the end.
 const HAND_OVER: Duration = Duration::from_secs(2);

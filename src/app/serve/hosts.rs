@@ -1,24 +1,22 @@
 //! What hosts with an agent reach on 8421.
 
 use super::{Node, members::refused};
-use crate::{
-    admission::{
-        kept_fault::{KeptFault, UNDONE},
-        versions::{self, Goal},
-    },
-    agent::service::{self, Central, HostService, Registry, Roll, TakeBack},
-    app::machine,
-    base::clock::now_unix_ms,
-    model::UnixMs,
-    peer::{host::HostSide, scrape_port::ScrapePort, server::PeerServer},
-    store::Store,
-    upgrade::for_hosts,
-};
+use crate::machine;
 use std::{
     path::{Path, PathBuf},
     sync::Arc,
 };
 use tokio::{sync::watch, task::JoinSet};
+use watchkeep_admission::{
+    kept_fault::{KeptFault, UNDONE},
+    versions::{self, Goal},
+};
+use watchkeep_agent::service::{self, Central, HostService, Registry, Roll, TakeBack};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::UnixMs;
+use watchkeep_peer::{host::HostSide, scrape_port::ScrapePort, server::PeerServer};
+use watchkeep_store::Store;
+use watchkeep_upgrade::for_hosts;
 
 impl Node {
     /// Opens 8421 to hosts.

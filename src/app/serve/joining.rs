@@ -2,8 +2,8 @@
 //! [`Node::serve`] before anything works here.
 
 use super::{Node, ending::End};
-use crate::model::rpc::{CallError, Lane};
 use std::time::Duration;
+use watchkeep_model::rpc::{CallError, Lane};
 
 /// For asking the leader how far the log is, while this node joins.
 const BEHIND: Duration = Duration::from_millis(500);

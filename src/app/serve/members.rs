@@ -2,28 +2,28 @@
 //! one that is not known yet is not.
 
 use super::Node;
-use crate::{
-    app::cluster::{board::Board, logs},
-    membership::{
-        gate::{Gate, Heard, ReachedAt, Refused},
-        level::{Binary, Levels},
-        rows,
-    },
-    model::{NodeId, cluster::Ports, observed::NodeStatus, rpc::Service, standing::Standing},
-    peer::{
-        blob,
-        check::Peerage,
-        client::PeerClient,
-        join::{Gatekeeper, JoinListener},
-        place::Place,
-        resolve::Endpoint,
-        server::{Membership, PeerServer},
-    },
-    reconcile::virtual_ip,
-    store::Store,
-    web::Front,
-};
+use crate::cluster::{board::Board, logs};
 use std::{net::SocketAddr, sync::Arc, time::Duration};
+use watchkeep_membership::{
+    gate::{Gate, Heard, ReachedAt, Refused},
+    level::{Binary, Levels},
+    rows,
+};
+use watchkeep_model::{
+    NodeId, cluster::Ports, observed::NodeStatus, rpc::Service, standing::Standing,
+};
+use watchkeep_peer::{
+    blob,
+    check::Peerage,
+    client::PeerClient,
+    join::{Gatekeeper, JoinListener},
+    place::Place,
+    resolve::Endpoint,
+    server::{Membership, PeerServer},
+};
+use watchkeep_reconcile::virtual_ip;
+use watchkeep_store::Store;
+use watchkeep_web::Front;
 
 impl Node {
     /// Opens 8421 to members.

@@ -1,13 +1,6 @@
 //! The address that the leader has: what of this node answers there.
 
 use super::{Node, people::has_grafana};
-use crate::{
-    base::{error_chain::ErrorChain, shutdown::Shutdown},
-    peer::{port_clash, server::PeerServer},
-    reconcile::virtual_ip::{self, Keeper},
-    render::NodeFacts,
-    web::{self, listener::Terms},
-};
 use axum::Router;
 use std::{
     net::{IpAddr, SocketAddr},
@@ -15,6 +8,11 @@ use std::{
     time::Duration,
 };
 use tokio::{net::TcpListener, sync::watch, task::JoinSet, time::sleep};
+use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_peer::{port_clash, server::PeerServer};
+use watchkeep_reconcile::virtual_ip::{self, Keeper};
+use watchkeep_render::NodeFacts;
+use watchkeep_web::{self as web, listener::Terms};
 
 /// Between two looks whether a port is free there.
 const AGAIN: Duration = Duration::from_secs(5);
@@ -64,13 +62,13 @@ impl Node {
         tasks: &mut JoinSet<()>,
     ) {
         let (held, ports) = (watch::Sender::new(None), &self.me.ports);
-        let serves = Serves::People(web::router::build(&self.front).router);
+        let serves = Serves::People(watchkeep_api::build(&self.front).router);
         let public = Port { number: ports.public, name: "public", serves };
         tasks.spawn(self.answer_there(public, held.subscribe()));
         let serves = Serves::Hosts(peer.clone());
         let cluster = Port { number: ports.peer, name: "peer", serves };
         tasks.spawn(self.answer_there(cluster, held.subscribe()));
-        let serves = Serves::People(web::grafana::router(&self.front));
+        let serves = Serves::People(watchkeep_api_query::grafana::router(&self.front));
         let grafana = Port { number: ports.grafana, name: "grafana", serves };
         let answering = self.answer_there(grafana, held.subscribe());
         let shutdown = self.signals.public.clone();

@@ -2,15 +2,13 @@
 //! taken is told among the node's faults and stops nothing else. So is a database that Grafana cannot use.
 
 use super::Node;
-use crate::{
-    base::{error_chain::ErrorChain, shutdown::Shutdown},
-    peer::port_clash,
-    reconcile::database,
-    render::{NodeFacts, grafana},
-    web::{self, listener::Terms},
-};
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use tokio::{sync::watch, task::JoinSet};
+use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_peer::port_clash;
+use watchkeep_reconcile::database;
+use watchkeep_render::{NodeFacts, grafana};
+use watchkeep_web::{self as web, listener::Terms};
 
 /// After the port could not be had.
 const AGAIN: Duration = Duration::from_secs(30);
@@ -26,7 +24,8 @@ impl Node {
         let terms =
             Terms { proxies: self.options.public.trusted_proxies.clone(), ..Terms::default() };
         let (tls, notes) = (self.public.tls.clone(), self.notes.clone());
-        let (router, shutdown) = (web::grafana::router(&self.front), self.signals.public.clone());
+        let (router, shutdown) =
+            (watchkeep_api_query::grafana::router(&self.front), self.signals.public.clone());
         let said = self.notes.clone();
         let say = move |text: Option<String>| {
             said.set("grafana/database", text.map(|text| ("WK-3041", text)));

@@ -2,19 +2,17 @@
 
 use super::Node;
 use crate::{
-    admission::Admission,
-    app::{
-        boot,
-        first::{self, Given},
-        machine::DataDir,
-        ready,
-    },
-    model::{Name, cluster::Member},
-    render::NodeFacts,
-    supervise::lasting::Lasting,
+    boot,
+    first::{self, Given},
+    machine::DataDir,
+    ready,
 };
 use std::sync::Arc;
 use tokio::{sync::watch, task::JoinSet};
+use watchkeep_admission::Admission;
+use watchkeep_model::{Name, cluster::Member};
+use watchkeep_render::NodeFacts;
+use watchkeep_supervise::lasting::Lasting;
 
 impl Node {
     /// First rows of a new cluster, this node's own row, and the ready file.

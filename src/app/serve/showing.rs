@@ -3,36 +3,11 @@
 
 use super::Node;
 use crate::{
-    access::audit::repeats,
-    admission::built_in,
-    app::{
-        cluster::{absent, board},
-        listeners,
-        login::Login,
-        machine, metrics, notifier,
-        status::StatusSource,
-    },
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    garage,
-    health::Replicas,
-    model::{
-        UnixMs,
-        cluster::Member,
-        observed::{NodeStatus, Unreached},
-    },
-    peer::{
-        self,
-        client::PeerClient,
-        identity::write_for,
-        local_http::LocalTarget,
-        local_port::{self, LocalPort},
-        scrape_port::{OwnMetrics, ScrapePort, ScrapeTable},
-    },
-    region,
-    render::{NodeFacts, known},
-    store::Store,
-    telemetry::names,
-    web,
+    cluster::{absent, board},
+    listeners,
+    login::Login,
+    machine, metrics, notifier,
+    status::StatusSource,
 };
 use anyhow::Context as _;
 use std::{
@@ -41,6 +16,29 @@ use std::{
     time::Duration,
 };
 use tokio::{net::TcpListener, task::JoinSet};
+use watchkeep_access::audit::repeats;
+use watchkeep_admission::built_in;
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_garage as garage;
+use watchkeep_health::Replicas;
+use watchkeep_model::{
+    UnixMs,
+    cluster::Member,
+    observed::{NodeStatus, Unreached},
+};
+use watchkeep_peer::{
+    self as peer,
+    client::PeerClient,
+    identity::write_for,
+    local_http::LocalTarget,
+    local_port::{self, LocalPort},
+    scrape_port::{OwnMetrics, ScrapePort, ScrapeTable},
+};
+use watchkeep_region as region;
+use watchkeep_render::{NodeFacts, known};
+use watchkeep_store::Store;
+use watchkeep_telemetry::names;
+use watchkeep_web as web;
 
 impl Node {
     /// Opens 8423, and gathers what rendering must know of this machine but its builds.
@@ -54,7 +52,9 @@ impl Node {
         let component_tls =
             listeners::component_certificate(&self.data.path, &self.formed, &self.me, run_as)?;
         let key = &self.formed.data_key;
-        for (name, text) in web::grafana::files(key).into_iter().chain(garage::files(key)) {
+        for (name, text) in
+            watchkeep_api_query::grafana::files(key).into_iter().chain(garage::files(key))
+        {
             let path = self.data.join("components").join(name);
             write_for(&path, text.expose().as_bytes(), run_as)
                 .with_context(|| format!("cannot write {}", path.display()))?;
@@ -68,8 +68,8 @@ impl Node {
             client: self.client.clone(),
             notify: Arc::new(notifier::SharedNotifier(Arc::clone(&self.notify))),
             regions: region::router(Arc::clone(&self.regions)),
-            shards: web::shard_series::router(series, self.store.clone()),
-            query: web::grafana::query_router(&self.front),
+            shards: watchkeep_api_query::shard_series::router(series, self.store.clone()),
+            query: watchkeep_api_query::grafana::query_router(&self.front),
         };
         tasks.spawn(local_port::serve(local, port.router(), self.shutdown.clone()));
         Ok(NodeFacts {

@@ -1,13 +1,11 @@
 //! This node's part in upgrades: what it takes from people, and what it does for a plan.
 
 use super::Node;
-use crate::{
-    app::sources,
-    supervise::lasting::Lasting,
-    upgrade::{Intake, taker::Taker},
-};
+use crate::sources;
 use std::sync::Arc;
 use tokio::task::JoinSet;
+use watchkeep_supervise::lasting::Lasting;
+use watchkeep_upgrade::{Intake, taker::Taker};
 
 impl Node {
     /// Takes binaries and bundles that somebody brings to this node.

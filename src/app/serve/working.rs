@@ -2,36 +2,33 @@
 
 use super::Node;
 use crate::{
-    admission::versions,
-    app::{
-        components::Unpacked, node::Unpacking, notes::Notes, share::Share, sources,
-        upstream::Upstream,
-    },
-    base::shutdown::Shutdown,
-    bundle::Item,
-    model::NodeId,
-    observe::http::LocalHttp,
-    peer::client::PeerClient,
-    reconcile::{
-        checker::Checkers,
-        component::{Parts, Specs},
-        dashboards,
-        ledger::Ledger,
-        others::Others,
-        secret_files::SecretFiles,
-        singleton,
-        turn::Turns,
-        uploads,
-        worker::Worker,
-    },
-    render::NodeFacts,
-    store::Store,
+    components::Unpacked, node::Unpacking, notes::Notes, share::Share, sources, upstream::Upstream,
 };
 use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::{Notify, watch},
     task::JoinHandle,
 };
+use watchkeep_admission::versions;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_bundle::Item;
+use watchkeep_model::NodeId;
+use watchkeep_observe::http::LocalHttp;
+use watchkeep_peer::client::PeerClient;
+use watchkeep_reconcile::{
+    checker::Checkers,
+    component::{Parts, Specs},
+    dashboards,
+    ledger::Ledger,
+    others::Others,
+    secret_files::SecretFiles,
+    singleton,
+    turn::Turns,
+    uploads,
+    worker::Worker,
+};
+use watchkeep_render::NodeFacts;
+use watchkeep_store::Store;
 
 /// For local programs: reloads may take a while.
 const LOCAL_TIMEOUT: Duration = Duration::from_secs(30);

@@ -6,10 +6,11 @@
 //! the blob alone and write such a row anew when it does not say what they say; they are content
 //! with any row that does, and so are we.
 
-use crate::{bundle::Accepted, store::command::Space};
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
 use sha2::{Digest as _, Sha256};
+use watchkeep_bundle::Accepted;
+use watchkeep_store::command::Space;
 
 /// Where announcements are.
 pub(super) const SPACE: Space = Space::Bundle;
@@ -42,8 +43,8 @@ pub(super) fn once_each(mut rows: Vec<Accepted>) -> Vec<Accepted> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::manifest::{Arch, Install, Item, ItemKind, Source};
     use std::collections::BTreeMap;
+    use watchkeep_bundle::manifest::{Arch, Install, Item, ItemKind, Source};
 
     type Rows = BTreeMap<Bytes, Vec<u8>>;
 

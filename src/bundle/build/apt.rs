@@ -94,7 +94,7 @@ fn deb822(text: &str) -> Vec<AptSource> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::atomic_file;
+    use watchkeep_base::atomic_file;
 
     fn mirror_of(list: &str, sources: &str) -> Option<(String, String)> {
         let dir = tempfile::tempdir().unwrap();

@@ -13,21 +13,19 @@ use super::{
     tools::DPKG_DEB,
 };
 use crate::{
-    base::clock,
-    bundle::{
-        catalog::{Debian, Entry},
-        error::{BundleError, Result, io_error},
-        manifest::{DebianPackage, Install, Source},
-        pack::{self, PackFile},
-        version,
-    },
-    model::UnixMs,
+    catalog::{Debian, Entry},
+    error::{BundleError, Result, io_error},
+    manifest::{DebianPackage, Install, Source},
+    pack::{self, PackFile},
+    version,
 };
 use std::{
     collections::BTreeMap,
     fs,
     path::{Path, PathBuf},
 };
+use watchkeep_base::clock;
+use watchkeep_model::UnixMs;
 
 /// Tried in this order when none is asked for.
 const SUITES: [&str; 2] = ["forky", "trixie"];

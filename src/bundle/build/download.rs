@@ -3,11 +3,8 @@
 
 use super::Say;
 use crate::{
-    base::{backoff::Backoff, http_client},
-    bundle::{
-        error::{BundleError, Result, io_error},
-        sum,
-    },
+    error::{BundleError, Result, io_error},
+    sum,
 };
 use data_encoding::HEXLOWER;
 use reqwest::{Client, Response, StatusCode};
@@ -18,6 +15,7 @@ use std::{
     path::{Path, PathBuf},
     time::{Duration, Instant},
 };
+use watchkeep_base::{backoff::Backoff, http_client};
 
 const TRIES: u32 = 3;
 /// A long download says so often how far it is.
@@ -196,7 +194,7 @@ impl Failed {
     }
 
     fn network(error: &reqwest::Error) -> Self {
-        let reason = crate::base::error_chain::ErrorChain(error).to_string();
+        let reason = watchkeep_base::error_chain::ErrorChain(error).to_string();
         Self { reason, not_found: false, temporary: !error.is_builder() }
     }
 }

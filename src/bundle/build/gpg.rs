@@ -1,11 +1,9 @@
 //! Signature of an `InRelease`, checked by `gpgv`.
 
 use super::{Bench, tools::GPGV};
-use crate::{
-    base::{atomic_file, text_file},
-    bundle::error::{BundleError, Result, io_error},
-};
+use crate::error::{BundleError, Result, io_error};
 use std::{fs, path::Path};
+use watchkeep_base::{atomic_file, text_file};
 
 const ARMOUR: &str = "-----BEGIN PGP";
 

@@ -1,6 +1,6 @@
 //! Picks packages out of a `Packages.gz`.
 
-use crate::bundle::{
+use crate::{
     error::{BundleError, Result, io_error},
     sum, unpack, version,
 };

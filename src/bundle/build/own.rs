@@ -3,14 +3,12 @@
 
 use super::{Built, Request};
 use crate::{
-    bundle::{
-        error::{BundleError, Result, io_error},
-        manifest::{Install, Item, ItemKind, Source},
-        sum,
-    },
-    model::Name,
+    error::{BundleError, Result, io_error},
+    manifest::{Install, Item, ItemKind, Source},
+    sum,
 };
 use std::{collections::BTreeMap, fs::File, path::Path};
+use watchkeep_model::Name;
 
 /// The name of the item, and of the file.
 pub(super) const NAME: &str = "watchkeep";
@@ -56,12 +54,10 @@ pub(super) fn build(
 mod tests {
     use super::*;
     use crate::{
-        base::atomic_file,
-        bundle::{
-            Arch, Library, Trust,
-            build::{Origin, build},
-        },
+        Arch, Library, Trust,
+        build::{Origin, build},
     };
+    use watchkeep_base::atomic_file;
 
     #[tokio::test]
     async fn the_binary_is_an_item_when_it_is_asked_for_and_never_a_component() {

@@ -7,7 +7,7 @@
 //! The last two do not say which version they are: it must be given.
 
 use super::{Bench, Built, built, upstream_install};
-use crate::bundle::{
+use crate::{
     catalog::Entry,
     error::{BundleError, Result, io_error},
     manifest::{Arch, Source},

@@ -2,14 +2,12 @@
 //! Format: DebianRepository/Format in Debian's wiki.
 
 use crate::{
-    bundle::{
-        error::{BundleError, Result},
-        sum,
-    },
-    model::UnixMs,
+    error::{BundleError, Result},
+    sum,
 };
 use jiff::{civil::DateTime, tz::TimeZone};
 use std::collections::BTreeMap;
+use watchkeep_model::UnixMs;
 
 /// What we need of it.
 #[derive(Debug, Clone)]

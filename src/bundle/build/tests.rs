@@ -1,7 +1,7 @@
 //! Builds against a server on loopback that stands for the projects' download sites.
 
 use super::*;
-use crate::bundle::{
+use crate::{
     Trust,
     pack::{self, PackFile},
 };
@@ -51,7 +51,7 @@ impl Site {
 /// A release archive with one top directory, as the projects make them.
 fn release(dir: &Path) -> Vec<u8> {
     let program = dir.join("hello");
-    crate::base::atomic_file::write(&program, b"#!/bin/sh\n", 0o755).unwrap();
+    watchkeep_base::atomic_file::write(&program, b"#!/bin/sh\n", 0o755).unwrap();
     let files = BTreeMap::from([(
         "hello-1.0.linux/hello".to_owned(),
         PackFile { from: program, executable: true },

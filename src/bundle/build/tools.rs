@@ -1,16 +1,14 @@
 //! The two external programs that a build from Debian needs.
 
-use crate::{
-    bundle::error::{BundleError, Result},
-    model::process::{RunOnce, RunOutput},
-    supervise,
-};
+use crate::error::{BundleError, Result};
 use std::{
     collections::BTreeMap,
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
     time::Duration,
 };
+use watchkeep_model::process::{RunOnce, RunOutput};
+use watchkeep_supervise as supervise;
 
 /// A program of the machine that builds.
 #[derive(Debug, Clone, Copy)]
@@ -42,9 +40,9 @@ impl Tool {
             timeout: Duration::from_secs(300),
             stdin: Vec::new(),
         };
-        supervise::run_once(run)
-            .await
-            .map_err(|error| self.failed(&crate::base::error_chain::ErrorChain(&error).to_string()))
+        supervise::run_once(run).await.map_err(|error| {
+            self.failed(&watchkeep_base::error_chain::ErrorChain(&error).to_string())
+        })
     }
 
     pub(super) fn failed(self, reason: &str) -> BundleError {

@@ -1,7 +1,7 @@
 //! Items from the projects' own releases, whose archives are taken as they are.
 
 use super::{Bench, Built, built, upstream_install};
-use crate::bundle::{
+use crate::{
     catalog::{Archive, Entry},
     error::{BundleError, Result},
     manifest::Source,

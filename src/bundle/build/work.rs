@@ -1,6 +1,6 @@
 //! A private folder of one build, gone at its end.
 
-use crate::bundle::error::{Result, io_error};
+use crate::error::{Result, io_error};
 use std::{
     fs::{self, DirBuilder},
     os::unix::fs::DirBuilderExt,
@@ -17,7 +17,7 @@ impl WorkDir {
         let path = cache.join(format!(
             "work-{}-{}",
             std::process::id(),
-            crate::base::clock::now_unix_ms()
+            watchkeep_base::clock::now_unix_ms()
         ));
         // The work of another user or build is never ours: this fails where it exists.
         DirBuilder::new().mode(0o700).create(&path).map_err(io_error("create", &path))?;

@@ -1,7 +1,7 @@
 //! Taking what a bundle brings.
 
 use super::{Accepted, Library, add_rows};
-use crate::bundle::{
+use crate::{
     error::{BundleError, Result, io_error},
     manifest::{Item, ItemKind},
     version,
@@ -141,7 +141,7 @@ impl Library {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bundle::testing::{Sample, trusting};
+    use crate::testing::{Sample, trusting};
 
     #[test]
     fn a_bundle_that_would_fill_the_disk_is_refused_and_what_is_here_takes_no_room() {

@@ -1,5 +1,5 @@
 use super::*;
-use crate::bundle::testing::{Sample, trusting};
+use crate::testing::{Sample, trusting};
 
 fn files_below(dir: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();

@@ -2,12 +2,9 @@
 
 use super::{MANIFEST, SIGNATURE, blob_member};
 use crate::{
-    base::atomic_file,
-    bundle::{
-        error::{BundleError, Result, io_error},
-        manifest::Manifest,
-        profile, sum,
-    },
+    error::{BundleError, Result, io_error},
+    manifest::Manifest,
+    profile, sum,
 };
 use std::{
     collections::BTreeMap,
@@ -15,6 +12,7 @@ use std::{
     io::{self, BufWriter, Write},
     path::{Path, PathBuf},
 };
+use watchkeep_base::atomic_file;
 use zip::{CompressionMethod, DateTime, System, ZipWriter, write::SimpleFileOptions};
 
 /// Writes an unsigned bundle to `to`, replacing what is there once it is complete; `files` says

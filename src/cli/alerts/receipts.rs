@@ -15,7 +15,7 @@ use clap::Args;
 #[derive(Debug, Args)]
 #[command(after_help = "Example:
   watchkeep receipts --state failed")]
-pub(in crate::cli) struct ReceiptsArgs {
+pub(crate) struct ReceiptsArgs {
     /// Only of this receiver
     #[arg(long, value_name = "NAME")]
     receiver: Option<String>,
@@ -27,7 +27,7 @@ pub(in crate::cli) struct ReceiptsArgs {
     limit: u16,
 }
 
-pub(in crate::cli) fn receipts(common: &Common, args: &ReceiptsArgs) -> Outcome {
+pub(crate) fn receipts(common: &Common, args: &ReceiptsArgs) -> Outcome {
     let client = Client::new(common)?;
     let limit = args.limit.to_string();
     let mut query = given(&[("receiver", &args.receiver), ("state", &args.state)]);

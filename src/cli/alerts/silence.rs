@@ -9,13 +9,11 @@ use super::{
     },
     rows,
 };
-use crate::{
-    base::clock::now_unix_ms,
-    model::{UnixMs, matcher::Matcher},
-};
 use clap::{Args, Subcommand};
 use reqwest::Method;
 use serde_json::{Value, json};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{UnixMs, matcher::Matcher};
 
 /// `watchkeep alert silence …`
 #[derive(Debug, Args)]

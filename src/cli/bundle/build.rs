@@ -5,13 +5,13 @@ use super::super::{
     exit::{Exit, Outcome, Stop},
     output,
 };
-use crate::bundle::{
-    Arch, Bundle,
-    build::{self, DebianOptions, Origin, Request},
-};
 use anyhow::Context as _;
 use clap::{Args, ValueEnum};
 use std::{collections::BTreeMap, path::PathBuf};
+use watchkeep_bundle::{
+    Arch, Bundle,
+    build::{self, DebianOptions, Origin, Request},
+};
 
 /// Flags of `bundle build`.
 #[derive(Debug, Args)]

@@ -9,10 +9,10 @@ use super::{
     },
     TrustFlags,
 };
-use crate::bundle::{Accepted, Bundle, Library, PublicKey, Trust, embed as embedding};
 use anyhow::Context as _;
 use clap::Args;
 use std::path::{Path, PathBuf};
+use watchkeep_bundle::{Accepted, Bundle, Library, PublicKey, Trust, embed as embedding};
 
 /// Which data directory.
 #[derive(Debug, Args)]
@@ -177,7 +177,7 @@ pub(super) fn embed(args: &EmbedArgs) -> Outcome {
     // Read back as `up` will: whoever signed it, the parts must fit.
     let trust = Trust { keys: Vec::new(), allow_unsigned: true };
     match embedding::of(&args.out, &trust) {
-        Ok(Some(_)) | Err(crate::bundle::BundleError::Untrusted { .. }) => Ok(Exit::Done),
+        Ok(Some(_)) | Err(watchkeep_bundle::BundleError::Untrusted { .. }) => Ok(Exit::Done),
         Ok(None) => Err(anyhow::anyhow!("{} carries no bundle", args.out.display()).into()),
         Err(error) => Err(error.into()),
     }

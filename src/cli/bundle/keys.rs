@@ -6,10 +6,6 @@ use super::super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use crate::{
-    base::{atomic_file, redact::Secret, text_file},
-    bundle::{Bundle, PublicKey, SecretKey, beside},
-};
 use anyhow::Context as _;
 use clap::Args;
 use serde_json::{Value, json};
@@ -19,6 +15,8 @@ use std::{
     os::unix::fs::OpenOptionsExt as _,
     path::{Path, PathBuf},
 };
+use watchkeep_base::{atomic_file, redact::Secret, text_file};
+use watchkeep_bundle::{Bundle, PublicKey, SecretKey, beside};
 
 /// Flags of `bundle keygen`.
 #[derive(Debug, Args)]

@@ -8,15 +8,13 @@ use super::{
     },
     TrustFlags,
 };
-use crate::{
-    base::error_chain::ErrorChain,
-    bundle::{Bundle, BundleError, Item, beside},
-};
 use clap::Args;
 use std::{
     collections::BTreeMap,
     path::{Path, PathBuf},
 };
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_bundle::{Bundle, BundleError, Item, beside};
 
 /// Flags of `bundle verify`.
 #[derive(Debug, Args)]

@@ -12,8 +12,8 @@ use super::{
     exit::{Outcome, Stop},
     output::{self, Format},
 };
-use crate::bundle::{Item, PublicKey, Trust};
 use clap::{Args, Subcommand};
+use watchkeep_bundle::{Item, PublicKey, Trust};
 
 /// `watchkeep bundle …`
 #[derive(Debug, Args)]

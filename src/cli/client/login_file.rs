@@ -2,7 +2,6 @@
 //! user's configuration folder.
 
 use super::super::exit::Stop;
-use crate::base::atomic_file;
 use anyhow::{Context as _, anyhow};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -10,6 +9,7 @@ use std::{
     os::unix::fs::{DirBuilderExt as _, PermissionsExt as _},
     path::PathBuf,
 };
+use watchkeep_base::atomic_file;
 
 /// One sign-in.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,16 +5,10 @@
 
 mod login_file;
 
-pub(super) use crate::peer::pin::Pin;
 pub(super) use login_file::{Login, LoginFile};
+pub(super) use watchkeep_peer::pin::Pin;
 
 use super::{Common, exit::Stop};
-use crate::{
-    access::token,
-    base::{http_client, redact::Secret, text_file},
-    peer::ca,
-    web::{error::ProblemBody, socket},
-};
 use anyhow::{Context as _, anyhow};
 use reqwest::{Method, RequestBuilder, Response, StatusCode};
 use serde_json::Value;
@@ -22,6 +16,10 @@ use std::{
     path::{Path, PathBuf},
     time::Duration,
 };
+use watchkeep_access::token;
+use watchkeep_base::{http_client, redact::Secret, text_file};
+use watchkeep_peer::ca;
+use watchkeep_protocol::problem::ProblemBody;
 
 /// A node that does not take a connection within this time is passed over.
 const CONNECT: Duration = Duration::from_secs(3);
@@ -58,7 +56,7 @@ impl Client {
     pub(super) fn new(common: &Common) -> Result<Self, Stop> {
         let logins = LoginFile::read()?;
         if common.server.is_empty() {
-            let path = socket::path_for(&data_dir(common), own_uid());
+            let path = watchkeep_protocol::socket::path_for(&data_dir(common), own_uid());
             if path.exists() {
                 return Self::over_socket(path);
             }
@@ -86,7 +84,7 @@ impl Client {
 
     /// The node that runs with this data directory, if there is one.
     pub(super) fn of_node(data_dir: &Path) -> Option<Self> {
-        let path = socket::path_for(data_dir, own_uid());
+        let path = watchkeep_protocol::socket::path_for(data_dir, own_uid());
         path.exists().then(|| Self::over_socket(path).ok()).flatten()
     }
 

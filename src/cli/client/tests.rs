@@ -1,22 +1,7 @@
 //! The client against a real server: over the socket, over TLS, and away from nodes that are gone.
 
 use super::*;
-use crate::{
-    base::shutdown::Shutdown,
-    cli::output::Format,
-    peer::{
-        ca::{self, Authority, Role},
-        cert, tls,
-    },
-    store::testing::PATIENCE,
-    web::{
-        listener::{self, PublicTls, Terms},
-        tests::{
-            closed, service,
-            site::{Site, site},
-        },
-    },
-};
+use crate::output::Format;
 use axum::{Router, extract::Query, routing::get};
 use rustls::ServerConfig;
 use serde_json::json;
@@ -25,6 +10,18 @@ use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _},
     net::{TcpListener, TcpStream},
     sync::watch,
+};
+use watchkeep_api::testing::{service, site};
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_peer::{
+    ca::{self, Authority, Role},
+    cert, tls,
+};
+use watchkeep_store::testing::PATIENCE;
+use watchkeep_web::socket;
+use watchkeep_web::{
+    listener::{self, PublicTls, Terms},
+    testing::{closed, site::Site},
 };
 
 fn common(server: &[String], data_dir: Option<&Path>, token: Option<&str>) -> Common {
@@ -94,7 +91,7 @@ fn parts_of_paths_cannot_leave_their_place() {
 async fn on_a_node_the_socket_is_enough_and_makes_admin() {
     let site = site().await;
     let dir = tempfile::tempdir().unwrap();
-    let path = socket::path_for(dir.path(), own_uid());
+    let path = watchkeep_protocol::socket::path_for(dir.path(), own_uid());
     let shutdown = Shutdown::new();
     let listening = socket::bind(&path, own_uid()).unwrap();
     let serving = tokio::spawn(socket::serve(listening, site.router.clone(), shutdown.clone()));
@@ -118,7 +115,9 @@ async fn a_list_of_many_pages_is_read_as_a_whole() {
     };
     let router = Router::new().route("/api/v1/hosts", get(page));
     let dir = tempfile::tempdir().unwrap();
-    let listening = socket::bind(&socket::path_for(dir.path(), own_uid()), own_uid()).unwrap();
+    let listening =
+        socket::bind(&watchkeep_protocol::socket::path_for(dir.path(), own_uid()), own_uid())
+            .unwrap();
     let shutdown = Shutdown::new();
     let serving = tokio::spawn(socket::serve(listening, router, shutdown.clone()));
     let client = Client::of_node(dir.path()).unwrap();

@@ -7,15 +7,13 @@
 //! ```
 
 use super::{super::exit::Stop, targets::Target};
-use crate::{
-    base::{error_chain::ErrorChain, redact::Secret},
-    bundle::{Arch, embed, sum},
-    model::process::{RunOnce, RunOutput},
-    supervise,
-};
 use anyhow::Context as _;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, fs::File, io::Read as _, time::Duration};
+use watchkeep_base::{error_chain::ErrorChain, redact::Secret};
+use watchkeep_bundle::{Arch, embed, sum};
+use watchkeep_model::process::{RunOnce, RunOutput};
+use watchkeep_supervise as supervise;
 
 /// The program has some thirty megabytes.
 const PATIENCE: Duration = Duration::from_secs(600);
@@ -221,7 +219,7 @@ mod tests {
             cwd: "/".into(),
             binds: Vec::new(),
             run_as: None,
-            timeout: crate::base::eventually::PATIENCE,
+            timeout: watchkeep_base::eventually::PATIENCE,
             stdin: b"from outside".to_vec(),
         };
         supervise::run_once(run).await.unwrap()

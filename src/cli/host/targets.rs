@@ -1,9 +1,9 @@
 //! Machines to sign in to, as people write them.
 
 use super::super::exit::Stop;
-use crate::base::text_file;
 use anyhow::Context as _;
 use std::{collections::BTreeSet, fmt, path::Path};
+use watchkeep_base::text_file;
 
 /// One machine for ssh.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -59,7 +59,7 @@ fn parse(text: &str) -> Result<Target, Stop> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::atomic_file;
+    use watchkeep_base::atomic_file;
 
     #[test]
     fn machines_come_from_flags_and_lines_and_are_taken_once() {

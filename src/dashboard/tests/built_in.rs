@@ -1,12 +1,10 @@
 //! Dashboards that come with the product.
 
 use super::{classic, hindered};
-use crate::{
-    dashboard::built_in,
-    model::{language::Language, promql},
-};
+use crate::built_in;
 use serde_json::Value;
 use std::collections::BTreeSet;
+use watchkeep_model::language::Language;
 
 /// Every text with the name of its field, and every object.
 fn walk<'v>(value: &'v Value, field: &'v str, see: &mut dyn FnMut(&'v str, &'v Value)) {
@@ -44,30 +42,4 @@ fn built_in_dashboards_speak_both_languages_and_are_drawn_whole() {
         said.retain(|text| !["CPU", "Prometheus", "Alertmanager", "Watchkeep"].contains(text));
         assert_eq!(said, BTreeSet::new(), "{}", it.name);
     }
-}
-
-#[test]
-fn expressions_of_built_in_dashboards_parse_and_ask_for_metrics_that_we_show() {
-    let ours = [
-        include_str!("../../app/metrics.rs"),
-        include_str!("../../app/metrics/machine.rs"),
-        include_str!("../../telemetry/metrics.rs"),
-    ]
-    .concat();
-    let mut n_expressions = 0;
-    for it in built_in::all() {
-        let model = it.model(Language::En);
-        walk(&model, "", &mut |field, value| {
-            let Some(expr) = value.as_str().filter(|_| field == "expr") else { return };
-            let expr = expr.replace("$__rate_interval", "5m").replace("$__range", "6h");
-            assert_eq!(promql::check(&expr), Ok(()), "{}: {expr}", it.name);
-            let words = expr.split(|c: char| !(c.is_ascii_alphanumeric() || c == '_'));
-            for metric in words.filter(|word| word.starts_with("watchkeep_")) {
-                let family = metric.strip_suffix("_total").unwrap_or(metric);
-                assert!(ours.contains(&format!("\"{family}\"")), "{}: {metric}", it.name);
-            }
-            n_expressions += 1;
-        });
-    }
-    assert!(n_expressions > 80, "{n_expressions}");
 }

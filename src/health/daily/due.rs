@@ -1,7 +1,7 @@
 //! When a summary is due: once a day, at a time of the clocks of one zone. Pure.
 
-use crate::model::{UnixMs, spec::DailySummary};
 use jiff::{Timestamp, civil::Date};
+use watchkeep_model::{UnixMs, spec::DailySummary};
 
 /// A cluster that was down for longer leaves that day out.
 const LATEST_MS: u64 = 6 * 3_600_000;

@@ -1,14 +1,12 @@
 //! What was critical, by rule and project: for how long, and who took it. Pure.
 
-use crate::{
-    model::{UnixMs, label::Labels},
-    notify::care::{Deed, Done},
-    observe::rules::Firing,
-};
 use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
 };
+use watchkeep_model::{UnixMs, label::Labels};
+use watchkeep_notify::care::{Deed, Done};
+use watchkeep_observe::rules::Firing;
 
 /// A firing with who took it.
 pub(super) type Taken = (Firing, Option<String>);
@@ -81,7 +79,8 @@ fn label(labels: &Labels, name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{model::fingerprint::Fingerprint, notify::care::Person};
+    use watchkeep_model::fingerprint::Fingerprint;
+    use watchkeep_notify::care::Person;
 
     fn firing(alert: &str, instance: &str, from: u64, to: Option<u64>) -> Firing {
         let own = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());

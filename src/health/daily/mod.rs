@@ -14,25 +14,23 @@ mod incidents;
 mod words;
 
 use super::now;
-use crate::{
-    base::{error_chain::ErrorChain, shutdown::Shutdown},
-    model::{
-        Kind, PRODUCT, UnixMs,
-        label::Labels,
-        spec::{DailySummary, Settings},
-    },
-    notify::{
-        alert::Severity,
-        care,
-        push::{Push, PushError, Pushes},
-    },
-    observe::rules::AlertLog,
-    store::{Store, StoreError},
-};
 use due::{Due, due};
 use incidents::{Incident, Taken, incidents, taken_by};
 use jiff::civil::Date;
 use std::{sync::Arc, time::Duration};
+use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_channel::alert::Severity;
+use watchkeep_model::{
+    Kind, PRODUCT, UnixMs,
+    label::Labels,
+    spec::{DailySummary, Settings},
+};
+use watchkeep_notify::{
+    care,
+    push::{Push, PushError, Pushes},
+};
+use watchkeep_observe::rules::AlertLog;
+use watchkeep_store::{Store, StoreError};
 
 /// From one look at the clock to the next.
 const EVERY: Duration = Duration::from_secs(20);

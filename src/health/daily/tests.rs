@@ -1,17 +1,15 @@
 //! What leaders tell, one after the other.
 
 use super::*;
-use crate::{
-    model::{Name, NodeId, fingerprint::Fingerprint},
-    notify::{OverStore, book::Episode},
-    observe::rules::{State, track::Known},
-    store::{
-        command::{Change, Command, Space},
-        testing::{self, MemoryNetwork},
-    },
-};
 use serde_json::{Value, json};
 use std::{path::Path, sync::Arc};
+use watchkeep_model::{Name, NodeId, fingerprint::Fingerprint};
+use watchkeep_notify::{OverStore, book::Episode};
+use watchkeep_observe::rules::{State, track::Known};
+use watchkeep_store::{
+    command::{Change, Command, Space},
+    testing::{self, MemoryNetwork},
+};
 
 async fn write(store: &Store, changes: Vec<Change>) {
     let mut request = [0_u8; 16];

@@ -1,7 +1,7 @@
 //! The summary in words. Pure.
 
 use super::incidents::Incident;
-use crate::model::language::Language;
+use watchkeep_model::language::Language;
 
 /// So many rules are named.
 const MOST: usize = 20;

@@ -1,7 +1,7 @@
 //! Answers of a pair, written as Prometheus does.
 
 use super::*;
-use crate::health::read::{
+use crate::read::{
     protobuf::put_number,
     spans::tests::{BEGIN, END, INTERVAL, scraping, spans},
 };

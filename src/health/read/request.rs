@@ -94,7 +94,7 @@ pub(super) mod tests {
     use super::*;
 
     /// One for all series from `start` on, which takes both kinds of answers.
-    pub(in crate::health::read) fn question(start: u64) -> Vec<u8> {
+    pub(in crate::read) fn question(start: u64) -> Vec<u8> {
         let mut query = Vec::new();
         put_number(&mut query, TIMES[0], start);
         let mut message = Vec::new();

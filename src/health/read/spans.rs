@@ -5,16 +5,14 @@
 //! from then on: both have that moment, since each point is judged by what lies further back than that.
 
 use crate::{
-    health::{
-        now,
-        replica::unbroken::{
-            at_ms, interval_ms, not_before_formation, scraped, scrapes, seconds, turns,
-        },
+    now,
+    replica::unbroken::{
+        at_ms, interval_ms, not_before_formation, scraped, scrapes, seconds, turns,
     },
-    model::cluster::DeclaredState,
-    observe::prometheus::{Prometheus, Question, Replica},
 };
 use futures_util::future::join_all;
+use watchkeep_model::cluster::DeclaredState;
+use watchkeep_observe::prometheus::{Prometheus, Question, Replica};
 
 /// A long time is looked at in so many parts: a gap that is shorter than one hardly shows there.
 const PARTS: u64 = 1_000;
@@ -90,10 +88,10 @@ pub(super) mod tests {
     use super::*;
     use std::{collections::BTreeMap, time::Duration};
 
-    pub(in crate::health::read) const INTERVAL: u64 = 15_000;
+    pub(in crate::read) const INTERVAL: u64 = 15_000;
 
     /// Whose turn it is by what two replicas have scraped, at these moments.
-    pub(in crate::health::read) fn spans(scraped: [&[u64]; 2], times: [u64; 2]) -> Vec<Span> {
+    pub(in crate::read) fn spans(scraped: [&[u64]; 2], times: [u64; 2]) -> Vec<Span> {
         let look = Look::at(times, INTERVAL, times[1]);
         let [first, last] = look.points;
         let step = usize::try_from(look.step_ms).unwrap();
@@ -113,13 +111,13 @@ pub(super) mod tests {
     }
 
     /// Moments of an hour and some minutes before it, but for the times at which the replica was down.
-    pub(in crate::health::read) fn scraping(begin: u64, down: &[[u64; 2]]) -> Vec<u64> {
+    pub(in crate::read) fn scraping(begin: u64, down: &[[u64; 2]]) -> Vec<u64> {
         let moments = (0..=280).map(|n| begin + n * INTERVAL - 40 * INTERVAL);
         moments.filter(|at| !down.iter().any(|[from, to]| (from..=to).contains(&at))).collect()
     }
 
-    pub(in crate::health::read) const BEGIN: u64 = 1_800_000_000_000;
-    pub(in crate::health::read) const END: u64 = BEGIN + 240 * INTERVAL;
+    pub(in crate::read) const BEGIN: u64 = 1_800_000_000_000;
+    pub(in crate::read) const END: u64 = BEGIN + 240 * INTERVAL;
 
     #[test]
     fn who_was_down_is_not_heard_of_that_time_and_the_nearest_is_heard_else() {

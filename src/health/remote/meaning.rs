@@ -3,7 +3,7 @@
 
 /// The other side of one request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Meaning {
+pub enum Meaning {
     /// It takes series.
     Good,
     /// User, password or token is wrong, or may not write.
@@ -35,7 +35,7 @@ const STATUS: &str = "HTTP status ";
 
 impl Meaning {
     /// Of the status of an answer.
-    pub(crate) const fn of_status(status: u16) -> Self {
+    pub const fn of_status(status: u16) -> Self {
         match status {
             200..=299 => Self::Good,
             300..=399 => Self::Redirect,
@@ -48,7 +48,7 @@ impl Meaning {
     }
 
     /// Of what Prometheus or a TLS library says.
-    pub(crate) fn of_words(words: &str) -> Self {
+    pub fn of_words(words: &str) -> Self {
         let status = words.split_once(STATUS).and_then(|(_, rest)| rest.get(..3)?.parse().ok());
         if let Some(status) = status {
             return Self::of_status(status);
@@ -67,7 +67,7 @@ impl Meaning {
     }
 
     /// For programs.
-    pub(crate) const fn as_str(self) -> &'static str {
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Good => "good",
             Self::Login => "login",
@@ -85,7 +85,7 @@ impl Meaning {
     }
 
     /// For people, with what becomes of samples meanwhile.
-    pub(crate) const fn words(self) -> &'static str {
+    pub const fn words(self) -> &'static str {
         match self {
             Self::Good => "it takes series",
             Self::Login => {

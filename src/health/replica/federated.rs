@@ -5,23 +5,21 @@
 //! worked out here. A total without one of the shards would look whole, so there is none then.
 
 use super::{super::replicas::Replicas, Unanswered, get, query, sharded};
-use crate::{
-    model::{
-        NodeId,
-        cluster::DeclaredState,
-        promql,
-        shard::{Shard, Spread},
-    },
-    observe::prometheus::form,
-    render::{Placement, REGION_TOTALS},
-    scope::params,
-};
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use http::{HeaderValue, Request, Response, StatusCode, header::CONTENT_TYPE};
 use promql_parser::parser::{Expr, VectorSelector};
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use watchkeep_model::{
+    NodeId,
+    cluster::DeclaredState,
+    promql,
+    shard::{Shard, Spread},
+};
+use watchkeep_observe::prometheus::form;
+use watchkeep_render::{Placement, REGION_TOTALS};
+use watchkeep_scope::params;
 
 pub(super) const PATH: &str = "/federate";
 /// Selectors that are asked for at the same time: an address has room for thousands of them.
@@ -195,7 +193,7 @@ fn escaped(value: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::tests::fixture::two_shards;
+    use watchkeep_model::fixture::two_shards;
 
     fn labels(pairs: &[(&str, &str)]) -> Labels {
         pairs.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect()

@@ -103,7 +103,7 @@ fn targets(parts: Vec<Value>) -> Value {
     }
     // What moves to another shard is in the list of that one.
     let stays =
-        |target: &Value| !target["scrapePool"].as_str().is_some_and(crate::render::is_moving);
+        |target: &Value| !target["scrapePool"].as_str().is_some_and(watchkeep_render::is_moving);
     let active = parts
         .iter()
         .map(|part| -> Value { list(part, "activeTargets").into_iter().filter(stays).collect() });

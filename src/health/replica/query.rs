@@ -6,14 +6,12 @@
 //! `missing`.
 
 use super::{super::replicas::Replicas, copy, ready};
-use crate::{
-    model::{NodeId, cluster::DeclaredState, shard::Shard},
-    render::thanos,
-};
 use bytes::Bytes;
 use http::{Request, Response};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
+use watchkeep_model::{NodeId, cluster::DeclaredState, shard::Shard};
+use watchkeep_render::thanos;
 
 /// What begins the last part of an answer, after its data.
 const WARNINGS: &[u8] = br#","warnings":["#;

@@ -5,17 +5,15 @@
 //! neither answers nobody does, since the answer of one shard would look whole.
 
 use super::{super::replicas::Replicas, Unanswered, joined, one, query::in_words};
-use crate::{
-    model::{
-        NodeId,
-        cluster::DeclaredState,
-        shard::{Shard, Spread},
-    },
-    render::{Placement, entry},
-};
 use bytes::Bytes;
 use futures_util::future::join_all;
 use http::{Request, Response, StatusCode};
+use watchkeep_model::{
+    NodeId,
+    cluster::DeclaredState,
+    shard::{Shard, Spread},
+};
+use watchkeep_render::{Placement, entry};
 
 /// # Errors
 /// No shard answers, or nobody who sees all of them.

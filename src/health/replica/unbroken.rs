@@ -7,13 +7,7 @@
 //! sum over the targets that one has scraped so far would be too low. Where neither has the data, the gap is
 //! shown.
 
-use crate::{
-    health::now,
-    model::{Kind, NodeId, UnixMs, cluster::DeclaredState, promql::reach, spec::Settings},
-    observe::prometheus::{Prometheus, Question, Replica},
-    render::{OWN_JOB, routing::duration_ms},
-    scope::params,
-};
+use crate::now;
 use bytes::Bytes;
 use futures_util::future::join_all;
 use http::{Method, Request, Response, header::CONTENT_TYPE};
@@ -22,6 +16,12 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
+use watchkeep_model::{
+    Kind, NodeId, UnixMs, cluster::DeclaredState, promql::reach, spec::Settings,
+};
+use watchkeep_observe::prometheus::{Prometheus, Question, Replica};
+use watchkeep_render::{OWN_JOB, routing::duration_ms};
+use watchkeep_scope::params;
 
 const PATH: &str = "/api/v1/query_range";
 const OF_ONE_MOMENT: &str = "/api/v1/query";
@@ -169,19 +169,14 @@ impl Asked {
 }
 
 /// How long it is from one scrape to the next.
-pub(in crate::health) fn interval_ms(state: &DeclaredState) -> u64 {
+pub(crate) fn interval_ms(state: &DeclaredState) -> u64 {
     let settings = state.get(Kind::Settings, "default").and_then(|it| it.spec_as().ok());
     let settings: Settings = settings.unwrap_or_default();
     duration_ms(&settings.prometheus.scrape_interval).unwrap_or(15_000)
 }
 
 /// How often a replica has scraped the cluster's own programs in the last `counted_ms`, every `step_ms`.
-pub(in crate::health) fn scrapes(
-    counted_ms: u64,
-    start_ms: u64,
-    end: &str,
-    step_ms: u64,
-) -> Question {
+pub(crate) fn scrapes(counted_ms: u64, start_ms: u64, end: &str, step_ms: u64) -> Question {
     let query = format!("max(count_over_time(up{{job=\"{OWN_JOB}\"}}[{counted_ms}ms]))");
     let (start, step) = (seconds(start_ms), format!("{step_ms}ms"));
     let fields = [("query", &*query), ("start", &*start), ("end", end), ("step", &*step)];
@@ -190,12 +185,12 @@ pub(in crate::health) fn scrapes(
 
 /// A moment, or if that is later the one at which the cluster was formed: nobody scraped before. Not the one at which
 /// its first Prometheus are expected to be ready: one that is restarted until then would seem to have no gap.
-pub(in crate::health) fn not_before_formation(state: &DeclaredState, at_ms: u64) -> u64 {
+pub(crate) fn not_before_formation(state: &DeclaredState, at_ms: u64) -> u64 {
     at_ms.max(state.meta.formed.0)
 }
 
 /// An instant as Prometheus reads it.
-pub(in crate::health) fn seconds(at_ms: u64) -> String {
+pub(crate) fn seconds(at_ms: u64) -> String {
     format!("{}.{:03}", at_ms / 1_000, at_ms % 1_000)
 }
 
@@ -221,13 +216,13 @@ fn at(point: &Value) -> At {
 }
 
 /// The same in milliseconds.
-pub(in crate::health) fn at_ms(at: At) -> u64 {
+pub(crate) fn at_ms(at: At) -> u64 {
     let since = Duration::try_from_secs_f64(f64::from_bits(at)).unwrap_or_default();
     u64::try_from(since.saturating_add(Duration::from_micros(500)).as_millis()).unwrap_or(u64::MAX)
 }
 
 /// What a replica says to [`scrapes`]; nothing where it does not answer in time.
-pub(in crate::health) async fn scraped(
+pub(crate) async fn scraped(
     prometheus: &dyn Prometheus,
     replica: Replica,
     question: &Question,
@@ -242,7 +237,7 @@ pub(in crate::health) async fn scraped(
 /// Whose turn it is: of those whose last gap is longest ago, or more than `enough` points, whoever stays so for
 /// longest; it keeps the word until then. `scraped` is what each has counted at each point, and a gap is where
 /// another one has counted more.
-pub(in crate::health) fn turns(scraped: &[BTreeMap<At, f64>], enough: u64) -> Turns {
+pub(crate) fn turns(scraped: &[BTreeMap<At, f64>], enough: u64) -> Turns {
     let times: BTreeSet<At> = scraped.iter().flat_map(BTreeMap::keys).copied().collect();
     let most = |at: &At| scraped.iter().filter_map(|it| it.get(at)).copied().fold(0.0, f64::max);
     let since_gap = |counts: &BTreeMap<At, f64>| -> Vec<u64> {

@@ -1,7 +1,8 @@
 //! Two replicas that were down at times.
 
 use super::*;
-use crate::{observe::prometheus::testing::Scripted, render::tests::fixture};
+use watchkeep_model::fixture;
+use watchkeep_observe::prometheus::testing::Scripted;
 
 const START: u64 = 1_800_000_000;
 const STEP: u64 = 60;

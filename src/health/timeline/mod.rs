@@ -2,46 +2,44 @@
 
 mod states;
 
-use crate::{
-    model::{UnixMs, label::Labels},
-    notify::{
-        book::Episode,
-        care::{Deed, Done},
-        delivery::Outcome,
-        receipt::{Receipt, State},
-    },
-    observe::rules::Transition,
-    silence::wanted::{Phase, Wanted, all_hold, prepare},
-};
 use states::Firing;
+use watchkeep_channel::outcome::Outcome;
+use watchkeep_model::{UnixMs, label::Labels};
+use watchkeep_notify::{
+    book::Episode,
+    care::{Deed, Done},
+    receipt::{Receipt, State},
+};
+use watchkeep_observe::rules::Transition;
+use watchkeep_silence::wanted::{Phase, Wanted, all_hold, prepare};
 
 /// One thing that happened to an alert.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Entry<'a> {
+pub struct Entry<'a> {
     /// When.
-    pub(crate) at: UnixMs,
+    pub at: UnixMs,
     /// `pending`, `firing`, `received`, `queued`, `sent`, `delivered`, `failed`, `silenced`,
     /// `resolved`; `inactive` where it was pending and cleared before it fired. What people did:
     /// `acknowledged`, `assigned`, `commented`, `released`.
-    pub(crate) what: &'static str,
+    pub what: &'static str,
     /// Who did it, where people did.
-    pub(crate) by: Option<&'a str>,
+    pub by: Option<&'a str>,
     /// Who was to be notified.
-    pub(crate) receiver: Option<&'a str>,
+    pub receiver: Option<&'a str>,
     /// Over what.
-    pub(crate) channel: Option<&'a str>,
+    pub channel: Option<&'a str>,
     /// To whom, where a channel has several: an address. Who was given the alert. May be empty.
-    pub(crate) to: &'a str,
+    pub to: &'a str,
     /// Which attempt this was, from 1; only of `sent`.
-    pub(crate) attempt: Option<u32>,
+    pub attempt: Option<u32>,
     /// What came of `delivered`: `delivered`, `accepted` (queued by the other side), `merged`
     /// (another message said it).
-    pub(crate) end: Option<&'static str>,
+    pub end: Option<&'static str>,
     /// What else there is to say: the answer to an attempt, the reason of a failure, the value with
     /// which it was pending or fired, a comment. May be empty.
-    pub(crate) text: String,
+    pub text: String,
     /// The answer that `text` repeats.
-    pub(crate) answer: Option<&'a Outcome>,
+    pub answer: Option<&'a Outcome>,
 }
 
 impl Entry<'_> {
@@ -69,23 +67,23 @@ impl Entry<'_> {
 }
 
 /// What is known of an alert.
-pub(crate) struct Known<'a> {
+pub struct Known<'a> {
     /// Its own.
-    pub(crate) labels: &'a Labels,
+    pub labels: &'a Labels,
     /// What the notifier was told of.
-    pub(crate) episodes: &'a [Episode],
+    pub episodes: &'a [Episode],
     /// What became of its notifications.
-    pub(crate) receipts: &'a [Receipt],
+    pub receipts: &'a [Receipt],
     /// Its changes of state in Prometheus, oldest first; the oldest may be missing.
-    pub(crate) states: &'a [Transition],
+    pub states: &'a [Transition],
     /// All there are, of any alerts.
-    pub(crate) silences: &'a [Wanted],
+    pub silences: &'a [Wanted],
     /// What people did about it.
-    pub(crate) done: &'a [Done],
+    pub done: &'a [Done],
 }
 
 /// Everything known of an alert, oldest first.
-pub(crate) fn timeline<'a>(known: &Known<'a>, now: UnixMs) -> Vec<Entry<'a>> {
+pub fn timeline<'a>(known: &Known<'a>, now: UnixMs) -> Vec<Entry<'a>> {
     let mut entries = Vec::new();
     let firings = states::of_states(known.episodes, known.states, &mut entries);
     for episode in known.episodes {

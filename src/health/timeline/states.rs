@@ -8,11 +8,9 @@
 //! ```
 
 use super::Entry;
-use crate::{
-    model::UnixMs,
-    notify::book::Episode,
-    observe::rules::{State, Transition},
-};
+use watchkeep_model::UnixMs;
+use watchkeep_notify::book::Episode;
+use watchkeep_observe::rules::{State, Transition};
 
 /// From when to when an alert fired.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,11 +1,9 @@
 //! One story out of what Prometheus, Alertmanager and the notifier say.
 
 use super::*;
-use crate::{
-    model::{fingerprint::Fingerprint, spec::SilenceMatcher},
-    observe::rules,
-};
 use serde_json::{Value, json};
+use watchkeep_model::{fingerprint::Fingerprint, spec::SilenceMatcher};
+use watchkeep_observe::rules;
 
 fn at(minute: u64) -> UnixMs {
     UnixMs(1_800_000_000_000 + minute * 60_000)

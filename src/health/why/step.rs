@@ -1,10 +1,10 @@
 //! The stages that an alert comes by, in words.
 
-use crate::model::UnixMs;
+use watchkeep_model::UnixMs;
 
 /// Whether an alert got past a stage.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Verdict {
+pub enum Verdict {
     /// It did.
     Passed,
     /// This is why nobody, or not everybody, was notified.
@@ -15,16 +15,16 @@ pub(crate) enum Verdict {
 
 /// One stage.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Step {
+pub struct Step {
     /// Which sentence says it; see [`Step::words`].
-    pub(crate) what: &'static str,
-    pub(crate) verdict: Verdict,
+    pub what: &'static str,
+    pub verdict: Verdict,
     /// Since when, where that is known.
-    pub(crate) at: Option<UnixMs>,
+    pub at: Option<UnixMs>,
     /// Whom or what it is about; may be empty.
-    pub(crate) name: String,
+    pub name: String,
     /// What else there is to say; may be empty.
-    pub(crate) more: String,
+    pub more: String,
 }
 
 impl Step {
@@ -41,7 +41,7 @@ impl Step {
     }
 
     /// In English; the portal has its own.
-    pub(crate) fn words(&self) -> String {
+    pub fn words(&self) -> String {
         let Self { name, more, .. } = self;
         let since = self.at.map(|at| format!(" since {at}")).unwrap_or_default();
         match self.what {

@@ -1,6 +1,6 @@
 //! Which hosts an exporter runs on.
 
-use crate::model::{
+use crate::{
     Resource,
     label::Labels,
     matcher::{self, Matcher, Test},

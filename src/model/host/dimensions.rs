@@ -1,6 +1,6 @@
 //! Whose a host is: those of its labels that are dimensions. All that runs there has them, too.
 
-use crate::model::{
+use crate::{
     Resource,
     cluster::DeclaredState,
     label::{DIMENSIONS, Labels},

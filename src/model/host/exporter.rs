@@ -1,7 +1,7 @@
 //! What a host says of one exporter that was declared for it.
 
 use super::{TEXT_MAX, WORDS_MAX, cut};
-use crate::model::UnixMs;
+use crate::UnixMs;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -108,7 +108,7 @@ impl Report {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::host::{Disk, ExporterReport, Listening};
+    use crate::host::{Disk, ExporterReport, Listening};
 
     fn disk(mount: &str, free_mb: u64) -> Disk {
         Disk {

@@ -5,10 +5,10 @@
 //! when it says something else than before, so that hosts on which nothing happens write nothing.
 
 mod choice;
-mod dimensions;
+pub mod dimensions;
 mod exporter;
 mod fit;
-mod wrong;
+pub mod wrong;
 
 pub use choice::Choice;
 pub use dimensions::dimensions;

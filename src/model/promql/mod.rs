@@ -8,7 +8,7 @@
 mod durations;
 mod experimental;
 mod print;
-mod reach;
+pub mod reach;
 mod spelling;
 #[cfg(test)]
 mod tests;

@@ -215,7 +215,7 @@ fn labels(names: &Labels) -> String {
 }
 
 fn label(name: &str) -> String {
-    if crate::model::label::is_label_name(name) { name.to_owned() } else { quoted(name) }
+    if crate::label::is_label_name(name) { name.to_owned() } else { quoted(name) }
 }
 
 fn quoted(text: &str) -> String {

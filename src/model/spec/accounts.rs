@@ -1,6 +1,6 @@
 //! Accounts and tokens.
 
-use crate::model::{Kind, Name, UnixMs};
+use crate::{Kind, Name, UnixMs};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

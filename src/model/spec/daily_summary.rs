@@ -1,6 +1,6 @@
 //! What is told once a day.
 
-use crate::model::{language::Language, wall_clock};
+use crate::{language::Language, wall_clock};
 use jiff::{civil::Time, tz::TimeZone};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! Exporters that run on hosts.
 
-use crate::model::label::Labels;
+use crate::label::Labels;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! Who is told of what, when, and what is held back.
 
 use super::yes;
-use crate::model::Kind;
+use crate::Kind;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};

@@ -1,6 +1,6 @@
 //! Rules and their tests.
 
-use crate::model::label::Labels;
+use crate::label::Labels;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};

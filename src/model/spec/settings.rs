@@ -1,7 +1,7 @@
 //! The settings of the cluster.
 
 use super::{DailySummary, SignInSettings, StorageSettings};
-use crate::model::language::Language;
+use crate::language::Language;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

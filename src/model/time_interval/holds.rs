@@ -1,7 +1,7 @@
 //! Does an interval hold at an instant?
 
 use super::{Interval, Range};
-use crate::model::UnixMs;
+use crate::UnixMs;
 use jiff::{Timestamp, Zoned};
 
 impl Interval {

@@ -5,7 +5,7 @@
 //! 13 never hold, `Local` is another zone on each node.
 
 mod holds;
-mod read;
+pub mod read;
 
 use super::spec;
 use jiff::tz::TimeZone;

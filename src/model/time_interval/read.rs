@@ -1,7 +1,7 @@
 //! Reads an interval as Alertmanager does.
 
 use super::{Interval, Range, Wrong};
-use crate::model::wall_clock;
+use crate::wall_clock;
 use jiff::tz::TimeZone;
 use serde_json::{Map, Value};
 

@@ -1,7 +1,7 @@
 //! Intervals against the calendar, as Alertmanager holds them.
 
 use super::*;
-use crate::model::UnixMs;
+use crate::UnixMs;
 use serde_json::{Value, json};
 
 fn intervals(value: Value) -> Result<Vec<Interval>, Vec<Wrong>> {

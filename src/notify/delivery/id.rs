@@ -1,10 +1,10 @@
 //! What a delivery is called: the same on every attempt, and in order of time.
 
-use crate::model::UnixMs;
 use bytes::Bytes;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 use sha2::{Digest as _, Sha256};
 use std::{fmt, str::FromStr};
+use watchkeep_model::UnixMs;
 
 /// Ordered by time: 48 bits of milliseconds, then 80 random ones. 32 hex digits in text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

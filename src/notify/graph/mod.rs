@@ -7,18 +7,6 @@
 mod subject;
 mod unit;
 
-pub(super) use subject::expression;
-
-use super::{
-    message::Message,
-    pace::{Pace, Sent},
-};
-use crate::{
-    base::clock::now_unix_ms,
-    model::{UnixMs, cluster::DeclaredState},
-    observe::prometheus::Prometheus,
-    picture::{Chart, Zone, draw},
-};
 use bytes::Bytes;
 use std::{
     collections::BTreeMap,
@@ -27,6 +15,14 @@ use std::{
 };
 use subject::Subject;
 use tokio::{sync::OnceCell, time::Instant};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{
+    message::Message,
+    pace::{Pace, Sent},
+};
+use watchkeep_model::{UnixMs, cluster::DeclaredState};
+use watchkeep_observe::prometheus::Prometheus;
+use watchkeep_picture::{Chart, Zone, draw};
 
 /// A message waits so long for its picture.
 pub(super) const DEADLINE: Duration = Duration::from_secs(1);

@@ -2,22 +2,24 @@
 //! alerts are about. Pure but for asking Prometheus.
 
 use super::unit::unit;
-use crate::{
-    model::{Kind, UnixMs, cluster::DeclaredState, label::Labels, promql},
-    notify::{
-        alert::Severity,
-        message::{Data, Shown},
-    },
-    observe::{
-        past::{self, Past, Span},
-        preview::{Op, Threshold, split},
-        prometheus::Prometheus,
-    },
-    picture::{Chart, MOST, Series},
-    scope::{Owner, Projects, projects::LABEL, promql::confine},
-};
-use reqwest::Url;
 use std::time::Duration;
+use watchkeep_channel::{
+    alert::Severity,
+    message::{Data, Shown, expression},
+};
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    label::Labels,
+    promql,
+    threshold::{Op, Threshold, split},
+};
+use watchkeep_observe::{
+    past::{self, Past, Span},
+    prometheus::Prometheus,
+};
+use watchkeep_picture::{Chart, MOST, Series};
+use watchkeep_scope::{Owner, Projects, projects::LABEL, promql::confine};
 
 /// So far back it looks.
 const SPAN_S: u64 = 3_600;
@@ -38,13 +40,6 @@ pub(super) struct Subject {
     alerts: Vec<Labels>,
     /// When the first of them did.
     fired: UnixMs,
-}
-
-/// The expression in the link that Prometheus gives every alert (`…/graph?g0.expr=…`).
-pub(in crate::notify) fn expression(generator_url: &str) -> Option<String> {
-    let url = Url::parse(generator_url).ok()?;
-    let (_, expression) = url.query_pairs().find(|(name, _)| name == "g0.expr")?;
-    Some(expression.into_owned())
 }
 
 /// Of the worst alert that has one, which is said by its place.
@@ -157,11 +152,9 @@ const fn seconds(seconds: u64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::notify::testing::{
-        Declared,
-        messages::{alert, message, pushed},
-    };
     use serde_json::json;
+    use watchkeep_channel::testing::messages::{alert, message, pushed};
+    use watchkeep_model::fixture::Declared;
 
     const FULL: &str = "http://node/prometheus/graph?g0.expr=disk_used_ratio+%3E+0.9&g0.tab=1";
 

@@ -1,17 +1,13 @@
 //! Pictures against a Prometheus that answers, refuses or hangs.
 
 use super::*;
-use crate::{
-    notify::testing::{
-        Declared,
-        messages::{alert, message},
-    },
-    observe::prometheus::{Question, Replica, testing::Scripted},
-    picture::testing::read,
-};
 use futures_util::future::{BoxFuture, join_all};
 use serde_json::json;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use watchkeep_channel::testing::messages::{alert, message};
+use watchkeep_model::fixture::Declared;
+use watchkeep_observe::prometheus::{Question, Replica, testing::Scripted};
+use watchkeep_picture::testing::read;
 
 const UTC: Zone = Zone { ahead_min: 0 };
 const CHINA: Zone = Zone { ahead_min: 480 };
@@ -81,7 +77,7 @@ struct Hangs(AtomicUsize);
 impl Prometheus for Hangs {
     fn replicas(&self) -> Vec<Replica> {
         let replica = |n| Replica {
-            node: crate::model::NodeId(n),
+            node: watchkeep_model::NodeId(n),
             component: "prometheus",
             ready_since: Some(UnixMs(0)),
         };

@@ -1,8 +1,9 @@
 //! What the values of an expression are, by Prometheus' rules for names of metrics: as on the portal's
 //! graphs.
 
-use crate::{model::promql, picture::Unit};
 use promql_parser::parser::Expr;
+use watchkeep_model::promql;
+use watchkeep_picture::Unit;
 
 /// Of an expression that is one metric, perhaps put together or as a rate.
 pub(super) fn unit(expression: &str) -> Unit {

@@ -6,22 +6,20 @@
 
 use super::{PATIENCE as ANSWER, Watch, ends, tell::Notice, trouble::Trouble};
 use crate::{
-    base::clock::now_unix_ms,
-    model::{
-        Kind, NodeId, UnixMs,
-        cluster::DeclaredState,
-        rpc::CallError,
-        spec::{Rule, RuleGroup},
-    },
-    notify::{
-        recipients,
-        way_out::{self, Reach},
-    },
-    render::{Placement, routing},
+    recipients,
+    way_out::{self, Reach},
 };
 use bytes::Bytes;
 use futures_util::future::join_all;
 use std::{collections::BTreeSet, time::Duration};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{
+    Kind, NodeId, UnixMs,
+    cluster::DeclaredState,
+    rpc::CallError,
+    spec::{Rule, RuleGroup},
+};
+use watchkeep_render::{Placement, routing};
 
 /// Without quorum for so long is no change of leaders and no restart.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -126,8 +124,8 @@ fn is_told_by_rule(state: &DeclaredState, me: NodeId) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::notify::testing::Declared;
     use serde_json::json;
+    use watchkeep_model::fixture::Declared;
 
     #[test]
     fn the_rule_tells_where_it_runs_and_leads_to_somebody() {

@@ -1,11 +1,6 @@
 //! What of the heartbeats has come in on this node: whether its Alertmanager speaks, and of which
 //! Prometheus it says anything new. Counted by our own clock; those of others may be wrong.
 
-use crate::model::{
-    heartbeat::{AT, SOURCE},
-    label::Labels,
-    observed::{ProcessState, ProcessStatus},
-};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -16,6 +11,11 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::sync::watch;
+use watchkeep_model::{
+    heartbeat::{AT, SOURCE},
+    label::Labels,
+    observed::{ProcessState, ProcessStatus},
+};
 
 /// The programs of this node by name, as they are supervised.
 pub type Programs = watch::Receiver<BTreeMap<String, ProcessStatus>>;
@@ -218,7 +218,7 @@ mod tests {
             state,
             pid: None,
             restarts: 0,
-            since: crate::model::UnixMs(0),
+            since: watchkeep_model::UnixMs(0),
             adopted: false,
             error: None,
             failing: None,

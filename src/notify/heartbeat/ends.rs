@@ -2,22 +2,17 @@
 //! sent, so a service that is out of reach is known before an alert has to go there.
 
 use super::{judge::Verdict, trouble::Trouble};
-use crate::{
-    model::{
-        Kind,
-        cluster::DeclaredState,
-        spec::{Channel, Receiver},
-    },
-    notify::{
-        channel::SecretValue,
-        outgoing::{Guard, Lookup},
-        way_out::{self, Reach},
-    },
-};
+use crate::way_out::{self, Reach};
 use futures_util::future::join_all;
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::{Duration, Instant},
+};
+use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    spec::{Channel, Receiver},
 };
 
 /// Out of reach for so long is no hiccup.
@@ -135,9 +130,10 @@ impl Failing {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{base::redact::Secret, notify::testing::Declared};
     use serde_json::json;
     use std::sync::Arc;
+    use watchkeep_base::redact::Secret;
+    use watchkeep_model::fixture::Declared;
 
     fn looked(reaches: &[(&str, Reach)]) -> Looked {
         let one = |(host, reach): &(&str, Reach)| {

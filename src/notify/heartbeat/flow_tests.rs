@@ -2,16 +2,14 @@
 
 use super::{arrivals::Arrivals, kept::Kept, tell::Notice, trouble::Trouble, *};
 use crate::{
-    demo::inbox::Inbox,
-    model::{Kind, UnixMs, heartbeat::ALERT},
-    notify::{
-        flow_tests::{declared, within},
-        receipt::{Filter, Receipts, State},
-        testing::{Memory, Shared},
-    },
-    store::command::Space,
+    flow_tests::{declared, within},
+    receipt::{Filter, Receipts, State},
+    testing::{Memory, Shared},
 };
 use serde_json::{Value, json};
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::{Kind, UnixMs, heartbeat::ALERT};
+use watchkeep_store::command::Space;
 
 fn no_names() -> Lookup {
     Arc::new(|_| Box::pin(async { Err("no names here".to_owned()) }))

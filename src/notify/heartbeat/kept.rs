@@ -9,19 +9,17 @@
 
 use super::{judge::Verdict, trouble::Trouble};
 use crate::{
-    model::{Revision, UnixMs},
-    notify::{
-        book::{decode, encode},
-        cluster::Rows,
-    },
-    store::{
-        StoreError,
-        command::{Change, Precondition, Space},
-    },
+    book::{decode, encode},
+    cluster::Rows,
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// Among the leases, where a binary that does not know it leaves it alone.
 const KEY: &[u8] = b"notify/heartbeat";

@@ -3,19 +3,15 @@
 
 use super::{judge::Verdict, trouble::Trouble};
 use crate::{
-    model::{Kind, UnixMs, cluster::DeclaredState, spec::Channel},
-    notify::{
-        alert::Severity,
-        book::{Episode, decode},
-        cause::Cause,
-        channel,
-        cluster::Rows,
-        delivery::{About, Delivery},
-        receipt::episodes,
-    },
-    store::{StoreError, command::Space},
+    book::{Episode, decode},
+    cluster::Rows,
+    delivery::Delivery,
+    receipt::episodes,
 };
 use std::collections::BTreeSet;
+use watchkeep_channel::{self as channel, alert::Severity, cause::Cause, message::About};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec::Channel};
+use watchkeep_store::{StoreError, command::Space};
 
 /// A critical alert waits no longer in silence.
 const PATIENCE_MS: u64 = 120_000;
@@ -93,19 +89,17 @@ fn title(state: &DeclaredState, name: &str) -> String {
 mod tests {
     use super::*;
     use crate::{
-        model::NodeId,
-        notify::{
-            book::encode,
-            cluster::Cluster as _,
-            delivery::{Class, Outcome},
-            flow_tests::declared,
-            heartbeat::kept::{Kept, News},
-            testing::decisions::{Decisions, at},
-        },
-        store::command::Change,
+        book::encode,
+        cluster::Cluster as _,
+        flow_tests::declared,
+        heartbeat::kept::{Kept, News},
+        testing::decisions::{Decisions, at},
     };
     use serde_json::json;
     use std::time::Duration;
+    use watchkeep_channel::outcome::{Class, Outcome};
+    use watchkeep_model::NodeId;
+    use watchkeep_store::command::Change;
 
     fn hook(name: &str) -> Trouble {
         Trouble::Late { channel: name.to_owned(), title: name.to_owned() }

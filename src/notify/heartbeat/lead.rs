@@ -11,24 +11,22 @@ use super::{
     tell::Notice,
     trouble::Trouble,
 };
-use crate::{
-    base::clock::now_unix_ms,
-    model::{
-        Kind, NodeId, Revision, UnixMs,
-        cluster::DeclaredState,
-        heartbeat::{ALERT, SOURCE},
-        label::Labels,
-    },
-    notify::book::encode,
-    observe::prometheus::Question,
-    render::{Placement, routing},
-    store::{StoreError, WriteError},
-};
+use crate::book::encode;
 use futures_util::future::join_all;
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::{Duration, Instant},
 };
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{
+    Kind, NodeId, Revision, UnixMs,
+    cluster::DeclaredState,
+    heartbeat::{ALERT, SOURCE},
+    label::Labels,
+};
+use watchkeep_observe::prometheus::Question;
+use watchkeep_render::{Placement, routing};
+use watchkeep_store::{StoreError, WriteError};
 
 /// For a write.
 const DEADLINE: Duration = Duration::from_secs(5);

@@ -35,21 +35,7 @@ mod trouble;
 pub use arrivals::Programs;
 pub use reserve::{Lacking, lacking};
 
-use super::{
-    book::encode,
-    channel::{Channels, SecretValue},
-    cluster::Cluster,
-    metrics::Metrics,
-    outgoing::Lookup,
-};
-use crate::{
-    base::shutdown::Shutdown,
-    model::{
-        NodeId,
-        rpc::{Refusal, Service},
-    },
-    observe::prometheus::Prometheus,
-};
+use super::{book::encode, cluster::Cluster, metrics::Metrics};
 use arrivals::Arrivals;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -59,6 +45,14 @@ use std::{
     time::{Duration, Instant},
 };
 use tell::{Errand, Teller};
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_channel::Channels;
+use watchkeep_egress::outgoing::{Lookup, SecretValue};
+use watchkeep_model::{
+    NodeId,
+    rpc::{Refusal, Service},
+};
+use watchkeep_observe::prometheus::Prometheus;
 
 /// Method of the calls between nodes; an older binary refuses it, and has heard nothing then.
 pub(super) const METHOD: &str = "notify/heartbeat";

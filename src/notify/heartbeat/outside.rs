@@ -2,19 +2,15 @@
 //! the whole site is gone. Nobody is called who was not named in the settings.
 
 use super::Watch;
-use crate::{
-    model::{
-        Kind,
-        cluster::DeclaredState,
-        spec::{HeartbeatMethod, HeartbeatSettings, Settings},
-    },
-    notify::{
-        channel::{self, Means},
-        outgoing::Guard,
-    },
-    scope::owner,
-};
 use std::time::{Duration, Instant};
+use watchkeep_channel::{self as channel, Means};
+use watchkeep_egress::outgoing::Guard;
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    spec::{HeartbeatMethod, HeartbeatSettings, Settings},
+};
+use watchkeep_scope::owner;
 
 const EVERY: Duration = Duration::from_secs(60);
 /// Looks are so far apart: better a moment early than a look late.
@@ -68,8 +64,8 @@ fn declared(state: &DeclaredState) -> Option<HeartbeatSettings> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::notify::testing::Declared;
     use serde_json::json;
+    use watchkeep_model::fixture::Declared;
 
     #[test]
     fn it_is_time_once_a_minute_although_looks_are_not_exact() {

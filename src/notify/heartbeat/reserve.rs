@@ -1,12 +1,10 @@
 //! Whether there is another way to people when one is lost: only then can they be told of it.
 
 use super::ends::{End, ends, used};
-use crate::{
-    model::{Kind, cluster::DeclaredState},
-    notify::channel::SecretValue,
-    scope::Owner,
-};
 use std::collections::BTreeSet;
+use watchkeep_egress::outgoing::SecretValue;
+use watchkeep_model::{Kind, cluster::DeclaredState};
+use watchkeep_scope::Owner;
 
 /// What is missing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,9 +48,9 @@ pub fn lacking(state: &DeclaredState, secrets: &SecretValue) -> Option<Lacking> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::notify::testing::Declared;
     use serde_json::json;
     use std::sync::Arc;
+    use watchkeep_model::fixture::Declared;
 
     #[test]
     fn two_services_of_which_one_needs_no_name_are_enough() {

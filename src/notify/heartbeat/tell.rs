@@ -4,32 +4,33 @@
 
 use super::{METHOD, ends::used, trouble::Trouble};
 use crate::{
-    base::clock::now_unix_ms,
-    model::{
-        Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels, language::Language,
-        rpc::CallError,
-    },
-    notify::{
-        alert::{Alert, Fingerprint, Status},
-        book::{Episode, encode, episode_key, latest_episode},
-        cause::Cause,
-        channel::Channels,
-        cluster::Cluster,
-        delivery::{About, Class, Delivery, DeliveryId, Outcome},
-        episode::Span,
-        message::compose,
-        receipt::{Receipt, State},
-        recipients,
-        way::Way,
-    },
-    scope::Owner,
-    store::command::{Change, Space},
+    book::{Episode, encode, episode_key, latest_episode},
+    cluster::Cluster,
+    compose::compose,
+    delivery::{Delivery, DeliveryId},
+    episode::Span,
+    receipt::{Receipt, State},
+    recipients,
+    way::Way,
 };
 use bytes::Bytes;
 use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::time::timeout;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{
+    Channels,
+    alert::{Alert, Fingerprint, Status},
+    cause::Cause,
+    message::About,
+    outcome::{Class, Outcome},
+};
+use watchkeep_model::{
+    Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels, language::Language, rpc::CallError,
+};
+use watchkeep_scope::Owner;
+use watchkeep_store::command::{Change, Space};
 
 /// `alertname` of what people are told.
 const ALERT: &str = "WatchkeepAlertingBroken";

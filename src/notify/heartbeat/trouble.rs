@@ -1,7 +1,7 @@
 //! What can have stopped on the way from a rule to people, and how people are told.
 
-use crate::model::language::Language;
 use serde::{Deserialize, Serialize};
+use watchkeep_model::language::Language;
 
 /// A stage that has stopped.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,10 +3,9 @@
 
 use super::{
     super::{
-        alert::Status,
         book::decode,
         deliver::LEASE,
-        delivery::{About, Delivery, DeliveryId},
+        delivery::{Delivery, DeliveryId},
         intake::Intake,
         plan::ToldLocally,
         receipt::{Receipt, State},
@@ -17,16 +16,15 @@ use super::{
     },
     Local,
 };
-use crate::{
-    base::clock::now_unix_ms,
-    model::UnixMs,
-    store::{
-        StoreError,
-        command::{Change, Space},
-    },
-};
 use bytes::Bytes;
 use std::{collections::BTreeMap, sync::Arc};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{alert::Status, message::About};
+use watchkeep_model::UnixMs;
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Space},
+};
 
 /// After this an attempt that never ended is given up: longer than any channel's time limit.
 const ATTEMPT_MS: u64 = 150_000;

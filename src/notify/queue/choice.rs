@@ -2,14 +2,11 @@
 
 use super::{Entry, Lane, LaneKey, Queue, Task};
 use crate::{
-    model::UnixMs,
-    notify::{
-        alert::Status,
-        delivery::{Delivery, DeliveryId, MAX_ITEMS},
-        pace::Pace,
-        schedule::{Tuning, is_followed},
-    },
+    delivery::{Delivery, DeliveryId},
+    schedule::{Tuning, is_followed},
 };
+use watchkeep_channel::{alert::Status, message::MAX_ITEMS, pace::Pace};
+use watchkeep_model::UnixMs;
 
 /// Most deliveries merged at once.
 const MERGED_AT_ONCE: usize = 100;

@@ -2,14 +2,15 @@
 
 use super::choice::DIGESTS;
 use crate::{
-    model::UnixMs,
-    notify::{
-        delivery::{Delivery, DeliveryId, Item},
-        pace::{Pace, Sent},
-        schedule::Tuning,
-    },
+    delivery::{Delivery, DeliveryId},
+    schedule::Tuning,
 };
 use std::collections::{BTreeSet, HashSet};
+use watchkeep_channel::{
+    message::Item,
+    pace::{Pace, Sent},
+};
+use watchkeep_model::UnixMs;
 
 #[derive(Debug, Default)]
 pub(super) struct Lane {
@@ -56,9 +57,9 @@ impl Lane {
 }
 
 /// See [`Delivery::lane`].
-pub(in crate::notify) type LaneKey = (String, String);
+pub(crate) type LaneKey = (String, String);
 
-pub(in crate::notify) fn lane_of(delivery: &Delivery) -> LaneKey {
+pub(crate) fn lane_of(delivery: &Delivery) -> LaneKey {
     let (channel, to) = delivery.lane();
     (channel.to_owned(), to.to_owned())
 }

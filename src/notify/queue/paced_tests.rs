@@ -1,7 +1,7 @@
 //! Where a service takes only so many messages a minute.
 
 use super::*;
-use crate::notify::queue::choice::DIGESTS;
+use crate::queue::choice::DIGESTS;
 
 #[test]
 fn paced_channel_sends_singly_at_first_and_then_in_digests_that_name_all() {

@@ -2,25 +2,23 @@
 
 use super::*;
 use crate::{
-    base::redact::Secret,
-    model::{
-        cluster::{ClusterMeta, FEATURE_LEVEL},
-        spec,
-    },
-    notify::{
-        care::{self, Act, Care, Person, Wish},
-        channel::callback::{self, Heard, Named},
-        delivery::Item,
-        link::{PURPOSE, Signer},
-        secret::Seal as _,
-        testing::{
-            PlainSeal,
-            services::{StandIn, telegram},
-        },
-    },
-    store::command::Precondition,
+    care::{self, Act, Care, Person, Wish},
+    link::{PURPOSE, Signer},
+    secret::Seal as _,
+    testing::PlainSeal,
 };
 use serde_json::Value;
+use watchkeep_base::redact::Secret;
+use watchkeep_channel::{
+    callback::{self, Heard, Named},
+    message::Item,
+    testing::services::{StandIn, telegram},
+};
+use watchkeep_model::{
+    cluster::{ClusterMeta, FEATURE_LEVEL},
+    spec,
+};
+use watchkeep_store::command::Precondition;
 
 /// The last one waits until the test has it due.
 const STEPS: [(&str, &str); 3] = [("lead", "3s"), ("boss", "3s"), ("chief", "1h")];

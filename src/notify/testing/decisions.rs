@@ -2,46 +2,44 @@
 
 use super::{Memory, Shared, body};
 use crate::{
-    model::UnixMs,
-    notify::{
-        alert::Fingerprint,
-        care::{Act, Care, Person, Wish, firing, read},
-        cluster::{Cluster as _, Rows as _},
-        delivery::{About, Delivery},
-        draft::{Asked, Draft},
-        payload::parse,
-        sight::Sight,
-        submission::split,
-    },
-    store::command::{Change, Precondition, Space},
+    care::{Act, Care, Person, Wish, firing, read},
+    cluster::{Cluster as _, Rows as _},
+    delivery::Delivery,
+    draft::{Asked, Draft},
+    payload::parse,
+    sight::Sight,
+    submission::split,
 };
 use std::{sync::Arc, time::Duration};
+use watchkeep_channel::{alert::Fingerprint, message::About};
+use watchkeep_model::UnixMs;
+use watchkeep_store::command::{Change, Precondition, Space};
 
 const BEGIN: u64 = 1_800_000_000_000;
 
-pub(in crate::notify) fn at(minute: u64) -> UnixMs {
+pub(crate) fn at(minute: u64) -> UnixMs {
     UnixMs(BEGIN + minute * 60_000)
 }
 
-pub(in crate::notify) fn person(id: &str) -> Person {
+pub(crate) fn person(id: &str) -> Person {
     Person { id: id.to_owned(), name: id.to_uppercase() }
 }
 
-pub(in crate::notify) fn act(by: &str, minute: u64, wish: Wish) -> Act {
+pub(crate) fn act(by: &str, minute: u64, wish: Wish) -> Act {
     Act { by: person(by), at: at(minute), wish, text: String::new() }
 }
 
-pub(in crate::notify) const TAKE: Wish = Wish::Take { over: false };
+pub(crate) const TAKE: Wish = Wish::Take { over: false };
 
 /// Of the alert `X`.
-pub(in crate::notify) fn x() -> Fingerprint {
+pub(crate) fn x() -> Fingerprint {
     parse(&body(&[("X", "firing", 0)], ""), UnixMs(u64::MAX >> 1)).unwrap().alerts[0].fingerprint
 }
 
-pub(in crate::notify) struct Decisions(pub(in crate::notify) Arc<Memory>);
+pub(crate) struct Decisions(pub(crate) Arc<Memory>);
 
 impl Decisions {
-    pub(in crate::notify) fn new(declared: super::Declared) -> Self {
+    pub(crate) fn new(declared: watchkeep_model::fixture::Declared) -> Self {
         Self(Memory::node(&Shared::new(declared), 1))
     }
 
@@ -50,12 +48,7 @@ impl Decisions {
     }
 
     /// What `ops` is told when Alertmanager says this of `X` at `minute`.
-    pub(in crate::notify) async fn post(
-        &self,
-        status: &str,
-        began: u64,
-        minute: u64,
-    ) -> Vec<About> {
+    pub(crate) async fn post(&self, status: &str, began: u64, minute: u64) -> Vec<About> {
         let mut webhook = parse(&body(&[("X", status, 0)], ""), UnixMs(u64::MAX >> 1)).unwrap();
         let alert = &mut webhook.alerts[0];
         alert.starts_at = at(began);
@@ -71,7 +64,7 @@ impl Decisions {
     }
 
     /// Somebody does something about `X`.
-    pub(in crate::notify) async fn act(&self, act: Act, began: u64) {
+    pub(crate) async fn act(&self, act: Act, began: u64) {
         let read = read(&*self.0, x()).unwrap();
         let revision = read.as_ref().map(|(revision, _)| *revision);
         let firing = firing(&*self.0, x(), at(began)).unwrap();
@@ -82,7 +75,7 @@ impl Decisions {
     }
 
     /// Who is to be told what, in order of name.
-    pub(in crate::notify) fn queued(&self) -> Vec<(String, About)> {
+    pub(crate) fn queued(&self) -> Vec<(String, About)> {
         let rows = self.0.rows(Space::Delivery, &[], 100).unwrap();
         let deliveries = rows.iter().map(|(.., row)| serde_json::from_slice::<Delivery>(row));
         let mut queued: Vec<_> =

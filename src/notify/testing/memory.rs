@@ -1,18 +1,7 @@
 //! Rows in memory, and one node's view of them.
 
-use super::{Declared, Replicas};
-use crate::{
-    model::{
-        NodeId, Revision,
-        cluster::DeclaredState,
-        rpc::{CallError, Service},
-    },
-    notify::cluster::{Cluster, Leadership, RowChange, Rows},
-    store::{
-        StoreError, WriteError,
-        command::{Change, Precondition, PreconditionFailed, Space},
-    },
-};
+use super::Replicas;
+use crate::cluster::{Cluster, Leadership, RowChange, Rows};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use std::{
@@ -21,27 +10,36 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::sync::{mpsc, watch};
+use watchkeep_model::{
+    NodeId, Revision,
+    cluster::DeclaredState,
+    fixture::Declared,
+    rpc::{CallError, Service},
+};
+use watchkeep_store::{
+    StoreError, WriteError,
+    command::{Change, Precondition, PreconditionFailed, Space},
+};
 /// What all nodes share.
-pub(in crate::notify) struct Shared {
-    pub(in crate::notify) declared: Mutex<Declared>,
+pub(crate) struct Shared {
+    pub(crate) declared: Mutex<Declared>,
     rows: Mutex<BTreeMap<(Space, Bytes), (Revision, Bytes)>>,
     index: Mutex<u64>,
     watchers: Mutex<Vec<(Space, mpsc::Sender<RowChange>)>>,
     leadership: watch::Sender<(NodeId, u64)>,
-    pub(in crate::notify) lost: Mutex<Option<Instant>>,
-    pub(in crate::notify) prometheus: Arc<Replicas>,
-    pub(in crate::notify) services: Mutex<BTreeMap<NodeId, Arc<dyn Service>>>,
+    pub(crate) lost: Mutex<Option<Instant>>,
+    pub(crate) prometheus: Arc<Replicas>,
+    pub(crate) services: Mutex<BTreeMap<NodeId, Arc<dyn Service>>>,
     /// Rows cannot be read.
-    pub(in crate::notify) rows_fail: Mutex<bool>,
+    pub(crate) rows_fail: Mutex<bool>,
     /// Called before each write with its reason; an error refuses it.
-    pub(in crate::notify) before_write: Mutex<Option<BeforeWrite>>,
+    pub(crate) before_write: Mutex<Option<BeforeWrite>>,
 }
 
-pub(in crate::notify) type BeforeWrite =
-    Box<dyn FnMut(&'static str) -> Result<(), WriteError> + Send>;
+pub(crate) type BeforeWrite = Box<dyn FnMut(&'static str) -> Result<(), WriteError> + Send>;
 
 impl Shared {
-    pub(in crate::notify) fn new(declared: Declared) -> Arc<Self> {
+    pub(crate) fn new(declared: Declared) -> Arc<Self> {
         Arc::new(Self {
             declared: Mutex::new(declared),
             rows: Mutex::default(),
@@ -56,7 +54,7 @@ impl Shared {
         })
     }
 
-    pub(in crate::notify) fn lead(&self, node: NodeId) {
+    pub(crate) fn lead(&self, node: NodeId) {
         self.leadership.send_modify(|(leader, term)| {
             *leader = node;
             *term += 1;
@@ -64,24 +62,24 @@ impl Shared {
     }
 
     /// Puts a row past everybody.
-    pub(in crate::notify) fn put(&self, change: Change) {
+    pub(crate) fn put(&self, change: Change) {
         let Change::PutRow(space, key, value) = change else { panic!("rows only") };
         self.rows.lock().unwrap().insert((space, key), (Revision(1), value));
     }
 
-    pub(in crate::notify) fn count(&self, space: Space) -> usize {
+    pub(crate) fn count(&self, space: Space) -> usize {
         self.rows.lock().unwrap().keys().filter(|(of, _)| *of == space).count()
     }
 }
 
 /// One node's view.
-pub(in crate::notify) struct Memory {
-    pub(in crate::notify) node: NodeId,
-    pub(in crate::notify) shared: Arc<Shared>,
+pub(crate) struct Memory {
+    pub(crate) node: NodeId,
+    pub(crate) shared: Arc<Shared>,
 }
 
 impl Memory {
-    pub(in crate::notify) fn node(shared: &Arc<Shared>, node: u64) -> Arc<Self> {
+    pub(crate) fn node(shared: &Arc<Shared>, node: u64) -> Arc<Self> {
         Arc::new(Self { node: NodeId(node), shared: shared.clone() })
     }
 

@@ -1,21 +1,19 @@
 //! Prometheus replicas that fire what a test says.
 
-use crate::{
-    model::{NodeId, UnixMs},
-    observe::prometheus::{Prometheus, Question, Replica},
-};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use serde_json::json;
 use std::{collections::BTreeMap, sync::Mutex};
+use watchkeep_model::{NodeId, UnixMs};
+use watchkeep_observe::prometheus::{Prometheus, Question, Replica};
 
 /// None at first.
 #[derive(Default)]
-pub(in crate::notify) struct Replicas(Mutex<BTreeMap<NodeId, Vec<String>>>);
+pub(crate) struct Replicas(Mutex<BTreeMap<NodeId, Vec<String>>>);
 
 impl Replicas {
     /// The replica of `node` fires these of [`super::body`]'s alerts from now on, and always has.
-    pub(in crate::notify) fn fire(&self, node: NodeId, names: &[&str]) {
+    pub(crate) fn fire(&self, node: NodeId, names: &[&str]) {
         let names = names.iter().map(|name| (*name).to_owned()).collect();
         self.0.lock().unwrap().insert(node, names);
     }

@@ -1,15 +1,14 @@
 //! A channel that fails, and the one that takes over.
 
 use crate::{
-    demo::inbox::Inbox,
-    model::Kind,
-    notify::{
-        flow_tests::{Node, declared, within},
-        receipt::{Receipt, State},
-        testing::{Answer, Faulty, Shared},
-    },
+    flow_tests::{Node, declared, within},
+    receipt::{Receipt, State},
+    testing::Shared,
 };
 use serde_json::json;
+use watchkeep_channel::testing::faulty::{Answer, Faulty};
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::Kind;
 
 #[tokio::test]
 async fn what_a_channel_refuses_arrives_by_the_next_and_so_does_its_end() {

@@ -2,19 +2,20 @@
 //! receipts say is exactly what happened.
 
 use crate::{
-    base::eventually::let_pass,
-    model::Kind,
-    notify::{
-        delivery::Class,
-        flow_tests::{Node, TIMEOUT, declared, tuning, within},
-        receipt::{Receipt, State},
-        testing::{Answer, Faulty, Shared},
-    },
+    flow_tests::{Node, TIMEOUT, declared, tuning, within},
+    receipt::{Receipt, State},
+    testing::Shared,
 };
 use serde_json::json;
 use std::{net::SocketAddr, sync::Arc};
 use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
+use watchkeep_base::eventually::let_pass;
+use watchkeep_channel::{
+    outcome::Class,
+    testing::faulty::{Answer, Faulty},
+};
+use watchkeep_model::Kind;
 
 fn classes(receipt: &Receipt) -> Vec<Class> {
     receipt.attempts.iter().map(|attempt| attempt.outcome.as_ref().unwrap().class).collect()
@@ -137,7 +138,7 @@ async fn the_next_leader_goes_on_where_the_sender_stopped_and_the_receipt_names_
     within("the first attempt", server.received(1)).await;
     // It is gone in the middle of sending: nobody will know how that ended.
     first.kill();
-    shared.lead(crate::model::NodeId(2));
+    shared.lead(watchkeep_model::NodeId(2));
     let receipts = second.ended(1).await;
     let nodes: Vec<u64> = receipts[0].attempts.iter().map(|attempt| attempt.node.0).collect();
     assert_eq!((receipts[0].state, nodes), (State::Delivered, vec![1, 2]));

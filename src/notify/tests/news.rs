@@ -1,18 +1,17 @@
 //! What somebody does about an alert, on its way into the message that told of it.
 
 use crate::{
-    base::eventually::eventually,
-    model::{Kind, UnixMs},
-    notify::{
-        care::{Act, Care, Person, Wish},
-        cluster::Cluster as _,
-        news,
-        testing::{Memory, now, services::telegram},
-        tests::robot::with_channel,
-    },
+    care::{Act, Care, Person, Wish},
+    cluster::Cluster as _,
+    news,
+    testing::{Memory, now},
+    tests::robot::with_channel,
 };
 use serde_json::json;
 use std::time::Duration;
+use watchkeep_base::eventually::eventually;
+use watchkeep_channel::testing::services::telegram;
+use watchkeep_model::{Kind, UnixMs};
 
 #[tokio::test]
 async fn a_message_in_a_chat_says_who_has_taken_its_alert_and_leaves_one_receipt() {

@@ -1,13 +1,11 @@
 //! From an alert to the picture that people see.
 
 use super::robot::with_channel;
-use crate::{
-    model::Kind,
-    notify::testing::services::telegram::{self, CHAT, TOKEN},
-    observe::prometheus::testing::Scripted,
-};
 use serde_json::json;
 use std::sync::Arc;
+use watchkeep_channel::testing::services::telegram::{self, CHAT, TOKEN};
+use watchkeep_model::Kind;
+use watchkeep_observe::prometheus::testing::Scripted;
 
 #[tokio::test]
 async fn an_alert_comes_with_the_graph_of_what_it_watches_unless_the_channel_wants_none() {

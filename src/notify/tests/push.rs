@@ -1,18 +1,16 @@
 //! Messages of programs: told once, whatever is sent twice and whoever dies.
 
 use crate::{
-    demo::inbox::Inbox,
-    model::Kind,
-    notify::{
-        delivery::About,
-        flow_tests::{Node, declared, within},
-        push::{Push, PushError},
-        receipt::State,
-        testing::Shared,
-    },
+    flow_tests::{Node, declared, within},
+    push::{Push, PushError},
+    receipt::State,
+    testing::Shared,
 };
 use serde_json::json;
 use std::sync::Arc;
+use watchkeep_channel::message::About;
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::Kind;
 
 async fn site() -> (Inbox, Arc<Shared>) {
     let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
@@ -66,7 +64,7 @@ async fn what_is_queued_when_a_node_dies_is_sent_by_the_next() {
     let first = Node::start(&shared, 1).await;
     let second = Node::start(&shared, 2).await;
     first.notify.pushes.push(&push(Some("a"))).await.unwrap();
-    shared.lead(crate::model::NodeId(2));
+    shared.lead(watchkeep_model::NodeId(2));
     first.kill();
     within("the message", inbox.arrived(1)).await;
     second.ended(1).await;

@@ -2,21 +2,13 @@
 
 use super::robot::with_channel;
 use crate::{
-    demo::inbox::Inbox,
-    model::Kind,
-    notify::{
-        cluster::Cluster as _,
-        flow_tests::within,
-        put_back::put_back,
-        receipt::State,
-        testing::{
-            Memory,
-            services::wechat::{self, APP, FOLLOWER, SECRET, TEMPLATE},
-        },
-    },
+    cluster::Cluster as _, flow_tests::within, put_back::put_back, receipt::State, testing::Memory,
 };
 use serde_json::json;
 use std::time::Duration;
+use watchkeep_channel::testing::services::wechat::{self, APP, FOLLOWER, SECRET, TEMPLATE};
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::Kind;
 
 #[tokio::test]
 async fn whom_a_service_did_not_reach_after_all_is_told_another_way() {

@@ -2,21 +2,21 @@
 //! all of them arrive, each by its name.
 
 use crate::{
-    base::redact::Secret,
-    model::Kind,
-    notify::{
-        delivery::Class,
-        flow_tests::{Node, declared},
-        receipt::State,
-        testing::{
-            Shared,
-            dingtalk::{self, Asks, Robot, SECRET, TOKEN},
-            services::{wecom, wecom_app},
-        },
-    },
+    flow_tests::{Node, declared},
+    receipt::State,
+    testing::Shared,
 };
 use serde_json::{Value, json};
 use std::{net::SocketAddr, sync::Arc, time::Duration};
+use watchkeep_base::redact::Secret;
+use watchkeep_channel::{
+    outcome::Class,
+    testing::{
+        dingtalk::{self, Asks, Robot, SECRET, TOKEN},
+        services::{wecom, wecom_app},
+    },
+};
+use watchkeep_model::Kind;
 
 /// A receiver with the robot alone, whose secrets have values.
 async fn with_robot(robot: &Robot, spec: Value) -> (Arc<Shared>, Node) {
@@ -47,10 +47,10 @@ pub(super) async fn with_channel(
 }
 
 async fn set(shared: &Arc<Shared>, node: &Node, name: &str, value: &str) {
-    use crate::notify::cluster::Cluster as _;
+    use crate::cluster::Cluster as _;
     let value = Secret::new(value.to_owned());
     let (_, change) = node.notify.secrets.put(name, &value, "ann").unwrap();
-    let cluster = crate::notify::testing::Memory::node(shared, 1);
+    let cluster = crate::testing::Memory::node(shared, 1);
     cluster.write("value", Vec::new(), vec![change], Duration::from_secs(2)).await.unwrap();
 }
 

@@ -1,17 +1,15 @@
 //! A template that fails holds nothing up, and whoever looks after it hears of it.
 
 use crate::{
-    demo::inbox::{Inbox, Message},
-    model::Kind,
-    notify::{
-        cluster::Cluster as _,
-        failing_template,
-        flow_tests::{Node, declared, within},
-        receipt::State,
-        testing::{Declared, Memory, Shared},
-    },
+    cluster::Cluster as _,
+    failing_template,
+    flow_tests::{Node, declared, within},
+    receipt::State,
+    testing::{Memory, Shared},
 };
 use serde_json::json;
+use watchkeep_demo::inbox::{Inbox, Message};
+use watchkeep_model::{Kind, fixture::Declared};
 
 /// Receiver `ops` has `hook`; whoever declares things here has `own`.
 async fn site() -> (Inbox, Declared) {

@@ -7,15 +7,14 @@
 
 pub(super) mod samples;
 mod spans;
-mod threshold;
 
 pub use spans::{Span, Standing, Timing, spans};
-pub use threshold::{Op, Split, Threshold, split};
+use watchkeep_model::threshold::{Op, Split, Threshold, split};
 
 use super::prometheus::{AskError, Envelope, Prometheus, Question, first};
-use crate::model::label::Labels;
 use samples::{Instant, Matrix, Sample, Series};
 use std::{cmp::Ordering, time::Duration};
+use watchkeep_model::label::Labels;
 
 /// Series that are drawn.
 pub const MAX_DRAWN: usize = 20;
@@ -115,7 +114,6 @@ pub struct Firing {
 
 /// Why there is no preview.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum PreviewError {
     /// Prometheus did not answer, or refuses.
     #[error(transparent)]

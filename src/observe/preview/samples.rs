@@ -1,15 +1,15 @@
 //! The matrix of a range query, read without keeping its text.
 
-use crate::model::label::Labels;
 use serde::{Deserialize, Deserializer, de};
 use std::{borrow::Cow, fmt};
+use watchkeep_model::label::Labels;
 
 /// `data` of a range query.
 #[derive(Debug, Deserialize)]
-pub(in crate::observe) struct Matrix {
+pub(crate) struct Matrix {
     #[serde(rename = "resultType")]
     _kind: MatrixKind,
-    pub(in crate::observe) result: Vec<Series>,
+    pub(crate) result: Vec<Series>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -20,29 +20,29 @@ enum MatrixKind {
 
 /// One series of it.
 #[derive(Debug, Deserialize)]
-pub(in crate::observe) struct Series {
-    pub(in crate::observe) metric: Labels,
+pub(crate) struct Series {
+    pub(crate) metric: Labels,
     /// Native histograms have none.
     #[serde(default)]
-    pub(in crate::observe) values: Vec<Sample>,
+    pub(crate) values: Vec<Sample>,
 }
 
 /// `data` of an instant query that gives a vector.
 #[derive(Debug, Deserialize)]
-pub(in crate::observe) struct Instant {
-    pub(in crate::observe) result: Vec<InstantSeries>,
+pub(crate) struct Instant {
+    pub(crate) result: Vec<InstantSeries>,
 }
 
 #[derive(Debug, Deserialize)]
-pub(in crate::observe) struct InstantSeries {
-    pub(in crate::observe) value: Sample,
+pub(crate) struct InstantSeries {
+    pub(crate) value: Sample,
 }
 
 /// `[unix seconds, "value"]`
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(in crate::observe) struct Sample {
-    pub(in crate::observe) at_s: f64,
-    pub(in crate::observe) value: f64,
+pub(crate) struct Sample {
+    pub(crate) at_s: f64,
+    pub(crate) value: f64,
 }
 
 impl<'de> Deserialize<'de> for Sample {

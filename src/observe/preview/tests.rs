@@ -1,7 +1,7 @@
 //! The preview against a Prometheus that answers what a test says.
 
 use super::*;
-use crate::observe::prometheus::testing::Scripted;
+use crate::prometheus::testing::Scripted;
 use serde_json::{Value, json};
 
 const NOW: i64 = 1_800_000_000;

@@ -1,8 +1,8 @@
 //! Prometheus' `/api/v1/rules` and `/api/v1/alerts` as they come.
 
-use crate::model::{UnixMs, label::Labels};
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
+use watchkeep_model::{UnixMs, label::Labels};
 
 /// `data` of `/api/v1/rules`.
 #[derive(Debug, Clone, Default, Deserialize)]

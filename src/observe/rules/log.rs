@@ -21,13 +21,6 @@ pub use fired::{Fired, FiredByRule};
 pub use firings::Firing;
 
 use super::track::{Active, Known, Transition, apply};
-use crate::{
-    model::{Revision, UnixMs},
-    store::{
-        Store, StoreError,
-        command::{Change, Precondition, Space},
-    },
-};
 use bytes::Bytes;
 use key::{
     DAY_MS, after, count_key, count_prefix, day, day_of_count, fingerprint_of, rule_of_count,
@@ -36,6 +29,11 @@ use key::{
 use row::{Row, decode, entry, fitting, is_of, put};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Precondition, Space},
+};
 
 /// Transitions are kept this long.
 pub const KEEP_MS: u64 = 30 * DAY_MS;

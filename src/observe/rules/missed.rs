@@ -18,17 +18,15 @@ use super::{
     track::{Active, Transition},
 };
 use crate::{
-    model::{
-        Kind, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, heartbeat, label::Labels,
-    },
-    observe::{
-        preview::samples::{Matrix, Series},
-        prometheus::{AskError, Prometheus, Question, each},
-    },
+    preview::samples::{Matrix, Series},
+    prometheus::{AskError, Prometheus, Question, each},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
+};
+use watchkeep_model::{
+    Kind, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, heartbeat, label::Labels,
 };
 
 /// A shorter gap is what lies between two looks.

@@ -5,14 +5,12 @@
 //! none.
 
 use super::answer::{ActiveAlert, Alerts, Group, Rule, Rules};
-use crate::{
-    model::{
-        NodeId, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, heartbeat, label::Labels,
-    },
-    observe::prometheus::{Prometheus, Question, all_heard, each},
-};
+use crate::prometheus::{Prometheus, Question, all_heard, each};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, time::Duration};
+use watchkeep_model::{
+    NodeId, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, heartbeat, label::Labels,
+};
 
 /// Of a rule or of one of its alerts; the later the more severe.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -284,10 +282,10 @@ fn milliseconds(seconds: f64) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::observe::prometheus::testing::Scripted;
+    use crate::prometheus::testing::Scripted;
     use serde_json::{Value, json};
 
-    const SOON: Duration = crate::base::eventually::PATIENCE;
+    const SOON: Duration = watchkeep_base::eventually::PATIENCE;
 
     fn alert(state: &str, active_at: &str) -> Value {
         json!({"labels": {"alertname": "A", "instance": "i", "replica": "of the exporter"},

@@ -14,9 +14,9 @@
 //! that an alert is gone is believed only of a replica that has run for a while.
 
 use super::seen::{SeenAlert, SeenRule, SeenRules, State};
-use crate::model::{UnixMs, fingerprint::Fingerprint, label::Labels};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels};
 
 /// An alert that is pending or firing as far as the history goes.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -12,19 +12,17 @@ use super::{
     seen::{self, ExternalLabels, SeenRules},
     track::{Look, moved, transitions},
 };
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{Kind, NodeId, UnixMs, cluster::DeclaredState},
-    observe::prometheus::{Prometheus, Replica, form},
-    store::{
-        Store, StoreError, WriteError,
-        command::{Command, Written},
-    },
-};
+use crate::prometheus::{Prometheus, Replica, form};
 use std::{
     collections::BTreeMap,
     sync::Arc,
     time::{Duration, Instant},
+};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState};
+use watchkeep_store::{
+    Store, StoreError, WriteError,
+    command::{Command, Written},
 };
 
 /// From one look to the next.
@@ -101,7 +99,7 @@ impl Watcher {
                 Err(error) => {
                     // What was written is not known: it is read again before the next look.
                     book = None;
-                    let error = crate::base::error_chain::ErrorChain(&error).to_string();
+                    let error = watchkeep_base::error_chain::ErrorChain(&error).to_string();
                     tracing::debug!(error, "alert states were not looked at");
                     false
                 }
@@ -247,7 +245,7 @@ impl Watcher {
         let command = Command::new(actor, "alert states", vec![draft.condition], draft.changes)
             .map_err(LookError::Random)?;
         let Written { index, .. } = self.store.write(command, WRITE_DEADLINE).await?;
-        next.revision = Some(crate::model::Revision(index));
+        next.revision = Some(watchkeep_model::Revision(index));
         Ok(next)
     }
 

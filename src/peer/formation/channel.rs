@@ -3,14 +3,11 @@
 //! the proof to this very connection, so that a man in the middle gains nothing by passing it on.
 
 use crate::{
-    base::error_chain::ErrorChain,
-    peer::{
-        ca::{self, CaError},
-        resolve::Endpoint,
-        server::FORMATION_ALPN,
-        tls::{self, TlsError},
-        token::FormationToken,
-    },
+    ca::{self, CaError},
+    resolve::Endpoint,
+    server::FORMATION_ALPN,
+    tls::{self, TlsError},
+    token::FormationToken,
 };
 use rustls::{
     ClientConfig, DistinguishedName, ServerConfig,
@@ -33,6 +30,7 @@ use tokio::{
     time::timeout,
 };
 use tokio_rustls::{TlsConnector, TlsStream};
+use watchkeep_base::error_chain::ErrorChain;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 const MAX_FRAME: u32 = 1 << 20;
@@ -42,7 +40,7 @@ const EXPORTER: &[u8] = b"EXPORTER-watchkeep-formation";
 
 /// Why the channel does not stand.
 #[derive(Debug, thiserror::Error)]
-pub(in crate::peer) enum ChannelError {
+pub(crate) enum ChannelError {
     #[error("{0}")]
     Io(#[from] io::Error),
     #[error("wrong token: it was started with another formation token")]
@@ -172,7 +170,7 @@ impl Binding {
 }
 
 /// A TLS connection to the first address of `entry` that answers; in words why there is none.
-pub(in crate::peer) async fn connect(
+pub(crate) async fn connect(
     tls: &Arc<ClientConfig>,
     entry: &Endpoint,
     refused: &str,
@@ -216,7 +214,7 @@ pub(super) fn explain(error: &io::Error) -> String {
 }
 
 /// Sends one message.
-pub(in crate::peer) async fn send<S, T>(stream: &mut S, message: &T) -> Result<(), ChannelError>
+pub(crate) async fn send<S, T>(stream: &mut S, message: &T) -> Result<(), ChannelError>
 where
     S: AsyncWrite + Unpin,
     T: Serialize,
@@ -230,7 +228,7 @@ where
 }
 
 /// Receives one message of at most 1 MiB.
-pub(in crate::peer) async fn receive<S, T>(stream: &mut S) -> Result<T, ChannelError>
+pub(crate) async fn receive<S, T>(stream: &mut S) -> Result<T, ChannelError>
 where
     S: AsyncRead + Unpin,
     T: DeserializeOwned,

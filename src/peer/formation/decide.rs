@@ -5,8 +5,8 @@ use super::{
     negotiation::Phase,
     record::Record,
 };
-use crate::model::{NodeId, cluster::Member};
 use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::{NodeId, cluster::Member};
 
 /// What one entry answered; an error says in words why nothing usable came.
 pub(super) type View = Result<(Hello, Option<Offer>), String>;

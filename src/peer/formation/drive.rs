@@ -10,11 +10,7 @@ use super::{
     record::Record,
     status::{Told, Waiting},
 };
-use crate::{
-    base::backoff::Backoff,
-    model::cluster::Member,
-    peer::{data_key::DataKey, identity::IdentityError, join::Answer, resolve::Endpoint},
-};
+use crate::{data_key::DataKey, identity::IdentityError, join::Answer, resolve::Endpoint};
 use futures_util::future::join_all;
 use std::{
     collections::BTreeMap,
@@ -24,6 +20,8 @@ use std::{
 };
 use tokio::time::timeout;
 use tracing::{info, warn};
+use watchkeep_base::backoff::Backoff;
+use watchkeep_model::cluster::Member;
 
 /// One connection with its request and reply, fsync on the other side included.
 const EXCHANGE_TIMEOUT: Duration = Duration::from_secs(10);

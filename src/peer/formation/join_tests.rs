@@ -1,7 +1,7 @@
 //! Machines that join a cluster that is there, with deaths at every write.
 
 use super::*;
-use crate::peer::{
+use crate::{
     ca::Role,
     cert,
     join::{Ask, Credential, Gatekeeper, JoinListener, NodeToken, Way},
@@ -68,7 +68,7 @@ impl Story {
         joiner.join = Some(NodeToken {
             ca_hash: cert::ca_hash(formed.authority.der()).unwrap(),
             id: "k7".into(),
-            secret: crate::base::redact::Secret::new("s3cret".into()),
+            secret: watchkeep_base::redact::Secret::new("s3cret".into()),
         });
         Self { formed, process, gate, joiner }
     }
@@ -96,7 +96,7 @@ async fn a_machine_with_a_node_token_becomes_a_member_that_starts_no_raft_of_its
 async fn a_wrong_secret_is_refused_and_the_machine_stays_blank() {
     let mut story = Story::begin().await;
     let token = story.joiner.join.as_mut().unwrap();
-    token.secret = crate::base::redact::Secret::new("guess".into());
+    token.secret = watchkeep_base::redact::Secret::new("guess".into());
     let process = story.joiner.start().await;
     process.status(|status| status.text.contains("refused: wrong secret")).await;
     assert!(!process.formation.is_formed());

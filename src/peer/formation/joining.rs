@@ -8,15 +8,13 @@ use super::{
     record::Record,
     status::{Told, Waiting},
 };
-use crate::{
-    base::backoff::Backoff,
-    peer::join::{Answer, JoinClient, NodeToken},
-};
+use crate::join::{Answer, JoinClient, NodeToken};
 use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
 use tracing::info;
+use watchkeep_base::backoff::Backoff;
 
 /// Goes on until this node holds the record of the cluster that has let it in.
 pub(super) async fn to_member(

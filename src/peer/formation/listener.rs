@@ -8,11 +8,8 @@ use super::{
     record::list_hash,
 };
 use crate::{
-    base::error_chain::ErrorChain,
-    peer::{
-        join::{Credential, Way},
-        server::FormationListener,
-    },
+    join::{Credential, Way},
+    server::FormationListener,
 };
 use futures_util::future::BoxFuture;
 use rustls::ServerConfig;
@@ -20,6 +17,7 @@ use std::{net::SocketAddr, sync::Arc, time::Duration};
 use tokio::{io::AsyncWriteExt, net::TcpStream, time::timeout};
 use tokio_rustls::{TlsStream, server};
 use tracing::{debug, error, warn};
+use watchkeep_base::error_chain::ErrorChain;
 
 const SERVE_TIMEOUT: Duration = Duration::from_secs(10);
 

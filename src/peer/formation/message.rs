@@ -4,14 +4,12 @@
 
 use super::record::Record;
 use crate::{
-    model::{NodeId, cluster::Member, level::FIRST_RELEASE},
-    peer::{
-        data_key::DataKey,
-        join::{Answer, Ask},
-    },
+    data_key::DataKey,
+    join::{Answer, Ask},
 };
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 use std::collections::BTreeMap;
+use watchkeep_model::{NodeId, cluster::Member, level::FIRST_RELEASE};
 
 /// How a node introduces itself, on both sides of a probe.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,7 +59,7 @@ fn reveal<S: Serializer>(key: &DataKey, serializer: S) -> Result<S::Ok, S::Error
 }
 
 fn hide<'de, D: Deserializer<'de>>(deserializer: D) -> Result<DataKey, D::Error> {
-    let text = crate::base::redact::Secret::new(String::deserialize(deserializer)?);
+    let text = watchkeep_base::redact::Secret::new(String::deserialize(deserializer)?);
     DataKey::from_base64(text.expose()).ok_or_else(|| D::Error::custom("no data key"))
 }
 

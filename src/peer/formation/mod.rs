@@ -14,7 +14,7 @@
 //! the status says for whom it waits. The formation token authenticates both sides, bound to the
 //! connection. Called by `app` only. See ../DESIGN.md for why no crash can make two clusters.
 
-pub(in crate::peer) mod channel;
+pub(crate) mod channel;
 mod decide;
 mod drive;
 mod joining;
@@ -40,11 +40,11 @@ use super::{
     tls::{Identity, TlsError},
     token::Token,
 };
-use crate::model::cluster::Member;
 use channel::Secure;
 use negotiation::{Negotiation, Phase};
 use std::sync::Arc;
 use tokio::sync::watch;
+use watchkeep_model::cluster::Member;
 
 /// What this machine was told.
 #[derive(Debug, Clone)]
@@ -63,7 +63,6 @@ pub struct Plan {
 
 /// Why formation cannot go on by itself.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum FormationError {
     /// The node's own files.
     #[error(transparent)]
@@ -96,7 +95,7 @@ pub enum FormationError {
     #[error("formation.json does not list this node {node}: was the data directory copied?")]
     NotListed {
         /// This node.
-        node: crate::model::NodeId,
+        node: watchkeep_model::NodeId,
     },
 }
 

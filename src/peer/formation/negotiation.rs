@@ -7,13 +7,9 @@ use super::{
     record::{OnDisk, Record, list_hash},
 };
 use crate::{
-    base::clock,
-    model::{NodeId, UnixMs, cluster::FEATURE_LEVEL},
-    peer::{
-        data_key::KeyFile,
-        identity::{IdentityError, NodeDir},
-        join::{Ask, Gatekeeper},
-    },
+    data_key::KeyFile,
+    identity::{IdentityError, NodeDir},
+    join::{Ask, Gatekeeper},
 };
 use std::{
     collections::BTreeMap,
@@ -22,6 +18,8 @@ use std::{
 };
 use tokio::sync::{Notify, watch};
 use tracing::info;
+use watchkeep_base::clock;
+use watchkeep_model::{NodeId, UnixMs, cluster::FEATURE_LEVEL};
 
 /// Listed members that lost their record may ask for it this long after formation.
 pub(super) const HAND_OVER_MILLIS: u64 = 24 * 3600 * 1000;
@@ -73,7 +71,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 impl Negotiation {
     pub(super) fn open(plan: Plan, dir: NodeDir, keys: KeyFile) -> Result<Self, FormationError> {
         let plan =
-            Plan { me: crate::model::cluster::Member { id: dir.node_id(), ..plan.me }, ..plan };
+            Plan { me: watchkeep_model::cluster::Member { id: dir.node_id(), ..plan.me }, ..plan };
         let phase = match dir.formation::<OnDisk>()? {
             None => Phase::Blank,
             Some(OnDisk { record, .. }) if !record.lists(dir.node_id()) => {
@@ -81,7 +79,8 @@ impl Negotiation {
             }
             Some(OnDisk { record, committed: true }) => Phase::Committed(record),
             Some(OnDisk { record, .. }) if record.list_hash != list_hash(&plan) => {
-                let of = |m: &crate::model::cluster::Member| format!("{} ({})", m.name, m.address);
+                let of =
+                    |m: &watchkeep_model::cluster::Member| format!("{} ({})", m.name, m.address);
                 let members = record.members.iter().map(of).collect::<Vec<_>>().join(", ");
                 return Err(FormationError::OtherCommand { members });
             }

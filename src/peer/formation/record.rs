@@ -3,22 +3,20 @@
 
 use super::{Plan, message::first_release, negotiation::HAND_OVER_MILLIS};
 use crate::{
-    base::clock,
-    model::{
-        NodeId, UnixMs,
-        cluster::{ClusterMeta, FEATURE_LEVEL, Member},
-        standing::{JoinToken, NODE_ROLE},
-    },
-    peer::{
-        ca::{Authority, CaError},
-        data_key::{DataKey, KeyError},
-        token::FormationToken,
-    },
+    ca::{Authority, CaError},
+    data_key::{DataKey, KeyError},
+    token::FormationToken,
 };
 use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
+use watchkeep_base::clock;
+use watchkeep_model::{
+    NodeId, UnixMs,
+    cluster::{ClusterMeta, FEATURE_LEVEL, Member},
+    standing::{JoinToken, NODE_ROLE},
+};
 
 /// Version of the record's form.
 const FORMAT: u32 = 1;

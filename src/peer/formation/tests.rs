@@ -6,14 +6,10 @@ mod join;
 
 use super::*;
 use crate::{
-    base::{eventually::PATIENCE, shutdown::Shutdown},
-    model::{NodeId, cluster::Ports},
-    peer::{
-        join::{Answer, NodeToken},
-        server::PeerServer,
-        testing::own_loopback,
-        token::FormationToken,
-    },
+    join::{Answer, NodeToken},
+    server::PeerServer,
+    testing::own_loopback,
+    token::FormationToken,
 };
 use futures_util::future::join_all;
 use std::{
@@ -25,11 +21,13 @@ use std::{
 };
 use tempfile::TempDir;
 use tokio::{net::TcpListener, time::timeout};
+use watchkeep_base::{eventually::PATIENCE, shutdown::Shutdown};
+use watchkeep_model::{NodeId, cluster::Ports};
 
 const LIMIT: Duration = PATIENCE;
 
 /// Lets a node die at its n-th step: each write has one just before and one just after it.
-pub(in crate::peer) struct CrashPoint {
+pub(crate) struct CrashPoint {
     steps: AtomicI64,
     dead: Shutdown,
 }
@@ -45,7 +43,7 @@ impl CrashPoint {
         self.steps.store(steps, Ordering::SeqCst);
     }
 
-    pub(in crate::peer) fn pass(&self) -> Result<(), IdentityError> {
+    pub(crate) fn pass(&self) -> Result<(), IdentityError> {
         if self.steps.fetch_sub(1, Ordering::SeqCst) > 0 {
             return Ok(());
         }

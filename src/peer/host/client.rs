@@ -1,7 +1,7 @@
 //! The host's end: it enrols with a token, then speaks to whichever node answers.
 
 use super::{ENROL_ALPN, Enrol, Enrolled, HOST_ALPN};
-use crate::peer::{
+use crate::{
     formation::channel,
     join::{self, Knock, NodeToken, OfTheCluster},
     lane,

@@ -1,9 +1,11 @@
 //! The key of a host: made on it, shown to nobody.
 
-use crate::{base::redact::Secret, model::HostId, peer::ca::CaError};
+use crate::ca::CaError;
 use data_encoding::BASE64;
 use rcgen::{KeyPair, PKCS_ECDSA_P256_SHA256, PublicKeyData as _};
 use sha2::{Digest as _, Sha256};
+use watchkeep_base::redact::Secret;
+use watchkeep_model::HostId;
 
 /// A host's key pair.
 pub struct HostKey {

@@ -29,10 +29,11 @@ use super::{
     join::{Credential, Way},
     tls::{Identity, TlsError},
 };
-use crate::{base::clock::now_unix_ms, model::NodeId};
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use std::net::{IpAddr, SocketAddr};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::NodeId;
 
 /// ALPN name of enrolment.
 pub const ENROL_ALPN: &[u8] = b"wk-enrol/1";

@@ -1,7 +1,7 @@
 //! What a node has for hosts: the listener where they enrol, and routes for those who have.
 
 use super::{ENROL_ALPN, Enrol, From, HOST_ALPN, Registrar};
-use crate::peer::{
+use crate::{
     cert::{self, Holder},
     join::{Knock, converse},
     server::FormationListener,
@@ -15,7 +15,7 @@ use std::{net::SocketAddr, sync::Arc};
 use tokio::net::TcpStream;
 use tokio_rustls::server::TlsStream;
 
-/// For [`crate::peer::server::PeerServer::set_hosts`].
+/// For [`crate::server::PeerServer::set_hosts`].
 pub struct HostSide {
     enrolling: Arc<ServerConfig>,
     staying: Arc<ServerConfig>,
@@ -49,17 +49,17 @@ impl HostSide {
     }
 
     /// The same under a renewed certificate.
-    pub(in crate::peer) fn renewed(&self, identity: &Identity) -> Result<Self, TlsError> {
+    pub(crate) fn renewed(&self, identity: &Identity) -> Result<Self, TlsError> {
         Self::new(identity, Arc::clone(&self.registrar), self.routes.clone())
     }
 
     /// TLS for a connection that stays.
-    pub(in crate::peer) fn staying(&self) -> Arc<ServerConfig> {
+    pub(crate) fn staying(&self) -> Arc<ServerConfig> {
         Arc::clone(&self.staying)
     }
 
     /// The routes for whoever has shown this certificate; `None` when it names no host.
-    pub(in crate::peer) fn router_for(
+    pub(crate) fn router_for(
         &self,
         shown: &CertificateDer<'_>,
         from: SocketAddr,

@@ -1,11 +1,8 @@
 use super::HostClient;
 use crate::{
-    base::{eventually::PATIENCE, shutdown::Shutdown},
-    peer::{
-        ca::Role,
-        cert,
-        testing::{CLUSTER, HOST, LOOPBACK, authority, identity_of, serve_hosts},
-    },
+    ca::Role,
+    cert,
+    testing::{CLUSTER, HOST, LOOPBACK, authority, identity_of, serve_hosts},
 };
 use axum::{
     Router,
@@ -14,6 +11,7 @@ use axum::{
 };
 use http::Request;
 use std::sync::Arc;
+use watchkeep_base::{eventually::PATIENCE, shutdown::Shutdown};
 
 #[tokio::test]
 async fn a_host_speaks_to_whichever_node_is_there() {

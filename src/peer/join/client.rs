@@ -2,7 +2,7 @@
 //! token names.
 
 use super::{Answer, Ask, JOIN_ALPN, Knock, NodeToken};
-use crate::peer::{
+use crate::{
     cert,
     formation::channel::{self, ChannelError},
     resolve::Endpoint,
@@ -26,13 +26,13 @@ use tokio::time::timeout;
 const EXCHANGE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Asks members to be let in.
-pub(in crate::peer) struct JoinClient {
+pub(crate) struct JoinClient {
     token: NodeToken,
     tls: Arc<ClientConfig>,
 }
 
 /// TLS towards whoever is `of_the_cluster`, for one protocol; shows nothing.
-pub(in crate::peer) fn towards(
+pub(crate) fn towards(
     of_the_cluster: OfTheCluster,
     protocol: &[u8],
 ) -> Result<Arc<ClientConfig>, TlsError> {
@@ -48,7 +48,7 @@ pub(in crate::peer) fn towards(
 
 /// One question at one node and its answer; an error says in words why there is none. `refused`
 /// stands before what a failed handshake says.
-pub(in crate::peer) async fn exchange<Q: Serialize, A: DeserializeOwned>(
+pub(crate) async fn exchange<Q: Serialize, A: DeserializeOwned>(
     tls: &Arc<ClientConfig>,
     entry: &Endpoint,
     refused: &str,
@@ -66,13 +66,13 @@ pub(in crate::peer) async fn exchange<Q: Serialize, A: DeserializeOwned>(
 }
 
 impl JoinClient {
-    pub(in crate::peer) fn new(token: NodeToken) -> Result<Self, TlsError> {
+    pub(crate) fn new(token: NodeToken) -> Result<Self, TlsError> {
         let tls = towards(OfTheCluster::new(&token.ca_hash), JOIN_ALPN)?;
         Ok(Self { token, tls })
     }
 
     /// One try at one member; an error says in words why there is no answer.
-    pub(in crate::peer) async fn ask(&self, entry: &Endpoint, ask: Ask) -> Result<Answer, String> {
+    pub(crate) async fn ask(&self, entry: &Endpoint, ask: Ask) -> Result<Answer, String> {
         let knock = Knock::new(&self.token, ask);
         exchange(&self.tls, entry, "it does not let machines join", &knock).await
     }
@@ -93,19 +93,19 @@ fn explain(reason: String) -> String {
 
 /// Any node of the cluster whose CA has this hash. The CA comes along in the handshake.
 #[derive(Debug)]
-pub(in crate::peer) struct OfTheCluster {
+pub(crate) struct OfTheCluster {
     ca_hash: String,
     late_clock: bool,
 }
 
 impl OfTheCluster {
-    pub(in crate::peer) fn new(ca_hash: &str) -> Self {
+    pub(crate) fn new(ca_hash: &str) -> Self {
         Self { ca_hash: ca_hash.to_owned(), late_clock: false }
     }
 
     /// The same for a machine whose clock may be behind: it takes a certificate whose time has not
     /// begun. Nobody gains by that, and a host whose battery is empty can say that its clock is wrong.
-    pub(in crate::peer) fn with_a_late_clock(self) -> Self {
+    pub(crate) fn with_a_late_clock(self) -> Self {
         Self { late_clock: true, ..self }
     }
 
@@ -154,7 +154,7 @@ impl ServerCertVerifier for OfTheCluster {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::peer::ca::{Authority, Role, parse_certificate};
+    use crate::ca::{Authority, Role, parse_certificate};
 
     #[test]
     fn only_where_it_may_a_late_clock_is_taken_for_one_that_is_right() {

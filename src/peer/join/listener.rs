@@ -2,7 +2,7 @@
 //! question; what is decided about it is [`Gatekeeper`]'s.
 
 use super::{Ask, Gatekeeper, JOIN_ALPN, Knock, Way};
-use crate::peer::{
+use crate::{
     formation::channel::{self, ChannelError},
     server::FormationListener,
     tls::{Identity, TlsError},
@@ -17,7 +17,7 @@ use tracing::debug;
 
 const SERVE_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// For [`crate::peer::server::PeerServer::set_join`].
+/// For [`crate::server::PeerServer::set_join`].
 pub struct JoinListener {
     tls: Arc<ServerConfig>,
     gatekeeper: Arc<dyn Gatekeeper>,
@@ -53,7 +53,7 @@ impl FormationListener for JoinListener {
 }
 
 /// Reads one question, answers it and ends the connection, within its time.
-pub(in crate::peer) async fn converse<'a, Q, A>(
+pub(crate) async fn converse<'a, Q, A>(
     mut stream: TlsStream<TcpStream>,
     from: SocketAddr,
     answer: impl FnOnce(Q, Way) -> BoxFuture<'a, A> + Send,

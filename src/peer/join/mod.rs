@@ -19,14 +19,15 @@ mod token;
 pub use listener::JoinListener;
 pub use token::{NodeToken, hash as token_hash};
 
-pub(in crate::peer) use client::{JoinClient, OfTheCluster, exchange, towards};
-pub(in crate::peer) use listener::converse;
+pub(crate) use client::{JoinClient, OfTheCluster, exchange, towards};
+pub(crate) use listener::converse;
 
 use super::formation::Offer;
-use crate::{base::redact::Secret, model::cluster::Member};
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use std::net::{IpAddr, SocketAddr};
+use watchkeep_base::redact::Secret;
+use watchkeep_model::cluster::Member;
 
 /// ALPN name of the join protocol.
 pub const JOIN_ALPN: &[u8] = b"wk-join/1";
@@ -94,19 +95,19 @@ pub trait Gatekeeper: Send + Sync + 'static {
 
 /// A question under a token: the one message of those who want to get in.
 #[derive(Serialize, Deserialize)]
-pub(in crate::peer) struct Knock<T> {
+pub(crate) struct Knock<T> {
     id: String,
     secret: String,
     ask: T,
 }
 
 impl<T> Knock<T> {
-    pub(in crate::peer) fn new(token: &NodeToken, ask: T) -> Self {
+    pub(crate) fn new(token: &NodeToken, ask: T) -> Self {
         Self { id: token.id.clone(), secret: token.secret.expose().clone(), ask }
     }
 
     /// What is asked, and what was shown for it.
-    pub(in crate::peer) fn open(self) -> (T, Credential) {
+    pub(crate) fn open(self) -> (T, Credential) {
         let Self { id, secret, ask } = self;
         (ask, Credential::Token { id, secret: Secret::new(secret) })
     }

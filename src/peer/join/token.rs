@@ -1,12 +1,10 @@
 //! Node tokens as a machine holds them: `wk1.<CA hash>.node.<id>.<secret>`.
 
-use crate::{
-    base::redact::Secret,
-    model::standing::{NODE_ROLE, NODE_TOKEN, split_token},
-    peer::token::TokenError,
-};
+use crate::token::TokenError;
 use data_encoding::HEXLOWER;
 use sha2::{Digest, Sha256};
+use watchkeep_base::redact::Secret;
+use watchkeep_model::standing::{NODE_ROLE, NODE_TOKEN, split_token};
 
 /// A token that lets a machine join as a node.
 #[derive(Debug, Clone)]

@@ -2,16 +2,14 @@
 //! what it knows is read before it is restarted, and sent to it afterwards as Prometheus would.
 
 use super::{a_moment, answer};
-use crate::{
-    base::clock::now_unix_ms,
-    observe::{
-        exposition::sample,
-        http::{LocalError, LocalHttp},
-    },
-    render::ProgramState,
-};
 use serde_json::{Map, Value};
 use std::time::Duration;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_observe::{
+    exposition::sample,
+    http::{LocalError, LocalHttp},
+};
+use watchkeep_render::ProgramState;
 
 /// Each Prometheus sends what fires once more every minute, at its next evaluation.
 const SENT_AGAIN: Duration = Duration::from_secs(90);
@@ -19,13 +17,10 @@ const SENT_AGAIN: Duration = Duration::from_secs(90);
 const SENT: [&str; 5] = ["labels", "annotations", "startsAt", "endsAt", "generatorURL"];
 
 /// Alerts that an Alertmanager knew.
-pub(in crate::reconcile) struct Alerts(Vec<Value>);
+pub(crate) struct Alerts(Vec<Value>);
 
 /// What it knows now; `None` when it is not one, or does not answer.
-pub(in crate::reconcile) async fn keep(
-    http: &LocalHttp,
-    state: Option<&ProgramState>,
-) -> Option<Alerts> {
+pub(crate) async fn keep(http: &LocalHttp, state: Option<&ProgramState>) -> Option<Alerts> {
     let Some(ProgramState::Alertmanager { url }) = state else { return None };
     let answer = http.get(&format!("{url}/api/v2/alerts")).await.ok()?;
     serde_json::from_str::<Vec<Map<String, Value>>>(&answer)
@@ -43,7 +38,7 @@ fn as_sent(mut alert: Map<String, Value>) -> Value {
 ///
 /// # Errors
 /// It does not answer, or does not take them.
-pub(in crate::reconcile) async fn give_back(
+pub(crate) async fn give_back(
     http: &LocalHttp,
     state: Option<&ProgramState>,
     Alerts(alerts): &Alerts,

@@ -14,11 +14,6 @@ mod prometheus;
 pub(super) use alertmanager::{Alerts, give_back, keep};
 
 use super::component::{Parts, Wanted};
-use crate::{
-    model::observed::{ProcessState, ProcessStatus},
-    observe::http::LocalHttp,
-    render::ProgramState,
-};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, PoisonError},
@@ -28,6 +23,9 @@ use tokio::{
     sync::watch,
     time::{sleep, timeout},
 };
+use watchkeep_model::observed::{ProcessState, ProcessStatus};
+use watchkeep_observe::http::LocalHttp;
+use watchkeep_render::ProgramState;
 
 /// Between two questions.
 const LOOK: Duration = Duration::from_secs(1);

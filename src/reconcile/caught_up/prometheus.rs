@@ -4,13 +4,11 @@
 //! what fired before fires again at the third.
 
 use super::{a_moment, answer};
-use crate::{
-    base::clock::now_unix_ms,
-    observe::{exposition::samples, http::LocalHttp},
-};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use std::time::Duration;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_observe::{exposition::samples, http::LocalHttp};
 
 /// Evaluations until a group fires again what it fired.
 const EVALUATIONS: f64 = 3.0;

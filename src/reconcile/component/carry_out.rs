@@ -7,16 +7,14 @@ use super::{
     restart::{Before, Restart, Trial},
 };
 use crate::{
-    model::observed::RefusedBy,
-    reconcile::{
-        ledger::Entry,
-        plan::{Step, Version, plan},
-        reload::{self, ReloadFailure},
-        tree::{self, TreeError},
-        turn::Turn,
-    },
-    render::Component,
+    ledger::Entry,
+    plan::{Step, Version, plan},
+    reload::{self, ReloadFailure},
+    tree::{self, TreeError},
+    turn::Turn,
 };
+use watchkeep_model::observed::RefusedBy;
+use watchkeep_render::Component;
 
 /// How much of the wanted version is live.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

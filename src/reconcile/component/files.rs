@@ -1,14 +1,12 @@
 //! What a component has on disk: its trees, its folders, its log.
 
 use super::refusal::Refusal;
-use crate::{
-    model::process::{ProcessSpec, RunAs},
-    reconcile::tree::{self, TreeError},
-    render::Component,
-    supervise::tail,
-};
+use crate::tree::{self, TreeError};
 use sha2::{Digest, Sha256};
 use std::path::Path;
+use watchkeep_model::process::{ProcessSpec, RunAs};
+use watchkeep_render::Component;
+use watchkeep_supervise::tail;
 
 /// How far back in its log a program's words about a failed reload are looked for.
 const LOG_LINES: usize = 20;

@@ -20,16 +20,6 @@ use super::{
     tree,
     turn::Turns,
 };
-use crate::{
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{
-        observed::{ConfigStatus, FailedBuild, Fault},
-        process::ProcessSpec,
-    },
-    observe::http::LocalHttp,
-    render::Component,
-    supervise::Supervisor,
-};
 use carry_out::Done;
 use files::process_hash;
 use refusal::Refusal;
@@ -37,6 +27,14 @@ use restart::{Moved, Restart};
 use std::{sync::Arc, time::Duration};
 use tokio::{sync::watch, time::Instant};
 use tokio_util::task::AbortOnDropHandle;
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{
+    observed::{ConfigStatus, FailedBuild, Fault},
+    process::ProcessSpec,
+};
+use watchkeep_observe::http::LocalHttp;
+use watchkeep_render::Component;
+use watchkeep_supervise::Supervisor;
 
 /// How often a task looks again although nothing woke it: repairs, retries.
 const LOOK_AGAIN: Duration = Duration::from_secs(15);

@@ -1,18 +1,16 @@
 //! Why a version of a component is not live.
 
 use super::LOOK_AGAIN;
-use crate::{
-    admission::CheckFailure,
-    base::{clock::now_unix_ms, error_chain::ErrorChain},
-    model::{
-        UnixMs,
-        observed::{ConfigRefusal, Fault, RefusedBy},
-    },
-    reconcile::ledger::FailedProcess,
-    render::Component,
-};
+use crate::ledger::FailedProcess;
 use std::time::Duration;
 use tokio::time::Instant;
+use watchkeep_admission::CheckFailure;
+use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain};
+use watchkeep_model::{
+    UnixMs,
+    observed::{ConfigRefusal, Fault, RefusedBy},
+};
+use watchkeep_render::Component;
 
 /// When a refused version is tried once more although nothing changed.
 const TRY_AGAIN: Duration = Duration::from_secs(300);

@@ -9,13 +9,11 @@
 //! then. Changed files are taken up in each of these states: nobody's change waits for a restart.
 
 use super::Parts;
-use crate::{
-    model::{observed::ProcessState, process::ProcessSpec},
-    reconcile::{plan::Version, turn::Turn},
-    render::Component,
-};
+use crate::{plan::Version, turn::Turn};
 use std::future::pending;
 use tokio_util::task::AbortOnDropHandle;
+use watchkeep_model::{observed::ProcessState, process::ProcessSpec};
+use watchkeep_render::Component;
 
 /// See the module.
 #[derive(Default)]

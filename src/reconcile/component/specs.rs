@@ -1,10 +1,12 @@
 //! The processes this node wants, as one set: the supervisor takes nothing less.
 
-use crate::{base::error_chain::ErrorChain, model::process::ProcessSpec, supervise::Supervisor};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, PoisonError},
 };
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_model::process::ProcessSpec;
+use watchkeep_supervise::Supervisor;
 
 /// The node's wanted processes. Cheap to clone.
 #[derive(Clone, Default)]

@@ -7,20 +7,18 @@ use super::{
     restart::{Before, Restart, Trial},
 };
 use crate::{
-    base::{clock::now_unix_ms, error_chain::ErrorChain},
-    model::{
-        UnixMs,
-        observed::{ProcessState, ProcessStatus},
-        process::ProcessSpec,
-    },
-    reconcile::{
-        caught_up::{self, Alerts},
-        ledger::FailedProcess,
-        plan::Version,
-    },
-    render::Component,
+    caught_up::{self, Alerts},
+    ledger::FailedProcess,
+    plan::Version,
 };
 use tokio::time::{Instant, timeout_at};
+use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain};
+use watchkeep_model::{
+    UnixMs,
+    observed::{ProcessState, ProcessStatus},
+    process::ProcessSpec,
+};
+use watchkeep_render::Component;
 
 impl ComponentTask {
     pub(super) async fn start(

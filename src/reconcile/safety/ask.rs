@@ -4,10 +4,10 @@ use super::{
     Fleet,
     fallen::{Baseline, Health, Id, Now},
 };
-use crate::model::{NodeId, shard::Shard};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use std::{collections::BTreeSet, time::Duration};
+use watchkeep_model::{NodeId, shard::Shard};
 
 /// One question.
 const PATIENCE: Duration = Duration::from_secs(5);

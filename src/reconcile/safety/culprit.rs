@@ -8,13 +8,11 @@
 //! that comes back after an hour and refuses must not cost somebody an innocent change.
 
 use super::past::Change;
-use crate::{
-    model::{Revision, UnixMs, resource::Key},
-    render::Component,
-    store::HistoryEntry,
-};
 use serde_json::Value;
 use std::collections::BTreeSet;
+use watchkeep_model::{Revision, UnixMs, resource::Key};
+use watchkeep_render::Component;
+use watchkeep_store::HistoryEntry;
 
 /// Changes older than this are never undone: people have gone on since.
 pub const FRESH_MS: u64 = 5 * 60 * 1000;
@@ -80,7 +78,7 @@ pub fn same(before: Option<&Component>, after: Option<&Component>) -> bool {
 
 /// Texts in an object that were not in it before.
 fn came_with(entry: &HistoryEntry) -> BTreeSet<String> {
-    let texts = |side: &Option<std::sync::Arc<crate::model::Resource>>| {
+    let texts = |side: &Option<std::sync::Arc<watchkeep_model::Resource>>| {
         let mut found = BTreeSet::new();
         if let Some(resource) = side {
             collect(&resource.spec, &mut found);
@@ -105,9 +103,8 @@ fn collect(value: &Value, into: &mut BTreeSet<String>) {
 #[cfg(test)]
 mod tests {
     use super::{super::past, *};
-    use crate::model::Kind;
-    use crate::render::tests::fixture;
     use serde_json::json;
+    use watchkeep_model::{Kind, fixture};
 
     const NOW: UnixMs = UnixMs(1_000_000_000);
 

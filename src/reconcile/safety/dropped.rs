@@ -15,17 +15,6 @@ use super::{
     scope::{self, Scope},
     undo::Undone,
 };
-use crate::{
-    base::error_chain::ErrorChain,
-    model::{
-        NodeId, Revision,
-        cluster::DeclaredState,
-        observed::ProcessState,
-        shard::{Shard, Spread},
-        spec::SafetySettings,
-    },
-    render::surely_same,
-};
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::IpAddr,
@@ -33,6 +22,15 @@ use std::{
     time::Duration,
 };
 use tokio::time::Instant;
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_model::{
+    NodeId, Revision,
+    cluster::DeclaredState,
+    observed::ProcessState,
+    shard::{Shard, Spread},
+    spec::SafetySettings,
+};
+use watchkeep_render::surely_same;
 
 /// One Prometheus: where it runs, and whose targets it scrapes.
 type Replica = (NodeId, Shard);

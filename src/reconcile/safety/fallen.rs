@@ -1,11 +1,11 @@
 //! How many of a revision's own targets fell, and is that its doing? Pure.
 
 use super::scope::{Own, Scope};
-use crate::model::spec::SafetySettings;
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::IpAddr,
 };
+use watchkeep_model::spec::SafetySettings;
 
 /// One target: `(job, instance)`.
 pub type Id = (String, String);

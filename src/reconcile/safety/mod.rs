@@ -26,22 +26,20 @@ pub mod refused;
 pub mod scope;
 pub mod undo;
 
-use crate::{
-    admission::{Admission, kept_fault},
-    base::{clock::now_unix_ms, shutdown::Shutdown},
-    model::{
-        Kind, NodeId, UnixMs,
-        observed::NodeStatus,
-        shard::Shard,
-        spec::{SafetySettings, Settings},
-    },
-    reconcile::checker::Checkers,
-    store::{Store, command::Command},
-};
+use crate::checker::Checkers;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;
+use watchkeep_admission::{Admission, kept_fault};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{
+    Kind, NodeId, UnixMs,
+    observed::NodeStatus,
+    shard::Shard,
+    spec::{SafetySettings, Settings},
+};
+use watchkeep_store::{Store, command::Command};
 
 /// A node not heard of for so long says nothing about now.
 pub const HEARD_MS: u64 = 10_000;

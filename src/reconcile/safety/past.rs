@@ -1,9 +1,7 @@
 //! What was declared earlier: the state with its newest changes taken back. Pure.
 
-use crate::{
-    model::{Revision, UnixMs, cluster::DeclaredState},
-    store::HistoryEntry,
-};
+use watchkeep_model::{Revision, UnixMs, cluster::DeclaredState};
+use watchkeep_store::HistoryEntry;
 
 /// What one revision did.
 #[derive(Debug, Clone)]
@@ -77,13 +75,12 @@ impl Change {
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;
-    use crate::model::{Kind, resource::Key};
-    use crate::render::tests::fixture;
     use serde_json::{Value, json};
     use std::sync::Arc;
+    use watchkeep_model::{Kind, fixture, resource::Key};
 
     /// Puts (or with null deletes) an object and gives the history entry of that.
-    pub(in crate::reconcile::safety) fn write(
+    pub(in crate::safety) fn write(
         state: &mut DeclaredState,
         actor: &str,
         at: u64,

@@ -7,18 +7,16 @@ use super::{
     past::{self, Change},
     undo::Undone,
 };
-use crate::{
-    admission::{Checker as _, blame},
-    base::error_chain::ErrorChain,
-    model::{
-        NodeId, Revision,
-        cluster::DeclaredState,
-        observed::{ConfigRefusal, ConfigStatus},
-    },
-    render::{Component, NodeFacts, render},
-    store::HistoryEntry,
-};
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use watchkeep_admission::{Checker as _, blame};
+use watchkeep_base::error_chain::ErrorChain;
+use watchkeep_model::{
+    NodeId, Revision,
+    cluster::DeclaredState,
+    observed::{ConfigRefusal, ConfigStatus},
+};
+use watchkeep_render::{Component, NodeFacts, render};
+use watchkeep_store::HistoryEntry;
 
 /// Looks again although nothing woke it.
 const LOOK_AGAIN: Duration = Duration::from_secs(2);
@@ -186,9 +184,9 @@ mod two_leaders;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::Kind;
-    use crate::render::tests::fixture;
     use serde_json::json;
+    use watchkeep_model::Kind;
+    use watchkeep_render::fixture;
 
     #[test]
     fn suspects_are_those_that_changed_what_the_component_is_given_before_it_refused() {

@@ -4,12 +4,12 @@
 //! purpose: it is in the diff that its author saw. Everything else that falls, fell.
 
 use super::past::Change;
-use crate::model::{
+use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
     spec::{Settings, Target},
 };
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The own targets of a revision.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -113,8 +113,8 @@ fn scrapes_otherwise(before: Option<&Resource>, after: Option<&Resource>) -> boo
 #[cfg(test)]
 mod tests {
     use super::{super::past, *};
-    use crate::render::tests::fixture;
     use serde_json::{Value, json};
+    use watchkeep_model::fixture;
 
     fn scope(kind: Kind, name: &str, spec: Value) -> Scope {
         let mut state = fixture::cluster(1);

@@ -2,14 +2,12 @@
 //! changed until somebody changes it again.
 
 use super::{DEADLINE, Safety, culprit::OURSELVES, now, past::Change, random};
-use crate::{
-    admission::{
-        Request, SubmitError,
-        kept_fault::{KeptFault, UNDONE},
-        undo,
-    },
-    store::{HistoryEntry, WriteError, command::Command},
+use watchkeep_admission::{
+    Request, SubmitError,
+    kept_fault::{KeptFault, UNDONE},
+    undo,
 };
+use watchkeep_store::{HistoryEntry, WriteError, command::Command};
 
 /// Longest reason in the history, in characters.
 const WHY_MAX: usize = 500;

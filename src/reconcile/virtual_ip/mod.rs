@@ -15,12 +15,6 @@ mod interface;
 mod netlink;
 
 use super::turn::{Turn, Turns};
-use crate::{
-    base::shutdown::Shutdown,
-    model::{NodeId, cluster::DeclaredState, spec::VirtualIp},
-    render,
-    store::Store,
-};
 use ipnet::IpNet;
 use netlink::Given;
 use std::{
@@ -29,6 +23,10 @@ use std::{
     time::Duration,
 };
 use tokio::{net::TcpStream, sync::watch, time::timeout};
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::{NodeId, cluster::DeclaredState, spec::VirtualIp};
+use watchkeep_render as render;
+use watchkeep_store::Store;
 
 /// As a component that runs on one node at a time.
 const NAME: &str = "virtual_ip";
@@ -241,8 +239,8 @@ fn untold(wanted: &VirtualIp, error: &io::Error) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::testing;
     use tokio::net::TcpListener;
+    use watchkeep_store::testing;
 
     #[tokio::test]
     async fn it_is_taken_neither_from_this_machine_nor_from_another_one() {

@@ -1,12 +1,10 @@
 //! What may be asked of an Alertmanager, and what it is told.
 
-use crate::{
-    render::known::Told,
-    scope::paths::{
-        Answer, Parameter,
-        ParameterKind::{Often, Once},
-        Path,
-    },
+use crate::known::Told;
+use watchkeep_scope::paths::{
+    Answer, Parameter,
+    ParameterKind::{Often, Once},
+    Path,
 };
 
 pub(super) const ALL: &[Path] = &[

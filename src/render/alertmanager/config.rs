@@ -4,13 +4,7 @@
 mod pulse;
 
 use super::CONFIG;
-use crate::model::{
-    Kind,
-    heartbeat::RECEIVER,
-    matcher::{Matcher, Op},
-    spec::{Inhibition, TimeInterval},
-};
-use crate::render::{
+use crate::{
     Context, RenderError, heartbeat,
     process::socket,
     routing::{self, Timing},
@@ -18,6 +12,12 @@ use crate::render::{
 };
 use serde::Serialize;
 use serde_json::{Value, json};
+use watchkeep_model::{
+    Kind,
+    heartbeat::RECEIVER,
+    matcher::{Matcher, Op},
+    spec::{Inhibition, TimeInterval},
+};
 
 /// Takes alerts that no branch takes when there is no default receiver; no declared receiver can
 /// have this name.
@@ -34,7 +34,7 @@ struct Config<'a> {
 }
 
 #[derive(Serialize)]
-pub(in crate::render) struct Branch<'a> {
+pub(crate) struct Branch<'a> {
     receiver: &'a str,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     matchers: &'a [String],
@@ -105,7 +105,7 @@ fn own_branch(
     }
 }
 
-pub(in crate::render) fn branch(branch: &routing::Branch) -> Branch<'_> {
+pub(crate) fn branch(branch: &routing::Branch) -> Branch<'_> {
     below(branch, &Timing::default())
 }
 

@@ -10,9 +10,9 @@ use super::{
     process::{Frame, MIB, Process, socket},
     web_config, yaml,
 };
-use crate::model::Kind;
 use serde_json::json;
 use std::time::Duration;
+use watchkeep_model::Kind;
 
 const CONFIG: &str = "alertmanager.yml";
 const CLUSTER_TLS: &str = "cluster-tls.yml";

@@ -1,19 +1,17 @@
 //! Dashboards as files: declared ones in a folder for each project, and at the top those that come with the product.
 
 use super::{NAME, PORTAL};
-use crate::{
-    dashboard::{
-        built_in,
-        uid::{of_built_in, uids},
-    },
-    model::{Kind, cluster::DeclaredState, language::Language},
-    render::{File, NodeFacts},
-};
+use crate::{File, NodeFacts};
 use serde_json::{Map, Value, json};
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::PathBuf,
 };
+use watchkeep_dashboard::{
+    built_in,
+    uid::{of_built_in, uids},
+};
+use watchkeep_model::{Kind, cluster::DeclaredState, language::Language};
 
 /// Where a Grafana of a machine with these facts looks for them.
 #[must_use]

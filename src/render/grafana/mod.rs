@@ -8,7 +8,7 @@
 //! Its database holds nothing that counts: dashboards are declared objects, stars and preferences are copied
 //! as they are changed, and a node that takes over begins with an empty one.
 
-mod dashboards;
+pub mod dashboards;
 mod provisioning;
 mod settings;
 

@@ -1,7 +1,7 @@
 //! What Grafana finds at its start: one source of data, and where dashboards are.
 
 use super::{PERSON_COOKIE, SOURCE, dashboards_dir};
-use crate::render::{Context, process::socket};
+use crate::{Context, process::socket};
 use serde_json::{Value, json};
 
 pub(super) const SOURCES: &str = "provisioning/datasources/watchkeep.yaml";

@@ -2,7 +2,7 @@
 //! somebody is, it takes from us alone.
 
 use super::{KEY_FILE, ROLE_HEADER, TITLE_HEADER, USER_HEADER_FILE};
-use crate::render::Context;
+use crate::Context;
 use std::{fmt::Write as _, path::Path};
 
 pub(super) const FILE: &str = "grafana.ini";

@@ -3,13 +3,12 @@
 
 use super::*;
 use crate::{
-    model::{Kind, NodeId, cluster::DeclaredState, language::Language},
-    render::{
-        Component, render,
-        tests::fixture::{cluster, facts, put, with_grafana},
-    },
+    Component,
+    fixture::{cluster, facts, put, with_grafana},
+    render,
 };
 use serde_json::{Value, json};
+use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, language::Language};
 
 fn rendered(state: &DeclaredState) -> Component {
     render(state, NodeId(1), &with_grafana()).unwrap().components.remove(NAME).unwrap()

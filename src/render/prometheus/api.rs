@@ -1,6 +1,6 @@
 //! What may be asked of a Prometheus.
 
-use crate::scope::paths::{
+use watchkeep_scope::paths::{
     Answer, Parameter,
     ParameterKind::{Expression, Often, Once, Selectors, SelectorsNeeded},
     Path, TARGETS_METADATA,
@@ -46,7 +46,7 @@ pub(super) const ALL: &[Path] = &[
     LABEL_VALUES,
 ];
 
-pub(in crate::render) const QUERY: Path = Path::asked(
+pub(crate) const QUERY: Path = Path::asked(
     "/api/v1/query",
     &[
         ("query", Expression),
@@ -58,7 +58,7 @@ pub(in crate::render) const QUERY: Path = Path::asked(
     ],
 );
 
-pub(in crate::render) const QUERY_RANGE: Path = Path::asked(
+pub(crate) const QUERY_RANGE: Path = Path::asked(
     "/api/v1/query_range",
     &[
         ("query", Expression),
@@ -72,7 +72,7 @@ pub(in crate::render) const QUERY_RANGE: Path = Path::asked(
     ],
 );
 
-pub(in crate::render) const LABEL_VALUES: Path =
+pub(crate) const LABEL_VALUES: Path =
     Path::cut("/api/v1/label/{name}/values", LABELS, Answer::Confined);
 
 const LABELS: &[Parameter] =

@@ -1,9 +1,7 @@
 //! `prometheus.yml`.
 
 use super::{Which, remote, retention, scraping};
-use crate::render::{
-    ALERTMANAGER, Context, File, RenderError, process::socket, thanos, web_config, yaml,
-};
+use crate::{ALERTMANAGER, Context, File, RenderError, process::socket, thanos, web_config, yaml};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, path::Path};

@@ -10,16 +10,14 @@
 
 use super::{api, check, config::FILE};
 use crate::{
-    model::shard::Shard,
-    render::{
-        Component, Context, File, Reload, RenderError, Rendered,
-        known::{Known, Port},
-        process::{Frame, MIB, Process, socket},
-        thanos, web_config, yaml,
-    },
+    Component, Context, File, Reload, RenderError, Rendered,
+    known::{Known, Port},
+    process::{Frame, MIB, Process, socket},
+    thanos, web_config, yaml,
 };
 use serde_json::{Value, json};
 use std::time::Duration;
+use watchkeep_model::shard::Shard;
 
 /// What it is called, as a component.
 pub const NAME: &str = "prometheus_query";
@@ -28,7 +26,7 @@ pub const NAME: &str = "prometheus_query";
 pub const LEVEL: u32 = 4;
 
 /// On every node, where there are several shards and no Thanos.
-pub(in crate::render) static PROMETHEUS_QUERY: Known = Known {
+pub(crate) static PROMETHEUS_QUERY: Known = Known {
     names: &[NAME],
     build: "prometheus",
     is_needed: false,
@@ -126,12 +124,11 @@ fn config(context: &Context<'_>) -> Value {
 mod tests {
     use super::*;
     use crate::{
-        model::NodeId,
-        render::{
-            Placement, render,
-            tests::fixture::{cluster, facts, two_shards, with_thanos},
-        },
+        Placement,
+        fixture::{cluster, facts, two_shards, with_thanos},
+        render,
     };
+    use watchkeep_model::NodeId;
 
     fn read(component: &Component) -> Value {
         serde_saphyr::from_slice(&component.files[FILE].bytes).unwrap()

@@ -1,11 +1,9 @@
 //! Series of other clusters: one job for each, through the loopback port, which knows the way there. The
 //! first shard has them all; a region is one target, whatever it has.
 
-use crate::{
-    model::{Kind, shard::Shard, spec::Region},
-    render::{Context, OWN_JOB, RenderError, process::socket, spec},
-};
+use crate::{Context, OWN_JOB, RenderError, process::socket, spec};
 use serde_json::{Value, json};
+use watchkeep_model::{Kind, shard::Shard, spec::Region};
 
 /// Aggregated series need no more.
 const INTERVAL: &str = "30s";
@@ -44,13 +42,12 @@ fn job(context: &Context<'_>, name: &str, region: &Region) -> Value {
 #[cfg(test)]
 mod tests {
     use crate::{
-        model::{Kind, NodeId},
-        render::{
-            Placement, render,
-            tests::fixture::{cluster, facts, put, two_shards, with_thanos},
-        },
+        Placement,
+        fixture::{cluster, facts, put, two_shards, with_thanos},
+        render,
     };
     use serde_json::{Value, json};
+    use watchkeep_model::{Kind, NodeId};
 
     const EU: &str = "watchkeep:region:eu";
 

@@ -1,16 +1,14 @@
 //! Storage elsewhere, as Prometheus is told of it. Both replicas send the same series; the labels
 //! `cluster` and `replica` say whose they are, so that the storage can keep one of two.
 
-use crate::{
-    model::{
-        Kind,
-        matcher::{Matcher, Op},
-        re2,
-        spec::{RemoteQueue, RemoteStorage},
-    },
-    render::{Context, RenderError, secrets, spec, thanos, yaml},
-};
+use crate::{Context, RenderError, secrets, spec, thanos, yaml};
 use serde_json::{Map, Value, json};
+use watchkeep_model::{
+    Kind,
+    matcher::{Matcher, Op},
+    re2,
+    spec::{RemoteQueue, RemoteStorage},
+};
 
 /// Prometheus' lists, in the order of names.
 #[derive(Default)]
@@ -120,13 +118,12 @@ fn queue(declared: RemoteQueue) -> Value {
 #[cfg(test)]
 mod tests {
     use crate::{
-        model::{Kind, NodeId},
-        render::{
-            NodeFacts, render,
-            tests::fixture::{cluster, facts, put, with_thanos},
-        },
+        NodeFacts,
+        fixture::{cluster, facts, put, with_thanos},
+        render,
     };
     use serde_json::{Value, json};
+    use watchkeep_model::{Kind, NodeId};
 
     /// What Prometheus is told of a storage with these fields.
     fn told(more: Value, facts: &NodeFacts) -> Value {

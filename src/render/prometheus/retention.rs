@@ -1,9 +1,7 @@
 //! For how long, and on how much of the disk, Prometheus keeps its series.
 
-use crate::{
-    model::shard::Shard,
-    render::{Context, placement::most_on_one, process::MIB, thanos},
-};
+use crate::{Context, placement::most_on_one, process::MIB, thanos};
+use watchkeep_model::shard::Shard;
 
 const GIB: u64 = 1 << 30;
 

@@ -3,14 +3,12 @@
 
 use super::regions;
 use crate::{
-    model::{Kind, shard::Shard, spec::ScrapeJob},
-    render::{
-        CENTRAL_JOB, Context, EXPORTERS_JOB, HOSTS_JOB, OWN_JOB, RenderError, claims::Claims,
-        process::socket, secrets, share::Share, spec, targets, web_config, yaml,
-    },
+    CENTRAL_JOB, Context, EXPORTERS_JOB, HOSTS_JOB, OWN_JOB, RenderError, claims::Claims,
+    process::socket, secrets, share::Share, spec, targets, web_config, yaml,
 };
 use serde_json::{Map, Value, json};
 use std::path::{Path, PathBuf};
+use watchkeep_model::{Kind, shard::Shard, spec::ScrapeJob};
 
 pub(super) fn jobs(
     context: &Context<'_>,

@@ -1,15 +1,15 @@
 //! Declared objects → tree.
 
 use super::{Branch, Source, Timing};
-use crate::model::{
+use crate::{RenderError, settings, spec};
+use std::collections::BTreeSet;
+use watchkeep_model::{
     Kind, Name, Resource,
     cluster::DeclaredState,
     matcher::Matcher,
     spec::{Policy, PolicyLine, PolicyStep, Project, Route, Team},
 };
-use crate::render::{RenderError, settings, spec};
-use crate::scope::Owner;
-use std::collections::BTreeSet;
+use watchkeep_scope::Owner;
 
 /// The whole tree.
 ///

@@ -2,7 +2,7 @@
 //! inhibitions and silences asked together about one label set and one instant.
 
 use super::{Branch, Matching, Timing, equal, matchers_in_words};
-use crate::model::{
+use watchkeep_model::{
     Kind, Name, Resource, UnixMs,
     cluster::DeclaredState,
     label::Labels,

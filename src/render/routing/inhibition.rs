@@ -1,7 +1,7 @@
 //! Whose alerts an inhibition lets hold back whose: one answer for `alertmanager.yml` and for
 //! whoever is told about it.
 
-use crate::model::{
+use watchkeep_model::{
     matcher::{Matcher, Op},
     re2,
     spec::Inhibition,

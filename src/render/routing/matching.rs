@@ -1,7 +1,7 @@
 //! Which branches take an alert: Alertmanager's `Route.Match`.
 
 use super::Branch;
-use crate::model::{
+use watchkeep_model::{
     label::Labels,
     matcher::{Matcher, MatcherError, Test},
 };

@@ -13,7 +13,7 @@
 
 mod build;
 mod duration;
-mod explain;
+pub mod explain;
 mod inhibition;
 mod matching;
 mod shift;
@@ -30,7 +30,7 @@ pub use matching::Matching;
 pub use shift::{Notified, Shift, shifts};
 pub use words::{matchers_in_words, phrase};
 
-use crate::model::{Kind, Name, spec::PolicyStep};
+use watchkeep_model::{Kind, Name, spec::PolicyStep};
 
 /// One branch of the tree with what is below it.
 #[derive(Debug, Clone, PartialEq, Default)]

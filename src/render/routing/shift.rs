@@ -6,16 +6,16 @@
 //! which that holds.
 
 use super::{Branch, Matching, tree};
-use crate::model::{
+use crate::{RenderError, shares};
+use std::collections::BTreeSet;
+use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     label::Labels,
     matcher::{Matcher, MatcherError, Op},
     re2,
 };
-use crate::render::{RenderError, shares};
-use crate::scope::access::DIMENSIONS;
-use std::collections::BTreeSet;
+use watchkeep_scope::access::DIMENSIONS;
 
 /// Kinds that say who is notified.
 const ASKED: [Kind; 9] = [

@@ -1,5 +1,5 @@
 use super::*;
-use crate::render::tests::fixture;
+use crate::fixture;
 use serde_json::{Value, json};
 
 /// Everybody's alerts go to whoever is on call, but those of `till` to its team.

@@ -1,9 +1,9 @@
 //! The generated tree of a small site, and who is told by it.
 
 use super::*;
-use crate::model::{UnixMs, cluster::DeclaredState, label::Labels};
-use crate::render::tests::fixture;
+use crate::fixture;
 use serde_json::json;
+use watchkeep_model::{UnixMs, cluster::DeclaredState, label::Labels};
 
 fn labels(pairs: &[(&str, &str)]) -> Labels {
     pairs.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect()

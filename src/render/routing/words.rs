@@ -1,7 +1,7 @@
 //! Matchers and branches in English, for people; the portal has the parts to say it otherwise.
 
 use super::{Branch, Source};
-use crate::model::{
+use watchkeep_model::{
     matcher::{Matcher, Op},
     re2,
 };

@@ -2,15 +2,17 @@
 //! `BLESS=1` writes them anew; read the difference.
 
 use super::cases;
-use crate::base::atomic_file;
-use crate::render::{Component, render};
-use std::collections::BTreeMap;
-use std::fs;
-use std::path::{Path, PathBuf};
+use crate::{Component, render};
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::{Path, PathBuf},
+};
+use watchkeep_base::atomic_file;
 
 #[test]
 fn rendered_files_are_the_golden_ones() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden/render");
+    let root = watchkeep_base::testing::repository_path("tests/golden/render");
     for case in cases() {
         let mut actual = BTreeMap::new();
         for node in case.state.members.keys() {

@@ -1,15 +1,15 @@
 //! Tests of rendering as a whole.
 
-pub(crate) mod checkers;
-pub(crate) mod fixture;
+mod checkers;
 mod golden;
 mod off;
 mod properties;
-pub(crate) mod routing;
+mod routing;
+mod scoped_requests;
 mod templates;
 
-use crate::model::{Kind, cluster::DeclaredState};
-use crate::render::NodeFacts;
+use crate::{NodeFacts, fixture};
+use watchkeep_model::{Kind, cluster::DeclaredState};
 
 /// One state on one kind of machine.
 struct Case {

@@ -1,7 +1,6 @@
 //! Components that do not run, since the site has its own.
 
-use super::fixture;
-use crate::render::render;
+use crate::{fixture, render};
 
 #[test]
 fn alerts_go_to_the_alertmanager_of_the_site_where_none_of_ours_runs() {

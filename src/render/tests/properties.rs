@@ -1,9 +1,8 @@
 //! Rendering is a function of what is declared, not of how it came to be.
 
-use super::fixture;
-use crate::model::{Kind, NodeId};
-use crate::render::{NOT_READ, RenderError, render, surely_same};
+use crate::{NOT_READ, RenderError, fixture, render, surely_same};
 use proptest::prelude::*;
+use watchkeep_model::{Kind, NodeId};
 
 proptest! {
     #[test]

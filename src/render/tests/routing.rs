@@ -3,21 +3,19 @@
 //! amtool answers for one label set a call, so one call asks many trees: they hang side by side
 //! below one root and each goes on to the next.
 
-use super::{
-    checkers::{programs, run},
-    fixture,
+use crate::{
+    alertmanager::config,
+    checkers::{amtool, programs},
+    fixture, render, routing,
 };
-use crate::model::{
-    NodeId, UnixMs,
-    label::Labels,
-    matcher::{Matcher, Op},
-    process::RunOnce,
-};
-use crate::render::{alertmanager::config, render, routing};
 use proptest::prelude::*;
 use routing::{Branch, Matching};
 use serde_json::json;
-use std::{collections::BTreeMap, path::Path, time::Duration};
+use watchkeep_model::{
+    NodeId, UnixMs,
+    label::Labels,
+    matcher::{Matcher, Op},
+};
 
 const TREES: usize = 60;
 const LABEL_SETS: usize = 25;
@@ -82,26 +80,6 @@ fn label_set() -> impl Strategy<Value = Labels> {
     prop::collection::btree_map("[abc]", value, 0..=3)
 }
 
-/// The receivers that amtool finds.
-pub(crate) fn amtool(program: &Path, file: &Path, labels: &Labels) -> Vec<String> {
-    let pairs = labels.iter().map(|(name, value)| Matcher::new(name, Op::Equal, value).to_string());
-    let config = format!("--config.file={}", file.display());
-    let args = ["config".to_owned(), "routes".to_owned(), "test".to_owned(), config];
-    let output = run(&RunOnce {
-        exe: program.to_owned(),
-        args: args.into_iter().chain(pairs).collect(),
-        env: BTreeMap::new(),
-        cwd: file.parent().unwrap().to_owned(),
-        binds: Vec::new(),
-        run_as: None,
-        timeout: Duration::from_secs(180),
-        stdin: Vec::new(),
-    });
-    assert!(output.status.success(), "{labels:?}: {output:?}");
-    let found = String::from_utf8(output.stdout).unwrap();
-    found.trim_end().split(',').map(str::to_owned).collect()
-}
-
 fn ours(matching: &Matching<'_>, labels: &Labels) -> Vec<String> {
     let paths = matching.paths(labels);
     paths.iter().map(|path| path.last().unwrap().receiver.clone().unwrap()).collect()
@@ -115,7 +93,7 @@ proptest! {
         mut trees in prop::collection::vec(branch(), TREES),
         label_sets in prop::collection::vec(label_set(), LABEL_SETS),
     ) {
-        let Some(programs) = programs() else { return Ok(()) };
+        let programs = programs();
         let mut names = Vec::new();
         for tree in &mut trees {
             (tree.matchers, tree.continue_) = (Vec::new(), true);
@@ -126,7 +104,7 @@ proptest! {
         let document = json!({"route": config::branch(&root), "receivers": receivers});
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("alertmanager.json");
-        crate::base::atomic_file::write(&file, document.to_string().as_bytes(), 0o644).unwrap();
+        watchkeep_base::atomic_file::write(&file, document.to_string().as_bytes(), 0o644).unwrap();
         let matching = Matching::of(&root).unwrap();
         for labels in &label_sets {
             let found = amtool(&programs.join("amtool"), &file, labels);
@@ -138,7 +116,7 @@ proptest! {
 
 #[test]
 fn amtool_finds_the_same_receivers_in_the_rendered_file() {
-    let Some(programs) = programs() else { return };
+    let programs = programs();
     let mut state = fixture::cluster(1);
     fixture::shop(&mut state);
     fixture::on_call(&mut state);
@@ -146,7 +124,7 @@ fn amtool_finds_the_same_receivers_in_the_rendered_file() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("alertmanager.yml");
     let bytes = &rendered.components["alertmanager"].files["alertmanager.yml"].bytes;
-    crate::base::atomic_file::write(&file, bytes, 0o644).unwrap();
+    watchkeep_base::atomic_file::write(&file, bytes, 0o644).unwrap();
     let tree = routing::tree(&state).unwrap();
     let mut seen = std::collections::BTreeSet::new();
     for project in ["web", "infra", "other", ""] {

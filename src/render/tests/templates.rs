@@ -1,15 +1,17 @@
 //! The rule templates that are shipped, judged by the real promtool.
 
-use super::checkers::{install, programs, real, run};
-use super::fixture;
-use crate::model::{Kind, NodeId};
-use crate::observe::templates::{Template, templates};
-use crate::render::render;
+use super::checkers::{install, real};
+use crate::{
+    checkers::{programs, run},
+    fixture, render,
+};
 use serde_json::json;
+use watchkeep_model::{Kind, NodeId};
+use watchkeep_observe::templates::{Template, templates};
 
 #[test]
 fn promtool_accepts_every_rule_template() {
-    let Some(programs) = programs() else { return };
+    let programs = programs();
     let rules: Vec<_> = templates().iter().map(Template::filled).collect();
     let mut state = fixture::cluster(1);
     fixture::put(&mut state, Kind::Project, "p", json!({}));

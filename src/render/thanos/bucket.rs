@@ -4,13 +4,11 @@
 //! that is set counts at once and restarts nothing.
 
 use super::labels;
-use crate::{
-    model::spec::{S3Encryption, S3Place, StoragePlace, StorageSettings},
-    render::{Around, Component, Context, File, RenderError, garage, process::Frame, yaml},
-};
+use crate::{Around, Component, Context, File, RenderError, garage, process::Frame, yaml};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::path::Path;
+use watchkeep_model::spec::{S3Encryption, S3Place, StoragePlace, StorageSettings};
 
 const FILE: &str = "objstore.yml";
 const CA: &str = "objstore-ca.pem";
@@ -143,14 +141,11 @@ mod tests {
         *,
     };
     use crate::{
-        model::{Kind, NodeId, cluster::DeclaredState},
-        render::{
-            NodeFacts, Rendered, render,
-            tests::fixture::{
-                cluster, facts, leading_compact, put, two_shards, with_bucket, with_thanos,
-            },
-        },
+        NodeFacts, Rendered,
+        fixture::{cluster, facts, leading_compact, put, two_shards, with_bucket, with_thanos},
+        render,
     };
+    use watchkeep_model::{Kind, NodeId, cluster::DeclaredState};
 
     fn kept() -> DeclaredState {
         let mut state = cluster(3);
@@ -206,7 +201,7 @@ mod tests {
             is_said("--retention.resolution-raw=30d") && is_said("--retention.resolution-5m=180d")
         );
         assert!(!compact.process.args.iter().any(|it| it.contains("resolution-1h")), "for ever");
-        assert!(compact.process.env.contains_key(crate::model::process::LEASE));
+        assert!(compact.process.env.contains_key(watchkeep_model::process::LEASE));
         let others = rendered(&state, &with_thanos()).components;
         assert!(others.contains_key(STORE) && !others.contains_key(COMPACT));
     }

@@ -7,22 +7,20 @@
 
 use super::{BUILD, COMPACT, SHOWN, bucket};
 use crate::{
-    model::{
-        process::LEASE,
-        spec::{StorageRetention, StorageSettings},
-    },
-    render::{
-        Component, Context, RenderError, Rendered,
-        known::{Known, Port},
-        process::{Frame, MIB, Process, socket},
-        web_config,
-    },
+    Component, Context, RenderError, Rendered,
+    known::{Known, Port},
+    process::{Frame, MIB, Process, socket},
+    web_config,
 };
 use std::time::Duration;
+use watchkeep_model::{
+    process::LEASE,
+    spec::{StorageRetention, StorageSettings},
+};
 
 /// On the node that has its lease, where a place is declared. It is scraped on all nodes, since what is
 /// declared does not say where it runs; the others have nothing to say.
-pub(in crate::render) static THANOS_COMPACT: Known = Known {
+pub(crate) static THANOS_COMPACT: Known = Known {
     names: &[COMPACT],
     build: BUILD,
     is_needed: false,

@@ -12,12 +12,10 @@
 //! time with the same labels Compact takes neither.
 
 use super::bucket;
-use crate::{
-    model::shard::Shard,
-    render::{Context, Replica},
-};
+use crate::{Context, Replica};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use watchkeep_model::shard::Shard;
 
 const REPLICA: &str = "watchkeep_replica";
 const SHARD: &str = "watchkeep_shard";
@@ -27,13 +25,13 @@ pub(super) const ORIGIN: &str = "watchkeep_origin";
 const ASKED: &str = "$externalLabels.cluster";
 
 /// Whether the Prometheus have these labels.
-pub(in crate::render) fn are_told_apart(context: &Context<'_>) -> bool {
+pub(crate) fn are_told_apart(context: &Context<'_>) -> bool {
     super::runs(context) || Shard::count(context.state) > 1
 }
 
 /// External labels with which a Prometheus finds the series of all others by `remote_read`: it asks for
 /// series that have none of these themselves, and takes away what the others add.
-pub(in crate::render) fn of_all() -> BTreeMap<&'static str, &'static str> {
+pub(crate) fn of_all() -> BTreeMap<&'static str, &'static str> {
     [ORIGIN, REPLICA, SHARD].into_iter().map(|name| (name, "")).collect()
 }
 
@@ -48,7 +46,7 @@ pub(super) fn names(context: &Context<'_>) -> Vec<&'static str> {
     names.chain(is_kept.then_some(ORIGIN)).collect()
 }
 
-pub(in crate::render) fn external_labels(
+pub(crate) fn external_labels(
     context: &Context<'_>,
     (shard, replica): (Shard, Replica),
 ) -> BTreeMap<&'static str, String> {
@@ -64,7 +62,7 @@ pub(in crate::render) fn external_labels(
 }
 
 /// External labels are put on alerts where they have none of that name: so here.
-pub(in crate::render) fn alert_relabeling(context: &Context<'_>) -> Vec<Value> {
+pub(crate) fn alert_relabeling(context: &Context<'_>) -> Vec<Value> {
     vec![
         cluster(context),
         json!({"action": "labeldrop", "regex": format!("replica|{}", names(context).join("|"))}),
@@ -73,7 +71,7 @@ pub(in crate::render) fn alert_relabeling(context: &Context<'_>) -> Vec<Value> {
 
 /// The same for series that go to storage elsewhere: it gets the labels that it would get without Thanos.
 /// That of the shard stays: two shards may record series that are else the same.
-pub(in crate::render) fn sent_relabeling(context: &Context<'_>) -> Vec<Value> {
+pub(crate) fn sent_relabeling(context: &Context<'_>) -> Vec<Value> {
     vec![
         cluster(context),
         json!({"source_labels": ["replica", REPLICA], "regex": ";(.+)", "target_label": "replica",
@@ -89,7 +87,7 @@ fn cluster(context: &Context<'_>) -> Value {
 }
 
 /// The text of an alert with the cluster's name where it asks for that external label.
-pub(in crate::render) fn with_cluster(template: &str, cluster: &str) -> String {
+pub(crate) fn with_cluster(template: &str, cluster: &str) -> String {
     // JSON's strings are Go's.
     let name = Value::from(cluster).to_string();
     let mut text = String::with_capacity(template.len());

@@ -30,19 +30,17 @@ pub(super) use labels::{
 };
 
 use super::{Context, Placement, known::Told, settings};
-use crate::{
-    model::{
-        cluster::{DeclaredState, Member},
-        shard::Shard,
-    },
-    scope::paths::{self, Path},
-};
 use std::net::SocketAddr;
+use watchkeep_model::{
+    cluster::{DeclaredState, Member},
+    shard::Shard,
+};
+use watchkeep_scope::paths::{self, Path};
 
 /// The build that all of them are made of.
 pub const BUILD: &str = "thanos";
 /// On every node. Sidecars are beside each Prometheus, and called
-/// [so](crate::model::shard::Shard::sidecar).
+/// [so](watchkeep_model::shard::Shard::sidecar).
 pub const QUERY: &str = "thanos_query";
 /// On every node that has something to keep.
 pub const STORE: &str = "thanos_store";
@@ -110,14 +108,12 @@ fn server_tls(context: &Context<'_>) -> [String; 3] {
 mod tests {
     use super::*;
     use crate::{
-        model::NodeId,
-        render::{
-            render,
-            tests::fixture::{cluster, facts, two_shards, with_thanos},
-        },
+        fixture::{cluster, facts, two_shards, with_thanos},
+        render,
     };
     use serde_json::json;
     use std::collections::BTreeSet;
+    use watchkeep_model::NodeId;
 
     #[test]
     fn every_node_asks_both_replicas_where_a_bundle_brought_thanos() {
@@ -177,7 +173,7 @@ mod tests {
         for path in ["/api/v1/rules", "/api/v1/series", "/federate", "/api/v1/stores", "/-/ready"] {
             assert!(question(path).is_none(), "{path}");
         }
-        let of_prometheus = crate::render::PROMETHEUS.api;
+        let of_prometheus = crate::PROMETHEUS.api;
         assert!(query::THANOS_QUERY.api.iter().all(|path| of_prometheus.contains(path)));
     }
 }

@@ -2,23 +2,21 @@
 
 use super::{BUILD, QUERY, labels, runs, server_tls, sidecars, store_of, uploads};
 use crate::{
-    render::{
-        Component, Context, File, RenderError, Rendered,
-        known::{Known, Port},
-        process::{Frame, MIB, Process, socket},
-        prometheus::api,
-        web_config, yaml,
-    },
-    scope::paths::Path,
+    Component, Context, File, RenderError, Rendered,
+    known::{Known, Port},
+    process::{Frame, MIB, Process, socket},
+    prometheus::api,
+    web_config, yaml,
 };
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, time::Duration};
+use watchkeep_scope::paths::Path;
 
 /// Whom it asks. It looks at the file by itself: a change of members restarts nothing.
 const ENDPOINTS: &str = "endpoints.yml";
 
 /// On every node where a bundle brought it.
-pub(in crate::render) static THANOS_QUERY: Known = Known {
+pub(crate) static THANOS_QUERY: Known = Known {
     names: &[QUERY],
     build: BUILD,
     is_needed: false,

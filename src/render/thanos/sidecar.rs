@@ -2,8 +2,7 @@
 //! its blocks to the object store, where there is one.
 
 use super::{BUILD, SHOWN, bucket, runs, server_tls};
-use crate::model::shard::{self, Shard};
-use crate::render::{
+use crate::{
     Component, Context, File, RenderError, Rendered,
     known::{Known, Port},
     process::{Frame, MIB, Process, socket},
@@ -11,12 +10,13 @@ use crate::render::{
 };
 use serde_json::json;
 use std::time::Duration;
+use watchkeep_model::shard::{self, Shard};
 
 /// How it logs in at its Prometheus.
 const CLIENT: &str = "prometheus-client.yml";
 
 /// One beside each Prometheus, where a bundle brought it.
-pub(in crate::render) static THANOS_SIDECAR: Known = Known {
+pub(crate) static THANOS_SIDECAR: Known = Known {
     names: &shard::SIDECARS,
     build: BUILD,
     is_needed: false,

@@ -2,7 +2,7 @@
 //! another node, and a question reads every block once.
 
 use super::{BUILD, STORE, bucket, runs, server_tls};
-use crate::render::{
+use crate::{
     Component, Context, Missing, RenderError, Rendered,
     known::{Known, Port, Told},
     process::{Frame, MIB, Process, socket},
@@ -11,7 +11,7 @@ use crate::render::{
 use std::time::Duration;
 
 /// On every node, where a place is declared and a bundle brought it.
-pub(in crate::render) static THANOS_STORE: Known = Known {
+pub(crate) static THANOS_STORE: Known = Known {
     names: &[STORE],
     build: BUILD,
     is_needed: false,

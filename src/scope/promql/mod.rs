@@ -16,13 +16,13 @@ mod tests;
 mod verify;
 
 use super::{Projects, Refusal, projects::LABEL};
-use crate::model::{
-    matcher::{Matcher, Op},
-    promql::{self, Fault},
-};
 use promql_parser::{
     label::{MatchOp, Matcher as Asked},
     parser::Expr,
+};
+use watchkeep_model::{
+    matcher::{Matcher, Op},
+    promql::{self, Fault},
 };
 
 /// The longest expression that is passed on, in bytes.

@@ -1,6 +1,5 @@
 //! Reads a confined expression again, and believes it only when it finds what it looks for.
 
-use crate::model::{matcher, promql::Fault};
 use promql_parser::{
     label::{MatchOp, Matcher, Matchers},
     parser::{
@@ -8,6 +7,7 @@ use promql_parser::{
         VectorSelector, parse,
     },
 };
+use watchkeep_model::{matcher, promql::Fault};
 
 /// Whether every selector of `text` begins with `scope`, and `text` without it is `tree`.
 pub(super) fn verify(text: &str, tree: &Expr, scope: &matcher::Matcher) -> Result<(), Fault> {

@@ -1,21 +1,9 @@
-//! Three real Alertmanagers that gossip. The program is looked for in the folder that
-//! `WATCHKEEP_TEST_COMPONENTS` names, else unpacked from the bundle `WATCHKEEP_TEST_BUNDLE` names.
+//! Three real Alertmanagers that gossip.
 
 use super::super::{
     Held, Wanted,
     held::PATH,
     sync::{Alertmanagers, Syncer, read},
-};
-use crate::{
-    base::{atomic_file, clock::now_unix_ms, shutdown::Shutdown},
-    bundle::{Library, Trust},
-    model::{Kind, NodeId, UnixMs, label::Labels, resource::Key},
-    peer::testing::own_loopback,
-    store::{
-        Store,
-        command::{Change, Command},
-        testing::{self, PATIENCE},
-    },
 };
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -23,12 +11,20 @@ use http::{Request, Response};
 use serde_json::json;
 use std::{
     net::{IpAddr, SocketAddr, TcpListener},
-    path::{Path, PathBuf},
+    path::PathBuf,
     process::{self, Child, Stdio},
     sync::Arc,
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
+use watchkeep_base::{atomic_file, clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::{Kind, NodeId, UnixMs, label::Labels, resource::Key};
+use watchkeep_peer::testing::own_loopback;
+use watchkeep_store::{
+    Store,
+    command::{Change, Command},
+    testing::{self, PATIENCE},
+};
 
 /// The program, and what it expects at fixed places: where that is, where it looks for it.
 struct Program {
@@ -36,26 +32,17 @@ struct Program {
     binds: Vec<(PathBuf, PathBuf)>,
 }
 
-fn program(dir: &Path) -> Option<Program> {
-    if let Some(components) = std::env::var_os("WATCHKEEP_TEST_COMPONENTS") {
-        let path = PathBuf::from(components).join("alertmanager");
-        return Some(Program { path, binds: Vec::new() });
-    }
-    let Some(bundle) = std::env::var_os("WATCHKEEP_TEST_BUNDLE") else {
-        println!("SKIP real Alertmanagers: neither WATCHKEEP_TEST_COMPONENTS nor _BUNDLE is set");
-        return None;
-    };
-    let library = Library::open(dir, Trust::release_and(Vec::new(), true)).unwrap();
-    library.import(Path::new(&bundle), false).unwrap();
-    let mut installed = library.install("alertmanager").unwrap().unwrap();
+fn program() -> Program {
+    let mut installed = watchkeep_bundle::unpacked::component("alertmanager");
     let path = installed.programs.remove("alertmanager").unwrap();
     let binds: Vec<_> =
         installed.binds.into_iter().map(|bind| (bind.source, bind.target)).collect();
     if !binds.is_empty() && !rustix::process::geteuid().is_root() {
-        println!("SKIP real Alertmanagers: this build needs a mount namespace, and so root");
-        return None;
+        watchkeep_base::testing::skip(
+            "root, for the mount namespace of this build of Alertmanager",
+        );
     }
-    Some(Program { path, binds })
+    Program { path, binds }
 }
 
 impl Program {
@@ -98,9 +85,9 @@ impl Drop for Three {
 }
 
 impl Three {
-    fn start() -> Option<Self> {
+    fn start() -> Self {
         let dir = tempfile::tempdir().unwrap();
-        let program = program(dir.path())?;
+        let program = program();
         let config = "route: {receiver: none}\nreceivers: [{name: none}]\n";
         atomic_file::write(&dir.path().join("am.yml"), config.as_bytes(), 0o644).unwrap();
         let address = own_loopback();
@@ -113,7 +100,7 @@ impl Three {
         let client = reqwest::Client::builder().no_proxy().build().unwrap();
         let mut three = Self { dir, program, address, ports, running: Vec::new(), client };
         three.run();
-        Some(three)
+        three
     }
 
     fn run(&mut self) {
@@ -229,7 +216,7 @@ fn silence(name: &str, comment: &str, ends: UnixMs) -> Change {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_declared_silence_survives_the_loss_of_every_alertmanager_and_all_their_data() {
-    let Some(mut three) = Three::start() else { return };
+    let mut three = Three::start();
     let dir = tempfile::tempdir().unwrap();
     let store = testing::single(dir.path()).await;
     let handle = three.handle();

@@ -2,17 +2,15 @@
 
 use super::{DEADLINE, command, guarded, name, project, put, put_row};
 use crate::{
-    model::{
-        Revision, UnixMs,
-        audit::{End, GENESIS, Note, Record, Verb, Walk},
-    },
-    store::{
-        Store, WriteError,
-        command::{Change, Command, Precondition, Space},
-        testing::single,
-    },
+    Store, WriteError,
+    command::{Change, Command, Precondition, Space},
+    testing::single,
 };
 use bytes::Bytes;
+use watchkeep_model::{
+    Revision, UnixMs,
+    audit::{End, GENESIS, Note, Record, Verb, Walk},
+};
 
 fn note(about: &str) -> Change {
     (&Note::done(UnixMs(1_000), "ann", Verb::Change).about(about)).into()
@@ -84,7 +82,7 @@ async fn members_of_an_older_level_get_no_notes_and_from_the_level_on_nothing_go
     assert!(prune.to_string().contains("the cluster is at 1"), "{prune}");
 
     let spec = serde_json::json!({"base": "viewer", "change": []});
-    let (kind, labels) = (crate::model::Kind::Role, Default::default());
+    let (kind, labels) = (watchkeep_model::Kind::Role, Default::default());
     let role = Change::Put { kind, name: name("reader"), labels, spec };
     let too_new = store.write(command(vec![role.clone()]), DEADLINE).await.unwrap_err();
     assert!(matches!(too_new, WriteError::TooNew { needs: 2, level: 1, .. }), "{too_new}");
@@ -131,7 +129,7 @@ async fn nobody_writes_the_audit_but_by_notes_that_can_be_read() {
     let dir = tempfile::tempdir().unwrap();
     let store = single(dir.path()).await;
     let key = || Bytes::from_static(b"r\0\0\0\0\0\0\0\x01");
-    let text = |text: &str| Change::Note(crate::store::command::NoteText(text.to_owned()));
+    let text = |text: &str| Change::Note(crate::command::NoteText(text.to_owned()));
     for bad in [
         Change::PutRow(Space::Audit, key(), Bytes::from_static(b"x")),
         Change::DeleteRow(Space::Audit, key()),

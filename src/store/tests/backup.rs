@@ -2,17 +2,10 @@
 
 use super::{DEADLINE, command, put, put_row};
 use crate::{
-    model::{
-        Kind, NodeId, UnixMs,
-        audit::{Note, Verb},
-        cluster::ClusterMeta,
-    },
-    store::{
-        Store, StoreError, VoterChange,
-        command::{Change, Space},
-        restore,
-        testing::{MemoryNetwork, PATIENCE, member, single},
-    },
+    Store, StoreError, VoterChange,
+    command::{Change, Space},
+    restore,
+    testing::{MemoryNetwork, PATIENCE, member, single},
 };
 use bytes::Bytes;
 use std::{
@@ -22,6 +15,11 @@ use std::{
     time::Duration,
 };
 use tokio::time::timeout;
+use watchkeep_model::{
+    Kind, NodeId, UnixMs,
+    audit::{Note, Verb},
+    cluster::ClusterMeta,
+};
 
 fn meta(cluster_id: &str) -> Change {
     let meta = ClusterMeta {
@@ -47,7 +45,7 @@ async fn backed_up(dir: &Path) -> (Store, PathBuf) {
     let mut bytes = Vec::new();
     old.backup().await.unwrap().read_to_end(&mut bytes).unwrap();
     let path = dir.join("backup.wks");
-    crate::base::atomic_file::write(&path, &bytes, 0o600).unwrap();
+    watchkeep_base::atomic_file::write(&path, &bytes, 0o600).unwrap();
     (old, path)
 }
 
@@ -107,7 +105,7 @@ async fn a_damaged_backup_and_one_that_is_refused_make_no_store() {
     let mut bytes = std::fs::read(&backup).unwrap();
     let middle = bytes.len() / 2;
     bytes[middle] ^= 1;
-    crate::base::atomic_file::write(&backup, &bytes, 0o600).unwrap();
+    watchkeep_base::atomic_file::write(&backup, &bytes, 0o600).unwrap();
     let damaged = restore(&dir.path().join("b"), NodeId(7), &backup, |_| Ok(Vec::new()));
     assert!(matches!(damaged, Err(StoreError::Open { reason, .. }) if reason.contains("checksum")));
     old.close().await.unwrap();

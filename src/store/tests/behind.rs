@@ -5,16 +5,12 @@ use super::{
     disk::Disk,
 };
 use crate::{
-    base::atomic_file,
-    model::NodeId,
-    store::{
-        Profile, Store,
-        open::{self, Storage, Tuning},
-        testing::{MemoryNetwork, PATIENCE, member},
-        types::{Entry, LogId, Membership, Op, Types, Vote},
-        wire::command::command_op,
-        work::Work,
-    },
+    Profile, Store,
+    open::{self, Storage, Tuning},
+    testing::{MemoryNetwork, PATIENCE, member},
+    types::{Entry, LogId, Membership, Op, Types, Vote},
+    wire::command::command_op,
+    work::Work,
 };
 use openraft::{
     EntryPayload, RaftSnapshotBuilder,
@@ -25,6 +21,8 @@ use openraft::{
 use std::{collections::BTreeSet, fs, ops::Range, path::Path};
 use tempfile::TempDir;
 use tokio::time::timeout;
+use watchkeep_base::atomic_file;
+use watchkeep_model::NodeId;
 
 const NODE: NodeId = NodeId(1);
 const LAGGARD: NodeId = NodeId(2);

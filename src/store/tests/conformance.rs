@@ -1,16 +1,13 @@
 //! openraft's own suite over our log file and state machine, in real files.
 
 use crate::{
-    model::NodeId,
-    store::{
-        Options, Profile, log_store::LogStore, open::Storage, state_machine::StateMachine,
-        types::Types,
-    },
+    Options, Profile, log_store::LogStore, open::Storage, state_machine::StateMachine, types::Types,
 };
 use openraft::{
     StorageError,
     testing::log::{StoreBuilder, Suite},
 };
+use watchkeep_model::NodeId;
 
 struct Builder;
 

@@ -7,18 +7,15 @@ use super::{
     replay::dump,
 };
 use crate::{
-    model::{Kind, NodeId},
-    store::{
-        Profile, Store, WriteError,
-        applier::Applier,
-        database::File,
-        log_store::LogStore,
-        open::{self, Storage},
-        testing::{MemoryNetwork, PATIENCE, single},
-        types::{Entry, LeaderId, LogId, Membership, Op, Types, Vote},
-        wire::command::command_op,
-        work::Work,
-    },
+    Profile, Store, WriteError,
+    applier::Applier,
+    database::File,
+    log_store::LogStore,
+    open::{self, Storage},
+    testing::{MemoryNetwork, PATIENCE, single},
+    types::{Entry, LeaderId, LogId, Membership, Op, Types, Vote},
+    wire::command::command_op,
+    work::Work,
 };
 use openraft::{
     EntryPayload, RaftLogReader,
@@ -29,6 +26,7 @@ use openraft::{
 use redb::Builder;
 use std::{collections::BTreeMap, path::Path, sync::Arc};
 use tokio::time::timeout;
+use watchkeep_model::{Kind, NodeId};
 
 const NODE: NodeId = NodeId(1);
 

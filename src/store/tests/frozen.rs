@@ -3,25 +3,23 @@
 
 use super::{crash::log_id, name, project, put_row};
 use crate::{
-    model::{
-        Revision, UnixMs,
-        audit::{Note, Verb},
-        label::Labels,
-    },
-    store::{
-        codec::{Blob, encode},
-        command::{Change, Command, Precondition, Written},
-        types::{Entry, Outcome, Vote},
-        wire::{
-            command::{command_op, decode_command},
-            outcome::{decode_outcome, encode_outcome},
-            raft::{AppendWire, decode_entry, encode_entry},
-        },
+    codec::{Blob, encode},
+    command::{Change, Command, Precondition, Written},
+    types::{Entry, Outcome, Vote},
+    wire::{
+        command::{command_op, decode_command},
+        outcome::{decode_outcome, encode_outcome},
+        raft::{AppendWire, decode_entry, encode_entry},
     },
 };
 use data_encoding::HEXLOWER;
 use openraft::{EntryPayload, entry::RaftEntry};
 use sha2::{Digest as _, Sha256};
+use watchkeep_model::{
+    Revision, UnixMs,
+    audit::{Note, Verb},
+    label::Labels,
+};
 
 fn example() -> Command {
     let key = project("shop");
@@ -79,7 +77,7 @@ fn an_audited_command_keeps_its_bytes_and_is_of_a_version_that_older_binaries_st
 #[tokio::test]
 async fn an_audit_record_keeps_its_text_and_its_hash() {
     let dir = tempfile::tempdir().unwrap();
-    let store = crate::store::testing::single(dir.path()).await;
+    let store = crate::testing::single(dir.path()).await;
     let note = Note::done(UnixMs(5), "ann", Verb::Change).about("x");
     let changes = vec![example().changes.remove(0), (&note).into()];
     let command = Command { preconditions: vec![], changes, ..example() };

@@ -2,16 +2,14 @@
 
 use super::{DEADLINE, command, put_row};
 use crate::{
-    model::NodeId,
-    store::{
-        MembershipError, Store, VoterChange,
-        command::Space,
-        testing::{MemoryNetwork, PATIENCE, hasty_member, member},
-    },
+    MembershipError, Store, VoterChange,
+    command::Space,
+    testing::{MemoryNetwork, PATIENCE, hasty_member, member},
 };
 use std::{collections::BTreeSet, time::Duration};
 use tempfile::TempDir;
 use tokio::time::timeout;
+use watchkeep_model::NodeId;
 
 struct Group {
     dir: TempDir,

@@ -9,16 +9,15 @@ mod disk;
 mod frozen;
 mod membership;
 mod one_node;
-mod released;
 mod replay;
 mod salvage;
 mod simulation;
 mod three_nodes;
 
 use super::command::{Change, Command, Precondition, Space};
-use crate::model::{Kind, Name, UnixMs, label::Labels, resource::Key};
 use bytes::Bytes;
 use std::time::Duration;
+use watchkeep_model::{Kind, Name, UnixMs, label::Labels, resource::Key};
 
 const DEADLINE: Duration = super::testing::PATIENCE;
 

@@ -2,14 +2,12 @@
 
 use super::{DEADLINE, command, guarded, name, project, put, put_row};
 use crate::{
-    model::{Kind, NodeId, Revision, UnixMs, cluster::ClusterMeta},
-    store::{
-        Event, Options, Profile, Store, StoreError, WriteError,
-        command::{Change, Command, Precondition, PreconditionFailed, Space},
-        testing::{MemoryNetwork, single},
-    },
+    Event, Options, Profile, Store, StoreError, WriteError,
+    command::{Change, Command, Precondition, PreconditionFailed, Space},
+    testing::{MemoryNetwork, single},
 };
 use bytes::Bytes;
+use watchkeep_model::{Kind, NodeId, Revision, UnixMs, cluster::ClusterMeta};
 
 #[tokio::test]
 async fn a_put_is_seen_in_state_history_and_after_reopening() {

@@ -3,28 +3,26 @@
 
 use super::{command, crash::log_id, project, put};
 use crate::{
-    model::{
-        NodeId, Revision, UnixMs,
-        audit::{Note, Verb},
-        cluster::DeclaredState,
-    },
-    store::{
-        Options, Profile,
-        applier::Item,
-        command::{Change, Command, Precondition, Space},
-        database::{File, META},
-        open::Storage,
-        snapshot,
-        tables::{APPLIED, REPLICATED, STATE_HASH},
-        types::{Entry, SnapshotMeta},
-        wire::command::command_op,
-    },
+    Options, Profile,
+    applier::Item,
+    command::{Change, Command, Precondition, Space},
+    database::{File, META},
+    open::Storage,
+    snapshot,
+    tables::{APPLIED, REPLICATED, STATE_HASH},
+    types::{Entry, SnapshotMeta},
+    wire::command::command_op,
 };
 use bytes::Bytes;
 use openraft::{EntryPayload, entry::RaftEntry, storage::RaftStateMachine};
 use proptest::prelude::*;
 use redb::ReadableTable;
 use std::{collections::BTreeMap, fs, path::Path};
+use watchkeep_model::{
+    NodeId, Revision, UnixMs,
+    audit::{Note, Verb},
+    cluster::DeclaredState,
+};
 
 type Dump = BTreeMap<(u8, Vec<u8>), Vec<u8>>;
 
@@ -68,7 +66,7 @@ fn items(commands: &[Command], from: usize) -> Vec<Item> {
 /// State in memory and on disk, and that both say the same.
 fn result(storage: &Storage) -> (DeclaredState, Dump) {
     let state = DeclaredState::clone(&storage.view.state());
-    let (_, loaded) = crate::store::view::load(&storage.file).unwrap();
+    let (_, loaded) = crate::view::load(&storage.file).unwrap();
     assert_eq!(state, loaded, "memory and file disagree");
     (state, dump(&storage.file))
 }

@@ -2,14 +2,11 @@
 
 use super::crash::log_id;
 use crate::{
-    model::NodeId,
-    store::{
-        Options, Profile, Tail,
-        open::Storage,
-        salvage, snapshot,
-        types::{Entry, Types},
-        wire::command::command_op,
-    },
+    Options, Profile, Tail,
+    open::Storage,
+    salvage, snapshot,
+    types::{Entry, Types},
+    wire::command::command_op,
 };
 use openraft::{
     EntryPayload,
@@ -18,6 +15,7 @@ use openraft::{
     type_config::TypeConfigExt,
 };
 use std::{fs, path::Path};
+use watchkeep_model::NodeId;
 
 const NODE: NodeId = NodeId(1);
 

@@ -2,16 +2,14 @@
 
 use super::{DEADLINE, command, guarded, project, put, put_row};
 use crate::{
-    model::{Kind, NodeId, observed::StateHash},
-    store::{
-        Event, Store, WriteError,
-        command::{Precondition, Space},
-        testing::{MemoryNetwork, PATIENCE, member},
-    },
+    Event, Store, WriteError,
+    command::{Precondition, Space},
+    testing::{MemoryNetwork, PATIENCE, member},
 };
 use std::{collections::BTreeSet, time::Duration};
 use tempfile::TempDir;
 use tokio::{sync::mpsc::Receiver, time::timeout};
+use watchkeep_model::{Kind, NodeId, observed::StateHash};
 
 const IDS: [NodeId; 3] = [NodeId(11), NodeId(22), NodeId(33)];
 

@@ -1,15 +1,17 @@
 //! Commands and their staged pieces.
 
 use super::{Blob, CodecError, KeyWire, decode, encode, space_of};
-use crate::model::{Kind, Name, Revision, UnixMs, label::Labels};
-use crate::store::command::{Change, Command, NoteText, Precondition};
-use crate::store::types::Op;
+use crate::{
+    command::{Change, Command, NoteText, Precondition},
+    types::Op,
+};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
+use watchkeep_model::{Kind, Name, Revision, UnixMs, label::Labels};
 
 /// The first version of each op's body.
 const V1: u16 = 1;
-/// A command that is audited: from [`crate::model::cluster::AUDIT_LEVEL`] on.
+/// A command that is audited: from [`watchkeep_model::cluster::AUDIT_LEVEL`] on.
 const V2: u16 = 2;
 
 #[derive(Serialize, Deserialize)]
@@ -44,39 +46,39 @@ enum ChangeWire {
 
 /// A piece of a large command's encoding.
 #[derive(Serialize, Deserialize)]
-pub(in crate::store) struct StageWire {
+pub(crate) struct StageWire {
     /// Random; names this attempt.
-    pub(in crate::store) transaction: Blob,
+    pub(crate) transaction: Blob,
     /// From 0.
-    pub(in crate::store) part: u32,
+    pub(crate) part: u32,
     /// Proposer's clock: lets abandoned pieces expire.
-    pub(in crate::store) at: u64,
-    pub(in crate::store) bytes: Blob,
+    pub(crate) at: u64,
+    pub(crate) bytes: Blob,
 }
 
 /// Puts the pieces together.
 #[derive(Serialize, Deserialize)]
-pub(in crate::store) struct CommitWire {
-    pub(in crate::store) transaction: Blob,
-    pub(in crate::store) parts: u32,
-    pub(in crate::store) at: u64,
+pub(crate) struct CommitWire {
+    pub(crate) transaction: Blob,
+    pub(crate) parts: u32,
+    pub(crate) at: u64,
     /// Of the command inside, so that a repeated one is known after its pieces are gone.
-    pub(in crate::store) request: Blob,
+    pub(crate) request: Blob,
 }
 
 /// The op of a whole command.
-pub(in crate::store) fn command_op(command: Command) -> Op {
+pub(crate) fn command_op(command: Command) -> Op {
     let v = version_of(&command);
     op(Op::COMMAND, v, &to_wire(command))
 }
 
 /// The op of one staged piece.
-pub(in crate::store) fn stage_op(stage: &StageWire) -> Op {
+pub(crate) fn stage_op(stage: &StageWire) -> Op {
     op(Op::STAGE, V1, stage)
 }
 
 /// The op that commits the staged pieces of a command whose own op has version `v`.
-pub(in crate::store) fn commit_op(commit: &CommitWire, v: u16) -> Op {
+pub(crate) fn commit_op(commit: &CommitWire, v: u16) -> Op {
     op(Op::COMMIT, v, commit)
 }
 
@@ -90,19 +92,19 @@ fn version_of(command: &Command) -> u16 {
 }
 
 /// Reads the body of a [`Op::COMMAND`], or the joined pieces of a staged one.
-pub(in crate::store) fn decode_command(body: &[u8]) -> Result<Command, CodecError> {
+pub(crate) fn decode_command(body: &[u8]) -> Result<Command, CodecError> {
     from_wire(decode(body)?)
 }
 
 /// Reads a request id.
-pub(in crate::store) fn request_of(blob: &Blob) -> Result<u128, CodecError> {
+pub(crate) fn request_of(blob: &Blob) -> Result<u128, CodecError> {
     let bytes = <[u8; 16]>::try_from(&*blob.0)
         .map_err(|_| CodecError::Malformed("an id has 16 bytes".to_owned()))?;
     Ok(u128::from_be_bytes(bytes))
 }
 
 /// Writes a request id.
-pub(in crate::store) fn request_blob(request: u128) -> Blob {
+pub(crate) fn request_blob(request: u128) -> Blob {
     Blob(Bytes::copy_from_slice(&request.to_be_bytes()))
 }
 
@@ -191,9 +193,9 @@ fn change_from_wire(wire: ChangeWire) -> Result<Change, CodecError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::resource::Key;
-    use crate::store::command::Space;
+    use crate::command::Space;
     use serde_json::json;
+    use watchkeep_model::resource::Key;
 
     #[test]
     fn a_command_reads_as_it_was_written() {

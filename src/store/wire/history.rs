@@ -1,10 +1,10 @@
 //! Resources and history entries as they lie in the state file.
 
 use super::{CodecError, KeyWire, decode, encode};
-use crate::model::{Resource, Revision, UnixMs, label::Labels, resource::Key};
-use crate::store::HistoryEntry;
+use crate::HistoryEntry;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+use watchkeep_model::{Resource, Revision, UnixMs, label::Labels, resource::Key};
 
 #[derive(Serialize, Deserialize)]
 struct ResourceWire {
@@ -27,17 +27,17 @@ struct HistoryWire {
 }
 
 /// Encodes a resource; its kind and name are the row's key.
-pub(in crate::store) fn encode_resource(resource: &Resource) -> Vec<u8> {
+pub(crate) fn encode_resource(resource: &Resource) -> Vec<u8> {
     encode(&to_wire(resource))
 }
 
 /// Reads what [`encode_resource`] wrote under `key`.
-pub(in crate::store) fn decode_resource(key: Key, bytes: &[u8]) -> Result<Resource, CodecError> {
+pub(crate) fn decode_resource(key: Key, bytes: &[u8]) -> Result<Resource, CodecError> {
     Ok(from_wire(key, decode(bytes)?))
 }
 
 /// Encodes a history entry; its revision is in the row's key.
-pub(in crate::store) fn encode_history(entry: &HistoryEntry) -> Vec<u8> {
+pub(crate) fn encode_history(entry: &HistoryEntry) -> Vec<u8> {
     encode(&HistoryWire {
         at: entry.at.0,
         actor: entry.actor.clone(),
@@ -49,10 +49,7 @@ pub(in crate::store) fn encode_history(entry: &HistoryEntry) -> Vec<u8> {
 }
 
 /// Reads what [`encode_history`] wrote at `revision`.
-pub(in crate::store) fn decode_history(
-    revision: Revision,
-    bytes: &[u8],
-) -> Result<HistoryEntry, CodecError> {
+pub(crate) fn decode_history(revision: Revision, bytes: &[u8]) -> Result<HistoryEntry, CodecError> {
     let wire: HistoryWire = decode(bytes)?;
     let key: Key = wire.key.into();
     Ok(HistoryEntry {

@@ -6,10 +6,12 @@ pub(super) mod history;
 pub(super) mod outcome;
 pub(super) mod raft;
 
-use super::codec::{Blob, CodecError, decode, encode};
-use super::command::Space;
-use crate::model::{Kind, Name, resource::Key};
+use super::{
+    codec::{Blob, CodecError, decode, encode},
+    command::Space,
+};
 use serde::{Deserialize, Serialize};
+use watchkeep_model::{Kind, Name, resource::Key};
 
 /// An object's key.
 #[derive(Debug, Clone, Serialize, Deserialize)]

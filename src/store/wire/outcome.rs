@@ -1,15 +1,17 @@
 //! Outcomes of commands, as kept for repeated requests and as answered to a forwarding node.
 
 use super::{CodecError, KeyWire, decode, encode};
-use crate::model::Revision;
-use crate::store::command::{PreconditionFailed, Written};
-use crate::store::types::Outcome;
+use crate::{
+    command::{PreconditionFailed, Written},
+    types::Outcome,
+};
 use serde::{Deserialize, Serialize};
+use watchkeep_model::Revision;
 
 /// Twin of [`Outcome`].
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(in crate::store) enum OutcomeWire {
+pub(crate) enum OutcomeWire {
     Nothing,
     Written { index: u64, changed: Vec<KeyWire> },
     Failed { position: u64, found: Option<u64> },
@@ -51,11 +53,11 @@ impl From<OutcomeWire> for Outcome {
 }
 
 /// Encodes an outcome for the request table.
-pub(in crate::store) fn encode_outcome(outcome: &Outcome) -> Vec<u8> {
+pub(crate) fn encode_outcome(outcome: &Outcome) -> Vec<u8> {
     encode(&OutcomeWire::from(outcome))
 }
 
 /// Reads it back.
-pub(in crate::store) fn decode_outcome(bytes: &[u8]) -> Result<Outcome, CodecError> {
+pub(crate) fn decode_outcome(bytes: &[u8]) -> Result<Outcome, CodecError> {
     decode::<OutcomeWire>(bytes).map(Into::into)
 }

@@ -1,16 +1,14 @@
 //! Votes, log ids, memberships, log entries and the messages between Raft members.
 
 use super::{Blob, CodecError, decode, encode, outcome::OutcomeWire};
-use crate::store::types::{
-    Entry, LeaderId, LogId, Membership, Op, SnapshotMeta, StoredMembership, Vote,
-};
+use crate::types::{Entry, LeaderId, LogId, Membership, Op, SnapshotMeta, StoredMembership, Vote};
 use openraft::{EmptyNode, EntryPayload, entry::RaftEntry};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Twin of a vote.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
-pub(in crate::store) struct VoteWire {
+pub(crate) struct VoteWire {
     term: u64,
     node: u64,
     committed: bool,
@@ -18,7 +16,7 @@ pub(in crate::store) struct VoteWire {
 
 /// Twin of a log id.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
-pub(in crate::store) struct LogIdWire {
+pub(crate) struct LogIdWire {
     term: u64,
     node: u64,
     index: u64,
@@ -26,21 +24,21 @@ pub(in crate::store) struct LogIdWire {
 
 /// Twin of a membership. `nodes` holds a (yet empty) map a node, room for later facts.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(in crate::store) struct MembershipWire {
+pub(crate) struct MembershipWire {
     configs: Vec<BTreeSet<u64>>,
     nodes: BTreeMap<u64, BTreeMap<String, String>>,
 }
 
 /// Twin of a membership with the log id that brought it.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(in crate::store) struct StoredMembershipWire {
+pub(crate) struct StoredMembershipWire {
     log_id: Option<LogIdWire>,
     membership: MembershipWire,
 }
 
 /// Twin of a snapshot's description.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(in crate::store) struct SnapshotMetaWire {
+pub(crate) struct SnapshotMetaWire {
     last_log_id: Option<LogIdWire>,
     membership: StoredMembershipWire,
 }
@@ -61,7 +59,7 @@ enum PayloadWire {
 
 /// Twin of an op.
 #[derive(Serialize, Deserialize)]
-pub(in crate::store) struct OpWire {
+pub(crate) struct OpWire {
     kind: u16,
     v: u16,
     body: Blob,
@@ -69,18 +67,18 @@ pub(in crate::store) struct OpWire {
 
 /// `raft/append`.
 #[derive(Serialize, Deserialize)]
-pub(in crate::store) struct AppendWire {
-    pub(in crate::store) vote: VoteWire,
-    pub(in crate::store) prev: Option<LogIdWire>,
-    pub(in crate::store) commit: Option<LogIdWire>,
+pub(crate) struct AppendWire {
+    pub(crate) vote: VoteWire,
+    pub(crate) prev: Option<LogIdWire>,
+    pub(crate) commit: Option<LogIdWire>,
     /// Each as [`encode_entry`] writes it.
-    pub(in crate::store) entries: Vec<Blob>,
+    pub(crate) entries: Vec<Blob>,
 }
 
 /// Answer to `raft/append`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(in crate::store) enum AppendedWire {
+pub(crate) enum AppendedWire {
     Success,
     Partial { upto: Option<LogIdWire> },
     Conflict,
@@ -89,36 +87,36 @@ pub(in crate::store) enum AppendedWire {
 
 /// `raft/vote`, for both rounds.
 #[derive(Serialize, Deserialize)]
-pub(in crate::store) struct AskVoteWire {
-    pub(in crate::store) vote: VoteWire,
-    pub(in crate::store) last: Option<LogIdWire>,
+pub(crate) struct AskVoteWire {
+    pub(crate) vote: VoteWire,
+    pub(crate) last: Option<LogIdWire>,
     #[serde(default)]
-    pub(in crate::store) transfer: bool,
+    pub(crate) transfer: bool,
     /// Only asks whether the vote would be granted.
     #[serde(default)]
-    pub(in crate::store) pre: bool,
+    pub(crate) pre: bool,
 }
 
 /// Answer to `raft/vote`.
 #[derive(Serialize, Deserialize)]
-pub(in crate::store) struct VotedWire {
-    pub(in crate::store) vote: VoteWire,
-    pub(in crate::store) granted: bool,
-    pub(in crate::store) last: Option<LogIdWire>,
+pub(crate) struct VotedWire {
+    pub(crate) vote: VoteWire,
+    pub(crate) granted: bool,
+    pub(crate) last: Option<LogIdWire>,
 }
 
 /// `raft/transfer`.
 #[derive(Serialize, Deserialize)]
-pub(in crate::store) struct TransferWire {
-    pub(in crate::store) from: VoteWire,
-    pub(in crate::store) to: u64,
-    pub(in crate::store) last: Option<LogIdWire>,
+pub(crate) struct TransferWire {
+    pub(crate) from: VoteWire,
+    pub(crate) to: u64,
+    pub(crate) last: Option<LogIdWire>,
 }
 
 /// Answer to `raft/transfer`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(in crate::store) enum TransferredWire {
+pub(crate) enum TransferredWire {
     Done,
     VoteChanged { expected: VoteWire, actual: VoteWire },
     LogNotFlushed { expected: Option<LogIdWire>, actual: Option<LogIdWire> },
@@ -126,26 +124,26 @@ pub(in crate::store) enum TransferredWire {
 
 /// What goes before the file in `raft/snapshot`; the answer is a [`VoteWire`].
 #[derive(Serialize, Deserialize)]
-pub(in crate::store) struct SnapshotHeadWire {
-    pub(in crate::store) vote: VoteWire,
+pub(crate) struct SnapshotHeadWire {
+    pub(crate) vote: VoteWire,
 }
 
 /// `store/write`: ops that came at the same time.
 #[derive(Serialize, Deserialize)]
-pub(in crate::store) struct WritesWire {
-    pub(in crate::store) ops: Vec<OpWire>,
+pub(crate) struct WritesWire {
+    pub(crate) ops: Vec<OpWire>,
 }
 
 /// Answer to `store/write`: one for each op, in order.
 #[derive(Serialize, Deserialize)]
-pub(in crate::store) struct WrittenWire {
-    pub(in crate::store) answers: Vec<ForwardedWire>,
+pub(crate) struct WrittenWire {
+    pub(crate) answers: Vec<ForwardedWire>,
 }
 
 /// What became of one op of a `store/write`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(in crate::store) enum ForwardedWire {
+pub(crate) enum ForwardedWire {
     Applied { index: u64, outcome: OutcomeWire },
     NotLeader { leader: Option<u64> },
 }
@@ -153,7 +151,7 @@ pub(in crate::store) enum ForwardedWire {
 /// Answer to `store/read-index`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(in crate::store) enum ReadIndexWire {
+pub(crate) enum ReadIndexWire {
     Index { index: u64 },
     NotLeader { leader: Option<u64> },
 }
@@ -252,7 +250,7 @@ impl From<OpWire> for Op {
 }
 
 /// Encodes a log entry, for the log file and for `raft/append`.
-pub(in crate::store) fn encode_entry(entry: &Entry) -> Vec<u8> {
+pub(crate) fn encode_entry(entry: &Entry) -> Vec<u8> {
     let payload = match &entry.payload {
         EntryPayload::Blank => PayloadWire::Blank,
         EntryPayload::Normal(op) => PayloadWire::Op(op.into()),
@@ -262,7 +260,7 @@ pub(in crate::store) fn encode_entry(entry: &Entry) -> Vec<u8> {
 }
 
 /// Reads what [`encode_entry`] wrote.
-pub(in crate::store) fn decode_entry(bytes: &[u8]) -> Result<Entry, CodecError> {
+pub(crate) fn decode_entry(bytes: &[u8]) -> Result<Entry, CodecError> {
     let wire: EntryWire = decode(bytes)?;
     let payload = match wire.payload {
         PayloadWire::Blank => EntryPayload::Blank,

@@ -2,13 +2,11 @@
 //! It is looked at anew with each use, so that their rights are those of that moment.
 
 use super::Proof;
-use crate::{
-    access::Identity,
-    base::redact::Secret,
-    model::UnixMs,
-    web::{Front, deps::now, error::Problem},
-};
+use crate::{Front, deps::now, error::Problem};
 use axum::http::request::Parts;
+use watchkeep_access::Identity;
+use watchkeep_base::redact::Secret;
+use watchkeep_model::UnixMs;
 
 /// Longer than any query takes, and than clocks of nodes differ.
 const GOOD_FOR_MS: u64 = 10 * 60_000;
@@ -22,7 +20,7 @@ const SESSION: &str = "session";
 ///
 /// # Errors
 /// 401: it shows nothing that can be handed on.
-pub(crate) fn seal(front: &Front, parts: &Parts) -> Result<String, Problem> {
+pub fn seal(front: &Front, parts: &Parts) -> Result<String, Problem> {
     let (kind, secret) = match Proof::of(front, parts)? {
         Some(Proof::Token(secret)) => (TOKEN, secret),
         Some(Proof::Session(id)) => (SESSION, id),
@@ -38,7 +36,7 @@ pub(crate) fn seal(front: &Front, parts: &Parts) -> Result<String, Problem> {
 ///
 /// # Errors
 /// 401: it is none of ours or too old, or counts no longer.
-pub(crate) fn open(front: &Front, sealed: &str) -> Result<Identity, Problem> {
+pub fn open(front: &Front, sealed: &str) -> Result<Identity, Problem> {
     let over = || Problem::sign_in("whoever this is asked for has to sign in again");
     let plain = front.deps()?.key()?.unseal(PURPOSE, sealed).map_err(|_| over())?;
     let text = std::str::from_utf8(plain.expose()).map_err(|_| over())?;
@@ -61,7 +59,7 @@ pub(crate) fn open(front: &Front, sealed: &str) -> Result<Identity, Problem> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::web::tests::site::site;
+    use crate::testing::site::bare_site;
     use axum::http::{Request, StatusCode};
     use serde_json::Value;
 
@@ -71,7 +69,7 @@ mod tests {
 
     #[tokio::test]
     async fn what_was_handed_on_ends_with_the_session() {
-        let site = site().await;
+        let site = bare_site().await;
         let cookie = site.cookie("vera").await;
         let sealed = seal(&site.front, &parts("cookie", &cookie)).unwrap();
         assert!(!sealed.contains(cookie.split('=').nth(1).unwrap()));
@@ -84,7 +82,7 @@ mod tests {
 
     #[tokio::test]
     async fn nobody_makes_one_but_us() {
-        let site = site().await;
+        let site = bare_site().await;
         assert!(seal(&site.front, &parts("accept", "*/*")).is_err(), "nothing is shown");
         let key = site.front.deps().unwrap().key().unwrap();
         let cookie = site.cookie("vera").await;

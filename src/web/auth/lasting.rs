@@ -2,21 +2,19 @@
 //! rights. What changes ends the answer; the client comes back and is judged anew.
 
 use super::Proof;
-use crate::{
-    access::{Holder, Identity},
-    model::{Kind, UnixMs},
-    store::{Event, command::Space},
-    web::{Front, deps::now, error::Problem},
-};
+use crate::{Front, deps::now, error::Problem};
 use axum::{extract::FromRequestParts, http::request::Parts};
 use std::time::Duration;
 use tokio::sync::mpsc;
+use watchkeep_access::{Holder, Identity};
+use watchkeep_model::{Kind, UnixMs};
+use watchkeep_store::{Event, command::Space};
 
 /// The clock may be set: an end far ahead is looked at again now and then.
 const LOOK_AGAIN: Duration = Duration::from_secs(60);
 
 /// Somebody who reads an answer that goes on.
-pub(crate) struct Lasting {
+pub struct Lasting {
     front: Front,
     proof: Proof,
     identity: Identity,
@@ -36,12 +34,12 @@ impl FromRequestParts<Front> for Lasting {
 
 impl Lasting {
     /// Who it was when the answer began, and still is as far as was looked.
-    pub(crate) fn identity(&self) -> &Identity {
+    pub fn identity(&self) -> &Identity {
         &self.identity
     }
 
     /// Looks again: whether it is the same person with the same rights.
-    pub(crate) fn holds(&mut self) -> bool {
+    pub fn holds(&mut self) -> bool {
         // A node that was removed from its cluster shows nothing of it any more.
         if self.front.deps().is_err() {
             return false;
@@ -55,19 +53,19 @@ impl Lasting {
     }
 
     /// Whether nothing that changed, nor the time, ends it.
-    pub(crate) fn holds_after(&mut self, changes: &[Event]) -> bool {
+    pub fn holds_after(&mut self, changes: &[Event]) -> bool {
         let in_time = self.until.is_none_or(|until| now() < until);
         in_time && (!changes.iter().any(concerns) || self.holds())
     }
 
     /// Returns when the time of what was shown may be over.
-    pub(crate) async fn time(&self) {
+    pub async fn time(&self) {
         let left = self.until.map(|until| Duration::from_millis(until.since(now())));
         tokio::time::sleep(left.unwrap_or(LOOK_AGAIN).min(LOOK_AGAIN)).await;
     }
 
     /// Returns once it does not hold any more; `changes` are those since it began.
-    pub(crate) async fn ended(mut self, mut changes: mpsc::Receiver<Event>) {
+    pub async fn ended(mut self, mut changes: mpsc::Receiver<Event>) {
         loop {
             let changed = tokio::select! {
                 change = changes.recv() => match change {

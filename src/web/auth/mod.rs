@@ -1,26 +1,23 @@
 //! What a request shows of who sends it: a cookie, a header, the node's own socket. Who that is and
 //! what they may do says `access`.
 
-pub(crate) mod handed;
-pub(crate) mod lasting;
-pub(crate) mod outside;
+pub mod handed;
+pub mod lasting;
 mod same_origin;
 pub(crate) mod wall;
 
-use super::{Front, consul, error::Problem};
-use crate::{
-    access::{Holder, Identity, Origin, Via, session, token, token_use},
-    base::redact::Secret,
-    model::{Kind, spec::RoleName},
-    scope::Access,
-};
+use super::{Front, error::Problem};
 use axum::http::{HeaderMap, Method, StatusCode, header, request::Parts};
-pub(crate) use same_origin::{own_origin, same_origin};
+pub use same_origin::{own_origin, same_origin};
+use watchkeep_access::{Holder, Identity, Via, session, token, token_use};
+use watchkeep_base::redact::Secret;
+use watchkeep_model::{Kind, spec::RoleName};
+use watchkeep_scope::Access;
 
 /// Name of the cookie by which a browser is known that somebody signed in with before.
-pub(crate) const DEVICE_COOKIE: &str = "wk_device";
+pub const DEVICE_COOKIE: &str = "wk_device";
 /// Its name where browsers take the strict form.
-pub(crate) const STRICT_DEVICE_COOKIE: &str = "__Host-wk-device";
+pub const STRICT_DEVICE_COOKIE: &str = "__Host-wk-device";
 
 /// The peer of a connection over the node's own socket; put there by the listener only.
 #[derive(Debug, Clone, Copy)]
@@ -59,7 +56,7 @@ impl Proof {
             })?;
             return Ok(Some(Self::Token(Secret::new(secret.to_owned()))));
         }
-        if let Some(secret) = consul::token(parts) {
+        if let Some(secret) = crate::consul_compat::token(parts) {
             return Ok(Some(Self::Token(Secret::new(secret))));
         }
         let id = cookie(&parts.headers, front.settings().cookie_name());
@@ -88,13 +85,13 @@ impl Proof {
 ///
 /// # Errors
 /// 401 for a bearer token that is not valid, 503 while there is no store to ask.
-pub(crate) fn identify(front: &Front, parts: &Parts) -> Result<Option<Identity>, Problem> {
+pub fn identify(front: &Front, parts: &Parts) -> Result<Option<Identity>, Problem> {
     let Some(proof) = Proof::of(front, parts)? else { return Ok(None) };
     let Some(Holder { identity, .. }) = proof.holder(front)? else { return Ok(None) };
     match &proof {
         Proof::Socket(_) => {}
         Proof::Token(_) => {
-            token_use::seen(&front.deps()?.store, &identity.actor, &Origin::of(parts));
+            token_use::seen(&front.deps()?.store, &identity.actor, &crate::origin::of(parts));
         }
         Proof::Session(id) => {
             let from = parts.extensions.get::<RemoteAddress>();
@@ -136,7 +133,7 @@ fn strip_scheme(header: &str) -> Option<&str> {
     scheme.eq_ignore_ascii_case("bearer").then(|| rest.trim())
 }
 
-pub(crate) fn cookie<'h>(headers: &'h HeaderMap, name: &str) -> Option<&'h str> {
+pub fn cookie<'h>(headers: &'h HeaderMap, name: &str) -> Option<&'h str> {
     headers
         .get_all(header::COOKIE)
         .iter()
@@ -146,7 +143,7 @@ pub(crate) fn cookie<'h>(headers: &'h HeaderMap, name: &str) -> Option<&'h str> 
 }
 
 /// Whether a method changes nothing.
-pub(crate) fn is_safe(method: &Method) -> bool {
+pub fn is_safe(method: &Method) -> bool {
     matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS)
 }
 

@@ -1,13 +1,13 @@
 //! Whether a change with a cookie comes from our own pages.
 
-use crate::web::{error::Problem, proxies::Scheme};
+use crate::{error::Problem, proxies::Scheme};
 use axum::http::request::Parts;
 
 /// A change with a cookie must come from our own pages.
 ///
 /// # Errors
 /// 403 with what is missing.
-pub(crate) fn same_origin(parts: &Parts) -> Result<(), Problem> {
+pub fn same_origin(parts: &Parts) -> Result<(), Problem> {
     let refused = |detail: &str| {
         Problem::new(axum::http::StatusCode::FORBIDDEN, "WK-2023", detail.to_owned())
     };
@@ -18,7 +18,7 @@ pub(crate) fn same_origin(parts: &Parts) -> Result<(), Problem> {
 }
 
 /// Whether Origin, or else Sec-Fetch-Site, says that our own page asks.
-pub(crate) fn own_origin(parts: &Parts) -> Result<(), &'static str> {
+pub fn own_origin(parts: &Parts) -> Result<(), &'static str> {
     let text = |name: &str| parts.headers.get(name).and_then(|value| value.to_str().ok());
     if let Some(origin) = text("origin") {
         let host = text("host").or_else(|| parts.uri.authority().map(|a| a.as_str()));

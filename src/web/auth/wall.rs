@@ -5,20 +5,18 @@
 //! What the screen sees of it says `access::wall`.
 
 use super::Proof;
-use crate::{
-    access::{
-        AccessError, Identity, Origin, Via,
-        token::{self, Proven},
-        token_use,
-        wall::shown,
-    },
-    dashboard::{Metrics, built_in},
-    model::{Kind, cluster::DeclaredState, language::Language, spec::WallPage},
-    scope::{Access, params},
-    web::{Front, error::Problem},
-};
+use crate::{Front, error::Problem};
 use axum::http::{Method, request::Parts};
 use serde_json::Value;
+use watchkeep_access::{
+    AccessError, Identity, Via,
+    token::{self, Proven},
+    token_use,
+    wall::shown,
+};
+use watchkeep_dashboard::{Metrics, built_in};
+use watchkeep_model::{Kind, cluster::DeclaredState, language::Language, spec::WallPage};
+use watchkeep_scope::{Access, params};
 
 /// Says what a link shows, to whoever has it.
 pub(crate) const VIEW: &str = "/api/v1/wall";
@@ -47,7 +45,7 @@ pub(crate) fn visitor(front: &Front, parts: &Parts) -> Result<Option<Identity>, 
         return Err(AccessError::ScreenOnly.into());
     }
     let actor = format!("token/{id}");
-    token_use::seen(&deps.store, &actor, &Origin::of(parts));
+    token_use::seen(&deps.store, &actor, &crate::origin::of(parts));
     Ok(Some(Identity::new(actor, Access::reading(projects), Via::Token)))
 }
 
@@ -94,8 +92,8 @@ fn asks(model: &Value, parts: &Parts) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scope::testing::state;
     use axum::http::Request;
+    use watchkeep_scope::testing::state;
 
     fn get(path: &str) -> Parts {
         Request::get(path).body(()).unwrap().into_parts().0

@@ -15,11 +15,11 @@ use tokio::time::{Instant, Sleep, sleep_until};
 /// The body did not come in time.
 #[derive(Debug, thiserror::Error)]
 #[error("the body did not come within {} s", .0.as_secs())]
-pub(crate) struct TooSlow(Duration);
+pub struct TooSlow(Duration);
 
 impl TooSlow {
     /// Whether that is what became of reading a body.
-    pub(crate) fn is_in(error: &(dyn Error + 'static)) -> bool {
+    pub fn is_in(error: &(dyn Error + 'static)) -> bool {
         let mut at = Some(error);
         while let Some(error) = at {
             if error.is::<Self>() {

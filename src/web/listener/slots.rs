@@ -1,11 +1,9 @@
 //! Who holds how many connections of the public port: no source takes all of them, and some stay
 //! for this machine, so that its health can always be asked.
 
-use crate::{
-    base::places::{Place, Places},
-    web::proxies::Proxies,
-};
+use crate::proxies::Proxies;
 use std::net::IpAddr;
+use watchkeep_base::places::{Place, Places};
 
 /// How many connections there may be at the same time.
 #[derive(Debug, Clone, Copy)]

@@ -1,12 +1,12 @@
 //! What is known of metrics: what targets say of theirs, and what rules record.
 
-use crate::model::{
+use std::collections::BTreeSet;
+use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     metric::{MetricFacts, MetricKind},
     spec::RuleGroup,
 };
-use std::collections::BTreeSet;
 
 /// Made by Prometheus itself.
 const SYNTHETIC: [&str; 10] = [
@@ -23,13 +23,13 @@ const SYNTHETIC: [&str; 10] = [
 ];
 
 /// What is known of metrics: scraped ones and recorded ones.
-pub(in crate::admission) struct Known<'a> {
+pub(crate) struct Known<'a> {
     facts: &'a dyn MetricFacts,
     recorded: BTreeSet<String>,
 }
 
 impl<'a> Known<'a> {
-    pub(in crate::admission) fn of(state: &DeclaredState, facts: &'a dyn MetricFacts) -> Self {
+    pub(crate) fn of(state: &DeclaredState, facts: &'a dyn MetricFacts) -> Self {
         let groups = state.of(Kind::RuleGroup);
         let rules = groups.filter_map(|group| group.spec_as::<RuleGroup>().ok());
         let running = rules.flat_map(|group| group.rules).filter(|rule| !rule.disabled);

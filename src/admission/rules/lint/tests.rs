@@ -1,8 +1,8 @@
 //! Expressions against the metrics of a small site.
 
-use crate::{
-    model::metric::{MetricFacts, MetricKind},
-    render::tests::fixture,
+use watchkeep_model::{
+    fixture,
+    metric::{MetricFacts, MetricKind},
 };
 
 /// What a small site exposes.
@@ -28,7 +28,7 @@ fn warnings_with(facts: &dyn MetricFacts, expr: &str) -> Vec<String> {
     let mut state = fixture::cluster(1);
     fixture::shop(&mut state);
     let text = serde_json::json!({"alert": "A", "expr": expr});
-    let checked = crate::admission::rules::check(&state, facts, Some("web"), &text);
+    let checked = crate::rules::check(&state, facts, Some("web"), &text);
     assert_eq!(checked.errors, [], "{expr}");
     checked.warnings.into_iter().map(|it| format!("{} {}", it.code.as_str(), it.message)).collect()
 }
@@ -90,7 +90,7 @@ fn what_does_not_fit_is_said_with_the_metric() {
 
 #[test]
 fn without_facts_no_metric_is_called_unknown() {
-    use crate::model::metric::NoFacts;
+    use watchkeep_model::metric::NoFacts;
     assert_eq!(warnings_with(&NoFacts, "nothing_total > 1"), [""; 0]);
     assert_eq!(warnings_with(&NoFacts, "histogram_quantile(0.9, x_bucket)").len(), 1);
 }

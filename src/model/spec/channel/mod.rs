@@ -63,7 +63,7 @@ pub use wecom_robot::WecomRobot;
 
 use people::{is_phone, phones, recipients};
 
-use crate::model::language::Language;
+use crate::language::Language;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

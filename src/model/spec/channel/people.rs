@@ -1,7 +1,7 @@
 //! Channels that reach people one by one: whom, and what may be said where a service has approved the words.
 
 use super::{Channel, Faults};
-use crate::model::spec::Contact;
+use crate::spec::Contact;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -11,21 +11,21 @@ macro_rules! settings {
                 $($own)*
                 /// Whether messages have a picture of the graph of what the alert watches.
                 #[serde(
-                    default = "crate::model::spec::yes",
-                    skip_serializing_if = "crate::model::spec::is_yes"
+                    default = "crate::spec::yes",
+                    skip_serializing_if = "crate::spec::is_yes"
                 )]
                 pub picture: bool,
             }
         }
     };
     ($(#[$about:meta])* speaking $Name:ident { $($own:tt)* }) => {
-        settings! { speaks "crate::model::spec::yes" $(#[$about])* $Name { $($own)* } }
+        settings! { speaks "crate::spec::yes" $(#[$about])* $Name { $($own)* } }
     };
     ($(#[$about:meta])* calling $Name:ident { $($own:tt)* }) => {
-        settings! { speaks "crate::model::spec::channel::no" $(#[$about])* $Name { $($own)* } }
+        settings! { speaks "crate::spec::channel::no" $(#[$about])* $Name { $($own)* } }
     };
     ($(#[$about:meta])* $Name:ident { $($own:tt)* }) => {
-        settings! { told "crate::model::spec::yes" $(#[$about])* $Name { $($own)* } }
+        settings! { told "crate::spec::yes" $(#[$about])* $Name { $($own)* } }
 
         impl $Name {
             pub(super) const fn location(&self) -> Option<&str> {
@@ -42,9 +42,9 @@ macro_rules! settings {
                 /// What the message is written in, around the alerts' own texts.
                 #[serde(
                     default,
-                    skip_serializing_if = "crate::model::language::Language::is_default"
+                    skip_serializing_if = "crate::language::Language::is_default"
                 )]
-                pub language: crate::model::language::Language,
+                pub language: crate::language::Language,
                 /// Time zone of those who read it: `Europe/Berlin`. None = UTC, and in Chinese China's time.
                 #[serde(default, skip_serializing_if = "Option::is_none")]
                 pub location: Option<String>,
@@ -76,13 +76,13 @@ macro_rules! settings {
             #[serde(default = $resolved)]
             pub send_resolved: bool,
             /// Whole exchange, in seconds: 1 to 120.
-            #[serde(default = "crate::model::spec::channel::thirty")]
+            #[serde(default = "crate::spec::channel::thirty")]
             pub timeout_seconds: u32,
         }
 
         impl $Name {
-            pub(super) fn common(&self) -> crate::model::spec::channel::Common<'_> {
-                crate::model::spec::channel::Common {
+            pub(super) fn common(&self) -> crate::spec::channel::Common<'_> {
+                crate::spec::channel::Common {
                     title: &self.title,
                     project: self.project.as_deref(),
                     send_resolved: self.send_resolved,

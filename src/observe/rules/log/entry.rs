@@ -1,11 +1,9 @@
 //! One transition of the history: its place, and how it is looked for.
 
-use crate::{
-    model::{UnixMs, fingerprint::Fingerprint, label::Labels},
-    observe::rules::{seen::State, track::Transition},
-};
+use crate::rules::{seen::State, track::Transition};
 use bytes::Bytes;
 use std::{collections::BTreeSet, sync::Arc};
+use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels};
 
 /// Id of a transition; ordered by time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,11 +1,9 @@
 //! How often rules fired.
 
-use crate::{
-    model::UnixMs,
-    observe::rules::{seen::State, track::Transition},
-};
+use crate::rules::{seen::State, track::Transition};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use watchkeep_model::UnixMs;
 
 /// How often a rule fired, and how long.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,12 +1,10 @@
 //! When alerts fired: each firing with its beginning and its end, put together from the transitions.
 
 use super::{AlertLog, Filter, STRIDE};
-use crate::{
-    model::{UnixMs, fingerprint::Fingerprint, label::Labels},
-    observe::rules::seen::State,
-    store::StoreError,
-};
+use crate::rules::seen::State;
 use std::collections::BTreeMap;
+use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels};
+use watchkeep_store::StoreError;
 
 /// An alert from when it began to fire until it did no more.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,10 +1,8 @@
 //! Keys of the rows beside the transitions: states by alert, counts by day and rule.
 
-use crate::{
-    model::{UnixMs, fingerprint::Fingerprint},
-    observe::rules::track::Transition,
-};
+use crate::rules::track::Transition;
 use bytes::Bytes;
+use watchkeep_model::{UnixMs, fingerprint::Fingerprint};
 
 pub(super) const DAY_MS: u64 = 86_400_000;
 

@@ -1,16 +1,14 @@
 //! How a transition and what belongs to it lie in the store.
 
 use super::entry::{Entry, EntryId};
-use crate::{
-    model::{fingerprint::Fingerprint, label::Labels},
-    observe::rules::{
-        seen::State,
-        track::{Known, Transition},
-    },
-    store::command::{Change, Space},
+use crate::rules::{
+    seen::State,
+    track::{Known, Transition},
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use watchkeep_model::{fingerprint::Fingerprint, label::Labels};
+use watchkeep_store::command::{Change, Space};
 
 /// Labels that are longer as JSON are cut to the usual ones.
 const MAX_LABELS: usize = 32 * 1024;

@@ -1,11 +1,9 @@
 //! The history over a real store.
 
 use super::*;
-use crate::{
-    model::{fingerprint::Fingerprint, label::Labels},
-    observe::rules::{State, Transition},
-    store::{WriteError, command::Command, testing},
-};
+use crate::rules::{State, Transition};
+use watchkeep_model::{fingerprint::Fingerprint, label::Labels};
+use watchkeep_store::{WriteError, command::Command, testing};
 
 const T0: u64 = 1_800_000_000_000;
 

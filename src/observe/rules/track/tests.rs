@@ -1,8 +1,9 @@
 //! Looks in order, and the transitions they bring.
 
 use super::*;
-use crate::{model::NodeId, observe::rules::SeenGroup};
+use crate::rules::SeenGroup;
 use proptest::prelude::*;
+use watchkeep_model::NodeId;
 
 /// Evaluations every 10 s; the clock is in seconds.
 const INTERVAL: u64 = 10;

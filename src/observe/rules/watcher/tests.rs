@@ -2,17 +2,15 @@
 
 use super::*;
 use crate::{
-    model::label::Labels,
-    observe::{
-        prometheus::{Question, Replica},
-        rules::{Filter, State},
-    },
-    store::{command::Change, testing},
+    prometheus::{Question, Replica},
+    rules::{Filter, State},
 };
 use bytes::Bytes;
 use futures_util::{FutureExt as _, future::BoxFuture};
 use serde_json::{Value, json};
 use std::sync::Mutex;
+use watchkeep_model::label::Labels;
+use watchkeep_store::{command::Change, testing};
 
 /// Both replicas say the same.
 #[derive(Default)]
@@ -177,9 +175,9 @@ async fn an_alert_that_came_and_went_while_nobody_watched_is_written_by_the_next
         let labels: Labels = [("alertname", "Down"), ("project", "shop")]
             .map(|(name, value)| (name.to_owned(), value.to_owned()))
             .into();
-        let transition = crate::observe::rules::Transition {
+        let transition = crate::rules::Transition {
             at: UnixMs(at(seconds_ago)),
-            fingerprint: crate::model::fingerprint::Fingerprint::of(&labels),
+            fingerprint: watchkeep_model::fingerprint::Fingerprint::of(&labels),
             group: "g".into(),
             labels,
             from,

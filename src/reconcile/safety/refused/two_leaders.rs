@@ -2,27 +2,25 @@
 //! as they were before the undo, which is the hardest case for whoever looks next.
 
 use super::*;
-use crate::{
-    admission::{Admission, CheckFailure, Checker},
-    model::{
-        Kind, UnixMs,
-        label::Labels,
-        observed::{NodeStatus, RefusedBy},
-        shard::Shard,
-    },
-    reconcile::{checker::Checkers, safety::Fleet},
-    render::{Placement, tests::fixture},
-    store::{
-        Store,
-        command::{Change as Write, Command, Space},
-        testing::{MemoryNetwork, PATIENCE, member},
-    },
-    supervise::Runner,
-};
+use crate::{checker::Checkers, safety::Fleet};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use serde_json::{Value, json};
 use tokio::{sync::watch, time::timeout};
+use watchkeep_admission::{Admission, CheckFailure, Checker};
+use watchkeep_model::{
+    Kind, UnixMs,
+    label::Labels,
+    observed::{NodeStatus, RefusedBy},
+    shard::Shard,
+};
+use watchkeep_render::{Placement, fixture};
+use watchkeep_store::{
+    Store,
+    command::{Change as Write, Command, Space},
+    testing::{MemoryNetwork, PATIENCE, member},
+};
+use watchkeep_supervise::Runner;
 
 const IDS: [NodeId; 3] = [NodeId(1), NodeId(2), NodeId(3)];
 

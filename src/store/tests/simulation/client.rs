@@ -7,15 +7,13 @@ use super::{
     world::World,
 };
 use crate::{
-    model::{Kind, UnixMs, label::Labels},
-    store::{
-        Store, WriteError,
-        command::{Change, Command, Precondition},
-        tests::{name, project},
-    },
+    Store, WriteError,
+    command::{Change, Command, Precondition},
+    tests::{name, project},
 };
 use std::{collections::HashMap, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep};
+use watchkeep_model::{Kind, UnixMs, label::Labels};
 
 const N_KEYS: u64 = 3;
 const DEADLINE: Duration = Duration::from_secs(2);
@@ -104,7 +102,7 @@ impl Client {
         let expected = self.known.get(&key).copied().flatten();
         let guard = match expected {
             Some(revision) => {
-                Precondition::Revision(project(&key), crate::model::Revision(revision))
+                Precondition::Revision(project(&key), watchkeep_model::Revision(revision))
             }
             None => Precondition::Absent(project(&key)),
         };

@@ -1,15 +1,13 @@
 //! The disks of one node's life: two files in memory that lose their power together.
 
-use crate::{
-    base::shutdown::Shutdown,
-    store::tests::disk::{Chance, Op},
-};
+use crate::tests::disk::{Chance, Op};
 use redb::StorageBackend;
 use std::{
     collections::VecDeque,
     io,
     sync::{Arc, Mutex},
 };
+use watchkeep_base::shutdown::Shutdown;
 
 /// Syncs that a disk that lies has not made good.
 const LIES: usize = 8;

@@ -2,20 +2,18 @@
 
 use super::trace::Trace;
 use crate::{
-    model::NodeId,
-    store::{
-        codec::decode,
-        log_store::LogStore,
-        network::{APPEND, VOTE},
-        types::{LogId, Vote},
-        wire::raft::{AppendWire, AppendedWire, AskVoteWire, VotedWire, decode_entry},
-    },
+    codec::decode,
+    log_store::LogStore,
+    network::{APPEND, VOTE},
+    types::{LogId, Vote},
+    wire::raft::{AppendWire, AppendedWire, AskVoteWire, VotedWire, decode_entry},
 };
 use openraft::{RaftLogReader, storage::RaftLogStorage};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, MutexGuard},
 };
+use watchkeep_model::NodeId;
 
 /// Which run of a node's process, from 1.
 pub(super) type LifeNo = u32;

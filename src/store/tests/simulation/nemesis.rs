@@ -7,13 +7,14 @@ use super::{
     rng::Rng,
     world::World,
 };
-use crate::{model::NodeId, store::VoterChange};
+use crate::VoterChange;
 use std::{
     collections::BTreeSet,
     sync::{Arc, Mutex},
     time::Duration,
 };
 use tokio::time::{Instant, sleep};
+use watchkeep_model::NodeId;
 
 /// What happened how often, for the summary.
 pub(super) type Count = Arc<Mutex<std::collections::BTreeMap<&'static str, u64>>>;
@@ -120,7 +121,7 @@ pub(super) async fn unsettle(world: Arc<World>, mut rng: Rng, until: Instant, co
 }
 
 /// Makes `node` one step more or less of a member.
-async fn change_members(world: &World, node: &Node, store: &crate::store::Store) {
+async fn change_members(world: &World, node: &Node, store: &crate::Store) {
     let seen = store.membership();
     let one = BTreeSet::from([node.id]);
     let done = if seen.joint {

@@ -7,10 +7,6 @@ use super::{
     rng::Rng,
     trace::{Trace, short},
 };
-use crate::model::{
-    NodeId,
-    rpc::{CallError, Lane, Refusal, Service, Transport},
-};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use std::{
@@ -20,6 +16,10 @@ use std::{
     time::Duration,
 };
 use tokio::time::{sleep, timeout};
+use watchkeep_model::{
+    NodeId,
+    rpc::{CallError, Lane, Refusal, Service, Transport},
+};
 
 /// How the network is.
 #[derive(Debug, Clone, Copy)]

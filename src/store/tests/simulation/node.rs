@@ -7,14 +7,11 @@ use super::{
     world::World,
 };
 use crate::{
-    model::NodeId,
-    store::{
-        Profile, Store,
-        database::File,
-        open::{self, Storage, Tuning},
-        tests::disk::Chance,
-        work::Work,
-    },
+    Profile, Store,
+    database::File,
+    open::{self, Storage, Tuning},
+    tests::disk::Chance,
+    work::Work,
 };
 use redb::Builder;
 use std::{
@@ -26,6 +23,7 @@ use std::{
     },
     time::Duration,
 };
+use watchkeep_model::NodeId;
 
 const CACHE_BYTES: usize = 2 << 20;
 /// What a disk takes when nothing is wrong with it.

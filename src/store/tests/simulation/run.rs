@@ -12,11 +12,7 @@ use super::{
     trace::Trace,
     world::World,
 };
-use crate::{
-    base::random,
-    model::NodeId,
-    store::tests::{command, put_row},
-};
+use crate::tests::{command, put_row};
 use std::{
     collections::BTreeMap,
     path::Path,
@@ -24,6 +20,8 @@ use std::{
     time::Duration,
 };
 use tokio::time::{Instant, sleep};
+use watchkeep_base::random;
+use watchkeep_model::NodeId;
 
 const N_CLIENTS: u32 = 4;
 /// How long things go wrong.
@@ -148,9 +146,9 @@ async fn recover(world: &World) -> Vec<Shown> {
     shown
 }
 
-fn command_of(node: NodeId) -> crate::store::command::Command {
+fn command_of(node: NodeId) -> crate::command::Command {
     let request = u128::from(node.0);
-    crate::store::command::Command { request, ..command(vec![put_row("last", b"v")]) }
+    crate::command::Command { request, ..command(vec![put_row("last", b"v")]) }
 }
 
 fn judge(world: &World, shown: &[Shown], faults: &Count) -> Outcome {

@@ -8,12 +8,10 @@ use super::{
     node::{Life, Node},
     trace::{Trace, short},
 };
-use crate::{
-    model::NodeId,
-    store::{Event, wire::raft::encode_entry},
-};
+use crate::{Event, wire::raft::encode_entry};
 use openraft::{RaftLogReader, storage::RaftLogStorage as _};
 use std::sync::{Arc, Mutex};
+use watchkeep_model::NodeId;
 
 /// One run.
 pub(super) struct World {

@@ -1,7 +1,7 @@
 //! What stands in an action: declarations, commands with `|` between them, operands.
 
 use super::Parser;
-use crate::admission::validate::template::lex::TokenKind;
+use crate::validate::template::lex::TokenKind;
 
 /// Go's own functions.
 const BUILT_IN: [&str; 19] = [

@@ -1,0 +1,269 @@
+//! Who may change what. A request passes here once, object by object, before it is planned.
+//!
+//! | step | refuses | in |
+//! | --- | --- | --- |
+//! | rights | an object outside of the author's roles and scope, as it is or as it would be | `rights` |
+//! | references | names of objects that the author cannot see | here |
+//! | secret binding | sending a password to another server | `secret_binding` |
+//! | confinement | targets that lead inside, rules that read other projects | `targets`, `rules` |
+//! | pinning | a write over another revision than the one that was checked | here |
+
+pub mod plain_jobs;
+mod rights;
+mod rules;
+mod secret_binding;
+mod targets;
+
+pub use rights::{is_confined, may_touch};
+pub use rules::confine as confine_rules;
+
+use crate::{Delete, Expect, Put, Request};
+use rights::{depends_on_owner, may_change, may_change_some, own_projects};
+use secret_binding::SecretBinding;
+use std::{cell::OnceCell, collections::BTreeSet, sync::Arc};
+use targets::Confinement;
+use watchkeep_access::{AccessError, Identity, Sight};
+use watchkeep_model::{
+    Kind, Revision,
+    cluster::DeclaredState,
+    reference::references,
+    resource::{Declared, Key},
+    spec::RoleName,
+};
+use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_scope::Parts;
+use watchkeep_store::{Store, StoreError};
+
+/// Why an author may not make a change.
+#[derive(Debug, thiserror::Error)]
+pub enum Denial {
+    /// The author's roles do not cover the kind.
+    #[error(transparent)]
+    Access(#[from] AccessError),
+    /// The object is not the author's to change.
+    #[error("{0}")]
+    Forbidden(String),
+    /// Fields that this author may not declare.
+    #[error("{} fields are not allowed", .0.len())]
+    Invalid(Vec<ProblemItem>),
+    /// The object is not at the revision that the author expects; `found` is `None` if it is gone.
+    #[error("{key} is not at revision {expected}")]
+    Changed { key: Key, expected: Revision, found: Option<Revision> },
+    /// A credential belongs to the object.
+    #[error("{0} is created and deleted by requests of its own")]
+    OwnRoute(Key),
+    #[error(transparent)]
+    Store(#[from] StoreError),
+}
+
+/// Checks the changes of one author.
+pub struct Authorizer {
+    store: Store,
+    parts: Parts,
+    identity: Identity,
+}
+
+impl Authorizer {
+    #[must_use]
+    pub const fn new(store: Store, parts: Parts, identity: Identity) -> Self {
+        Self { store, parts, identity }
+    }
+
+    /// Whether the decision depends on who owns the objects. The node must then have caught up before
+    /// [`Self::authorize`], which pins the request to the revisions that it sees.
+    #[must_use]
+    pub fn needs_current_state(&self, request: &Request) -> bool {
+        let puts = request.puts.iter().map(|put| put.declared.kind);
+        let mut kinds = puts.chain(request.deletes.iter().map(|delete| delete.key.kind));
+        kinds.any(|kind| depends_on_owner(kind, &self.identity))
+    }
+
+    /// Checks a request, and confines it to the author's scope. Deletions of objects that the author cannot see are
+    /// taken out and returned: to the author, those objects do not exist.
+    ///
+    /// # Errors
+    /// The first object that is forbidden, or else all invalid fields.
+    pub fn authorize(&self, request: &mut Request) -> Result<Vec<Key>, Denial> {
+        let state = self.store.state();
+        let sight = Sight::new(self.identity.access.clone(), state.clone(), self.parts.clone());
+        let mut unseen = Vec::new();
+        for mut delete in std::mem::take(&mut request.deletes) {
+            if self.check_delete(&state, &sight, &mut delete)? {
+                request.deletes.push(delete);
+            } else {
+                unseen.push(delete.key);
+            }
+        }
+        let batch = Batch::new(self, &state, &mut request.puts)?;
+        let mut invalid = Vec::new();
+        for put in &mut request.puts {
+            invalid.extend(batch.check_put(put)?);
+        }
+        if invalid.is_empty() { Ok(unseen) } else { Err(Denial::Invalid(invalid)) }
+    }
+
+    /// The secret binding alone, for a connection test: it sends the password, but stores nothing.
+    ///
+    /// # Errors
+    /// A password would reach a server that the author may not choose for it.
+    pub fn check_secret_binding(&self, puts: &[Put]) -> Result<(), Denial> {
+        let state = self.store.state();
+        let binding = SecretBinding::new(&self.store, &state, puts, &self.identity);
+        binding.map_or(Ok(()), |it| puts.iter().try_for_each(|put| it.check(&put.declared)))
+    }
+
+    /// Returns whether the author sees the object.
+    fn check_delete(
+        &self,
+        state: &DeclaredState,
+        sight: &Sight,
+        delete: &mut Delete,
+    ) -> Result<bool, Denial> {
+        let Delete { key, expect } = delete;
+        may_change_some(key.kind, &self.identity)?;
+        if depends_on_owner(key.kind, &self.identity) {
+            let visible = sight.part(key.kind);
+            match (visible.get(key.kind, key.name.as_str()), &*expect) {
+                (None, &Expect::Revision(expected)) => {
+                    return Err(Denial::Changed { key: key.clone(), expected, found: None });
+                }
+                (None, _) => return Ok(false),
+                (Some(object), Expect::Any) => *expect = Expect::Revision(object.revision),
+                (Some(_), _) => {}
+            }
+        }
+        may_touch(state, key, &self.identity)?;
+        if has_credential(key) { Err(Denial::OwnRoute(key.clone())) } else { Ok(true) }
+    }
+}
+
+/// Whether a credential belongs to objects of its kind.
+#[must_use]
+pub const fn has_credential(key: &Key) -> bool {
+    matches!(key.kind, Kind::User | Kind::Token)
+}
+
+/// What the objects of one request are checked against.
+struct Batch<'a> {
+    identity: &'a Identity,
+    parts: &'a Parts,
+    state: &'a Arc<DeclaredState>,
+    /// The state with the request's rule groups, which decide who owns its rule tests.
+    with_groups: DeclaredState,
+    keys: BTreeSet<Key>,
+    /// The jobs that the request's targets need. Whoever may declare the targets may declare these.
+    plain_jobs: BTreeSet<Key>,
+    secret_binding: Option<SecretBinding<'a>>,
+    confinement: OnceCell<Confinement<'a>>,
+}
+
+impl<'a> Batch<'a> {
+    fn new(
+        authorizer: &'a Authorizer,
+        state: &'a Arc<DeclaredState>,
+        puts: &mut [Put],
+    ) -> Result<Self, Denial> {
+        let Authorizer { store, parts, identity } = authorizer;
+        let has_job = puts.iter().any(|put| put.declared.kind == Kind::ScrapeJob);
+        let plain_jobs = if has_job && depends_on_owner(Kind::ScrapeJob, identity) {
+            let visible = parts.of(state, &own_projects(Kind::Target, identity));
+            plain_jobs::find(state, &visible, puts).map_err(Denial::Invalid)?
+        } else {
+            BTreeSet::new()
+        };
+        let mut with_groups = DeclaredState::clone(state);
+        let groups = puts.iter().map(|put| &put.declared).filter(|it| it.kind == Kind::RuleGroup);
+        groups.for_each(|group| with_groups.suppose(group));
+        Ok(Self {
+            identity,
+            parts,
+            state,
+            with_groups,
+            keys: puts.iter().map(Put::key).collect(),
+            plain_jobs,
+            secret_binding: SecretBinding::new(store, state, puts, identity),
+            confinement: OnceCell::new(),
+        })
+    }
+
+    /// Returns the fields that the author may not declare.
+    fn check_put(&self, put: &mut Put) -> Result<Vec<ProblemItem>, Denial> {
+        let (key, identity) = (put.key(), self.identity);
+        let stored = self.state.get(key.kind, key.name.as_str());
+        if !self.plain_jobs.contains(&key) {
+            may_change(
+                key.kind,
+                key.name.as_str(),
+                &put.declared.spec,
+                &self.with_groups,
+                identity,
+            )?;
+            may_touch(self.state, &key, identity)?;
+        }
+        // The later steps would reveal whether an invisible object exists.
+        let mut invalid = self.invisible_references(&put.declared);
+        if !invalid.is_empty() {
+            return Ok(invalid);
+        }
+        if let Some(binding) = &self.secret_binding {
+            binding.check(&put.declared)?;
+        }
+        // By the role alone: a kind that was granted to a lower role brings no trust in the addresses.
+        if key.kind == Kind::Target && !identity.access.within(RoleName::Operator).is_all() {
+            let of_author = || Confinement::of(self.state, &own_projects(Kind::Target, identity));
+            invalid.extend(self.confinement.get_or_init(of_author).check(&put.declared));
+        }
+        if is_confined(key.kind, identity) {
+            invalid.extend(rules::confine(&mut put.declared, stored.map(|it| &*it.spec)));
+        }
+        if !invalid.is_empty() {
+            return Ok(invalid);
+        }
+        if depends_on_owner(key.kind, identity) {
+            pin(put, stored.map(|it| it.revision))?;
+        }
+        if key.kind == Kind::Token { Err(Denial::OwnRoute(key)) } else { Ok(Vec::new()) }
+    }
+
+    /// What does not exist and what the author may not see get the same error, except for scrape jobs: plain ones
+    /// are shared. Visible is what lies in the projects in which the author may write the object.
+    fn invisible_references(&self, declared: &Declared) -> Vec<ProblemItem> {
+        let projects = own_projects(declared.kind, self.identity);
+        if projects.is_all() {
+            return Vec::new();
+        }
+        let visible = self.parts.of(self.state, &projects);
+        let mut invalid = Vec::new();
+        for reference in references(declared.kind, &declared.spec) {
+            let job = Some(reference.name.as_str()).filter(|_| reference.kind == Kind::ScrapeJob);
+            let job = job.and_then(|name| self.state.get(Kind::ScrapeJob, name));
+            let known = reference.key().is_some_and(|key| {
+                self.keys.contains(&key) || visible.get(key.kind, key.name.as_str()).is_some()
+            });
+            if !known && !job.is_some_and(|job| plain_jobs::is_plain(&job.spec)) {
+                let path = format!("{}/{}/spec/{}", declared.kind, declared.name, reference.path);
+                let message = match job {
+                    Some(job) => plain_jobs::taken(job.name.as_str()),
+                    None => {
+                        format!("there is no {} {} in your scope", reference.kind, reference.name)
+                    }
+                };
+                invalid.push(ProblemItem::new(path, "WK-1010", message));
+            }
+        }
+        invalid
+    }
+}
+
+/// The write replaces the revision that was checked, and not what was put under the same name since.
+fn pin(put: &mut Put, found: Option<Revision>) -> Result<(), Denial> {
+    match put.expect {
+        Expect::Any => put.expect = found.map_or(Expect::Absent, Expect::Revision),
+        // The expected revision may exist by the time of the write, unchecked.
+        Expect::Revision(expected) if found != Some(expected) => {
+            return Err(Denial::Changed { key: put.key(), expected, found });
+        }
+        Expect::Revision(_) | Expect::Absent => {}
+    }
+    Ok(())
+}

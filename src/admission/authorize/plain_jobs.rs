@@ -1,0 +1,130 @@
+//! Scrape jobs that the targets of people bring along who may not change jobs.
+//!
+//! A job belongs to nobody, so operators look after it. But the first target of a new service needs one, and a
+//! plain job says nothing but its name: it is made together with that target, and all projects may use it. One
+//! with settings was made for those who have targets of it: it may lead elsewhere, and tell of others.
+
+use crate::{Expect, Put};
+use serde_json::{Map, Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::{
+    Kind, Name,
+    cluster::DeclaredState,
+    label::Labels,
+    resource::{Declared, Key},
+};
+use watchkeep_protocol::problem::ProblemItem;
+
+/// Whether a scrape job has no settings: Prometheus' defaults hold.
+pub(super) fn is_plain(job: &Value) -> bool {
+    job.as_object().is_some_and(Map::is_empty)
+}
+
+/// Why a job that is there cannot be used, and what to do.
+pub(super) fn taken(job: &str) -> String {
+    format!(
+        "scrape job {job} has settings that were made for other projects: choose another name, or ask an \
+         operator of all projects to declare your first target of this job"
+    )
+}
+
+/// Finds the plain jobs of a batch that its targets need. Those that are there already stay as they are; `seen` =
+/// what the author sees of the state.
+///
+/// # Errors
+/// The targets whose job has settings and is not seen.
+pub(super) fn find(
+    state: &DeclaredState,
+    seen: &DeclaredState,
+    puts: &mut [Put],
+) -> Result<BTreeSet<Key>, Vec<ProblemItem>> {
+    let mut users: BTreeMap<String, Vec<Key>> = BTreeMap::new();
+    for put in puts.iter().filter(|put| put.declared.kind == Kind::Target) {
+        if let Some(job) = put.declared.spec["job"].as_str() {
+            users.entry(job.to_owned()).or_default().push(put.key());
+        }
+    }
+    let (mut brought, mut refused) = (BTreeSet::new(), Vec::new());
+    for put in puts.iter_mut().filter(|put| put.declared.kind == Kind::ScrapeJob) {
+        let key = put.key();
+        let targets = users.get(key.name.as_str()).filter(|_| is_plain(&put.declared.spec));
+        let Some(targets) = targets else { continue };
+        let there = state.get(Kind::ScrapeJob, key.name.as_str());
+        if there.is_some_and(|there| !is_plain(&there.spec)) {
+            if seen.get(Kind::ScrapeJob, key.name.as_str()).is_some() {
+                // They want to take its settings away.
+                continue;
+            }
+            let item = |target: &Key| {
+                let path = format!("{target}/spec/job");
+                ProblemItem::new(path, "WK-1010", taken(key.name.as_str()))
+            };
+            refused.extend(targets.iter().map(item));
+            continue;
+        }
+        if let Some(there) = there {
+            put.declared.labels.clone_from(&there.labels);
+        }
+        brought.insert(key);
+    }
+    if refused.is_empty() { Ok(brought) } else { Err(refused) }
+}
+
+/// The plain jobs that targets need and that are not there.
+pub fn missing(state: &DeclaredState, targets: &[Put]) -> Vec<Put> {
+    let targets = targets.iter().filter(|put| put.declared.kind == Kind::Target);
+    let jobs: BTreeSet<&str> =
+        targets.filter_map(|put| put.declared.spec["job"].as_str()).collect();
+    let missing = jobs.into_iter().filter(|job| state.get(Kind::ScrapeJob, job).is_none());
+    // What cannot be a name is told of the target.
+    let names = missing.filter_map(|job| job.parse::<Name>().ok());
+    let plain =
+        |name| Declared { kind: Kind::ScrapeJob, name, labels: Labels::new(), spec: json!({}) };
+    names.map(|name| Put { expect: Expect::Absent, ..Put::new(plain(name)) }).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use watchkeep_model::fixture;
+
+    fn put(kind: Kind, name: &str, spec: Value) -> Put {
+        Put::new(Declared { kind, name: name.parse().unwrap(), labels: Labels::new(), spec })
+    }
+
+    fn of(job: &str) -> Put {
+        let spec = json!({"job": job, "project": "shop", "targets": ["web-1:80"]});
+        put(Kind::Target, &format!("of-{job}"), spec)
+    }
+
+    #[test]
+    fn a_plain_job_comes_with_its_target_and_nothing_else_does() {
+        let mut state = fixture::empty();
+        fixture::put(&mut state, Kind::ScrapeJob, "node", json!({}));
+        fixture::put(&mut state, Kind::ScrapeJob, "vault", json!({"metrics_path": "/x"}));
+        let none = fixture::empty();
+        let brought = |seen: &DeclaredState, job: &str, spec: Value, targets: &[Put]| {
+            let mut puts = vec![put(Kind::ScrapeJob, job, spec)];
+            puts.extend(targets.iter().cloned());
+            let found = find(&state, seen, &mut puts);
+            found.map(|found| found.len()).map_err(|errors| errors[0].path.clone())
+        };
+        assert_eq!(brought(&none, "web", json!({}), &[of("web")]), Ok(1), "new");
+        assert_eq!(brought(&none, "node", json!({}), &[of("node")]), Ok(1), "there already");
+        assert_eq!(brought(&none, "web", json!({}), &[of("node")]), Ok(0), "nobody needs it");
+        let settings = json!({"proxy_url": "http://x"});
+        assert_eq!(brought(&none, "web", settings, &[of("web")]), Ok(0), "an operator's to set");
+        let refused = Err("target/of-vault/spec/job".to_owned());
+        assert_eq!(brought(&none, "vault", json!({}), &[of("vault")]), refused);
+        assert_eq!(brought(&state, "vault", json!({}), &[of("vault")]), Ok(0), "it would change");
+    }
+
+    #[test]
+    fn jobs_that_are_missing_are_made_once() {
+        let mut state = fixture::empty();
+        fixture::put(&mut state, Kind::ScrapeJob, "node", json!({}));
+        let made = missing(&state, &[of("web"), of("node"), of("web")]);
+        let made: Vec<String> = made.iter().map(|put| put.key().to_string()).collect();
+        assert_eq!(made, ["scrape-job/web"]);
+    }
+}

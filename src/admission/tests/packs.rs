@@ -1,0 +1,213 @@
+//! The packs that come with the product, each of them whole.
+
+use crate::{self as admission, Put, Request};
+use serde_json::Value;
+use serde_json::json;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+use watchkeep_base::{atomic_file, redact::Secret};
+use watchkeep_bundle::catalog;
+use watchkeep_dashboard as dashboard;
+use watchkeep_model::Kind;
+use watchkeep_model::{
+    UnixMs, cluster::DeclaredState, fixture, language::Language, process::RunOnce, promql,
+};
+use watchkeep_pack::*;
+use watchkeep_render::checkers;
+
+/// Every value with the name of its field.
+fn walk<'v>(value: &'v Value, field: &'v str, see: &mut dyn FnMut(&'v str, &'v Value)) {
+    see(field, value);
+    match value {
+        Value::Array(items) => items.iter().for_each(|item| walk(item, field, see)),
+        Value::Object(fields) => fields.iter().for_each(|(name, value)| walk(value, name, see)),
+        _ => {}
+    }
+}
+
+/// What people fill in.
+fn filled(pack: &Pack, whole: bool) -> Answers {
+    let (mut values, mut secrets) = (BTreeMap::new(), BTreeMap::new());
+    let asked = pack.fields.iter().filter(|field| whole || !field.optional);
+    for Field { name, kind, default, choices, .. } in asked {
+        let address = match pack.name.as_str() {
+            "http" => "https://shop.example.org/health",
+            "icmp" => "10.0.1.1",
+            _ => "10.0.1.1:443",
+        };
+        let text = match kind {
+            FieldKind::Secret => {
+                secrets.insert(name.clone(), Secret::new("pass\"word".to_owned()));
+                continue;
+            }
+            FieldKind::Hosts => "db-1",
+            FieldKind::List => address,
+            FieldKind::Words => "nginx, java",
+            FieldKind::Project => "web",
+            FieldKind::Text if !default.is_empty() => default,
+            FieldKind::Text => choices.first().map_or("x", String::as_str),
+        };
+        values.insert(name.clone(), Given::One(text.to_owned()));
+    }
+    pack.answers(values, secrets).unwrap()
+}
+
+fn declared(pack: &Pack, whole: bool, language: Language) -> Declaration {
+    let answers = filled(pack, whole);
+    let name = pack.usual_name(&answers).parse().unwrap();
+    pack.declare(&name, answers, language).unwrap()
+}
+
+fn site() -> DeclaredState {
+    let mut state = fixture::cluster(1);
+    fixture::shop(&mut state);
+    state
+}
+
+/// Rules of all groups of a pack.
+fn rules(pack: &Pack) -> Vec<Value> {
+    let Declaration { own, shared, .. } = declared(pack, true, Language::En);
+    let groups = own.into_iter().chain(shared).filter(|it| it.kind == Kind::RuleGroup);
+    groups.flat_map(|group| group.spec["rules"].as_array().unwrap().clone()).collect()
+}
+
+#[test]
+fn what_a_pack_declares_is_valid_and_holds_no_password() {
+    for pack in all() {
+        for (whole, language, state) in
+            [(true, Language::En, site()), (false, Language::Zh, fixture::two_shards())]
+        {
+            let Declaration { own, shared, values } = declared(pack, whole, language);
+            for secret in own.iter().filter(|it| it.kind == Kind::Secret) {
+                assert!(values.iter().any(|(name, _)| *name == secret.name), "{}", secret.name);
+            }
+            let puts: Vec<Put> = own.into_iter().chain(shared).map(Put::new).collect();
+            let text = format!("{puts:?}");
+            assert!(!text.contains("pass\\\"word") && !text.contains("${"), "{text}");
+            let labelled = puts.iter().all(|put| put.declared.labels[PACK] == pack.name.as_str());
+            assert!(labelled, "{}", pack.name);
+            let n_puts = puts.len();
+            let request = Request { puts, request: 1, at: UnixMs(1), ..Request::default() };
+            let plan = admission::plan(&state, &request);
+            assert_eq!(plan.errors, [], "{}", pack.name);
+            assert_eq!(plan.objects.len(), n_puts, "{}", pack.name);
+        }
+    }
+}
+
+#[test]
+fn every_pack_has_a_dashboard_that_is_drawn_whole() {
+    for pack in all() {
+        let shared = declared(pack, true, Language::Zh).shared;
+        let own = shared.iter().find(|it| it.kind == Kind::Dashboard);
+        let there = pack.dashboard.as_deref();
+        assert_ne!(own.is_some(), there.is_some(), "{}: one of the two", pack.name);
+        let Some(dashboard) = own else {
+            let there = dashboard::built_in::all().iter().find(|it| Some(it.name) == there);
+            assert!(there.is_some(), "{}", pack.name);
+            continue;
+        };
+        assert_eq!(dashboard.name, pack.name, "where the portal looks for it");
+        let hindered =
+            dashboard::report(&dashboard.spec).into_iter().find(|it| it.hindrance.is_some());
+        assert_eq!(hindered, None, "{}", pack.name);
+        let mut n_expressions = 0;
+        walk(&dashboard.spec, "", &mut |field, value| {
+            let Some(expr) = value.as_str().filter(|_| field == "expr") else { return };
+            let expr = expr.replace("$__rate_interval", "5m").replace("$__range", "6h");
+            assert_eq!(promql::check(&expr), Ok(()), "{}: {expr}", pack.name);
+            n_expressions += 1;
+        });
+        assert!(n_expressions > 3, "{}", pack.name);
+    }
+}
+
+#[test]
+fn every_program_is_in_the_catalogue() {
+    let entries = catalog::entries().unwrap();
+    for program in all().iter().filter_map(Pack::program) {
+        assert!(entries.iter().any(|entry| entry.name.as_str() == program), "{program}");
+    }
+}
+
+#[test]
+fn every_alert_is_tested() {
+    for pack in all() {
+        let mut tested = BTreeSet::new();
+        for test in &pack.tests {
+            walk(test, "", &mut |field, value| {
+                tested.extend(value.as_str().filter(|_| field == "alertname"));
+            });
+        }
+        let rules = rules(pack);
+        let alerts: BTreeSet<&str> =
+            rules.iter().filter_map(|rule| rule["alert"].as_str()).collect();
+        assert!(!alerts.is_empty(), "{}", pack.name);
+        assert_eq!(tested, alerts, "{}", pack.name);
+    }
+}
+
+#[test]
+fn the_real_promtool_finds_that_the_rules_do_what_they_should() {
+    let programs = checkers::programs();
+    for pack in all() {
+        let dir = tempfile::tempdir().unwrap();
+        // JSON is YAML.
+        let write = |file: &str, content: Value| {
+            atomic_file::write(&dir.path().join(file), content.to_string().as_bytes(), 0o644)
+                .unwrap();
+        };
+        write("rules.yml", json!({"groups": [{"name": pack.name, "rules": rules(pack)}]}));
+        write(
+            "rules_test.yml",
+            json!({"rule_files": ["rules.yml"], "evaluation_interval": "1m", "tests": pack.tests}),
+        );
+        for args in [["check", "rules", "rules.yml"], ["test", "rules", "rules_test.yml"]] {
+            let output = checkers::run(&RunOnce {
+                exe: programs.join("promtool"),
+                args: args.map(str::to_owned).to_vec(),
+                env: BTreeMap::new(),
+                cwd: dir.path().to_owned(),
+                binds: Vec::new(),
+                run_as: None,
+                timeout: Duration::from_secs(180),
+                stdin: Vec::new(),
+            });
+            let words = [output.stdout, output.stderr].concat();
+            let words = String::from_utf8_lossy(&words);
+            assert!(output.status.success(), "{}: {words}", pack.name);
+        }
+    }
+}
+
+#[test]
+fn an_unfit_form_is_refused_with_every_field_and_no_answer() {
+    let pack = get("mysqld").unwrap();
+    let values =
+        json!({"hosts": [], "user": ["a", "b"], "password": "in the open", "colour": "red"});
+    let secrets = BTreeMap::from([("user".to_owned(), Secret::new("hidden".to_owned()))]);
+    let wrong = pack.answers(serde_json::from_value(values).unwrap(), secrets).unwrap_err();
+    let fields: Vec<&str> = wrong.iter().map(|it| it.field.as_str()).collect();
+    assert_eq!(fields, ["hosts", "user", "password", "colour", "user"]);
+    let text = format!("{wrong:?}");
+    assert!(!text.contains("open") && !text.contains("hidden") && !text.contains("red"), "{text}");
+}
+
+#[test]
+fn a_service_is_called_after_its_place_unless_it_has_a_name() {
+    let pack = get("mysqld").unwrap();
+    let answers = filled(pack, false);
+    assert_eq!(pack.usual_name(&answers), "mysqld-db-1");
+    let made = pack.declare(&"orders".parse().unwrap(), answers, Language::En).unwrap();
+    let own: Vec<String> = made
+        .own
+        .iter()
+        .map(|it| format!("{}/{} {}", it.kind, it.name, it.labels[SERVICE]))
+        .collect();
+    assert_eq!(own, ["secret/orders orders", "exporter/orders orders"]);
+    assert_eq!(made.own[1].spec["hosts"], json!(["db-1"]));
+    assert_eq!(made.own[1].spec.get("project"), None);
+    assert!(made.shared.iter().all(|it| !it.labels.contains_key(SERVICE)));
+}

@@ -1,0 +1,170 @@
+//! `POST /api/v1/users/NAME/password`: set a password, one's own or as admin.
+
+use crate::{session, sign_in::signed_in};
+use axum::{
+    body::Bytes,
+    extract::{Request, State},
+    http::{StatusCode, request::Parts},
+    response::{IntoResponse as _, Response},
+};
+use serde::{Deserialize, Serialize};
+use watchkeep_access::{
+    self as access, Identity, Policy, Via, password, session::Grounds, throttle,
+};
+use watchkeep_base::{redact::Secret, unguessable};
+use watchkeep_model::{Kind, Revision, audit::Verb, resource::Key, spec::RoleName};
+use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_store::{
+    WriteError,
+    command::{Change, Precondition, Space},
+};
+use watchkeep_web::{
+    Front,
+    deps::Deps,
+    error::Problem,
+    extract::{Opened, Path, hushed, parse_name},
+    router::GuardedRouter,
+    routes,
+};
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add(Policy::SignedIn, routes!(set_password))
+}
+
+/// The new password.
+#[derive(Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SetPassword {
+    /// 10 to 1024 characters, not made of the user's name, not among the first that are guessed;
+    /// none = a random one is made and shown once.
+    #[serde(default)]
+    password: Option<String>,
+    /// The current password; needed for one's own.
+    #[serde(default)]
+    current: Option<String>,
+}
+
+/// A password that was made.
+#[derive(Serialize, utoipa::ToSchema)]
+pub(crate) struct MadePassword {
+    /// The account.
+    user: String,
+    /// It is not shown again.
+    password: String,
+}
+
+/// Set a password. All sessions of the account end; one's own goes on with a new cookie.
+#[utoipa::path(post, path = "/api/v1/users/{name}/password", tag = "users",
+    params(("name" = String, Path, description = "The account")), request_body = SetPassword,
+    responses((status = 200, description = "A random one was made", body = MadePassword),
+              (status = 204, description = "Set")))]
+async fn set_password(
+    State(front): State<Front>,
+    Opened(deps): Opened,
+    identity: Identity,
+    Path(name): Path<String>,
+    request: Request,
+) -> Result<Response, Problem> {
+    let (parts, body) = request.into_parts();
+    let own = identity.via == Via::Session && identity.actor == name;
+    // Before anything else: an account that is disabled meanwhile gets no session that counts.
+    let before = Grounds::of(&deps.store, &name)?;
+    if !own {
+        identity.must_be(RoleName::Admin, "setting somebody else's password")?;
+    }
+    let form: SetPassword = read(&parts, body).await?;
+    let user = parse_name(Kind::User, &name)?;
+    if own {
+        prove(&deps, &name, form.current, &parts).await?;
+    }
+    let made = form.password.is_none().then(random_password);
+    let new = form.password.map(Secret::new).or_else(|| made.clone()).unwrap_or_default();
+    let hash = checked_hash(&name, new).await?;
+    let exists = Precondition::Exists(Key { kind: Kind::User, name: user });
+    let change = Change::PutRow(Space::Credential, name.clone().into(), hash.into());
+    let note = identity.note(Verb::PasswordSet).about(format!("user/{name}"));
+    let changes = vec![change, (&note).into()];
+    let written = deps.write(&identity.actor, "password set", vec![exists], changes).await;
+    let written = written.map_err(|error| match error {
+        WriteError::Precondition(_) => Problem::missing(format!("user {name}")),
+        other => other.into(),
+    })?;
+    let answer = match made {
+        Some(made) => {
+            let made = MadePassword { user: name.clone(), password: made.expose().clone() };
+            axum::Json(made).into_response()
+        }
+        None => StatusCode::NO_CONTENT.into_response(),
+    };
+    if !own {
+        return Ok(answer);
+    }
+    let disabled = before.and_then(|before| before.disabled);
+    let grounds = Grounds { credential: Revision(written.index), disabled };
+    renew(&front, &deps, &identity, grounds, answer).await
+}
+
+async fn read(parts: &Parts, body: axum::body::Body) -> Result<SetPassword, Problem> {
+    let mime = watchkeep_web::extract::media_type(&parts.headers);
+    if mime != "application/json" {
+        return Err(watchkeep_web::extract::unsupported(&mime, "application/json"));
+    }
+    let bytes: Bytes = axum::body::to_bytes(body, 64 * 1024)
+        .await
+        .map_err(|error| Problem::malformed(error.to_string()))?;
+    hushed(&bytes)
+}
+
+/// One's own password needs the one until now: a session left open must not be enough.
+pub(crate) async fn prove(
+    deps: &Deps,
+    name: &str,
+    current: Option<String>,
+    parts: &Parts,
+) -> Result<(), Problem> {
+    let known = session::known_browser(deps, &parts.headers, name)?;
+    let from = session::source(&parts.extensions);
+    let counted = throttle::count(&deps.store, name, from, known).await?;
+    let stored = deps.store.row(Space::Credential, name.as_bytes())?;
+    let hash = stored.and_then(|(_, bytes)| String::from_utf8(bytes.into()).ok());
+    if !password::verify(hash, Secret::new(current.unwrap_or_default())).await {
+        let detail = "`current` is not the current password";
+        return Err(Problem::new(StatusCode::FORBIDDEN, "WK-2021", detail));
+    }
+    deps.write(name, "password proven", Vec::new(), vec![counted.forgive()]).await?;
+    counted.give_back(&deps.store).await;
+    Ok(())
+}
+
+async fn checked_hash(user: &str, password: Secret<String>) -> Result<String, Problem> {
+    password::check_strength(user, &password).map_err(|weak| {
+        let item = ProblemItem::new("password", "WK-2025", weak.to_string());
+        let problem = Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "WK-2025", weak.to_string());
+        Problem { errors: vec![item], ..problem }
+    })?;
+    password::hash_off_thread(password).await.map_err(Problem::internal)
+}
+
+/// The session that changed its own password goes on: it has just proven itself.
+async fn renew(
+    front: &Front,
+    deps: &Deps,
+    identity: &Identity,
+    grounds: Grounds,
+    mut answer: Response,
+) -> Result<Response, Problem> {
+    let name = &identity.actor;
+    let (id, open) = access::session::open(name, grounds, &identity.origin);
+    let note = signed_in(&identity.origin, name, &id);
+    deps.write(name, "signed in", Vec::new(), vec![open, (&note).into()]).await?;
+    let mut cookies = session::set_cookie(front, &id, access::session::LIFETIME_MS / 1000);
+    session::know_browser(front, deps, name, &mut cookies)?;
+    session::add_cookies(answer.headers_mut(), &cookies);
+    Ok(answer)
+}
+
+/// A random password that is easy to copy: 120 bits.
+#[must_use]
+pub(crate) fn random_password() -> Secret<String> {
+    Secret::new(unguessable::text::<15>())
+}

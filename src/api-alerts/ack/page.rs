@@ -1,0 +1,172 @@
+//! The page as HTML: without a script, for phones first, in the colours that the phone is set to.
+
+use super::{
+    lasted,
+    silence::Length,
+    words::{Words, for_whom, silenced, theirs, words},
+};
+use axum::{
+    http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header},
+    response::{Html, IntoResponse as _, Response},
+};
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use watchkeep_base::{html::escape, unguessable};
+use watchkeep_model::{UnixMs, language::Language};
+
+const STYLE: &str = "\
+:root{color-scheme:light dark;font:16px/1.5 system-ui,-apple-system,'Segoe UI','PingFang SC',\
+'Microsoft YaHei','Noto Sans CJK SC',sans-serif}\
+body{margin:0;background:#f1f3f5;color:#212529}\
+main{max-width:30rem;margin:0 auto;padding:1.5rem 1rem}\
+section{padding:1.25rem;background:#fff;border:1px solid #ced4da;border-radius:10px;\
+overflow-wrap:anywhere}\
+h1{margin:0;font-size:1.4rem;line-height:1.3}p{margin:.6rem 0 0}.quiet{color:#495057}\
+button{width:100%;min-height:3rem;margin-top:1.25rem;font:inherit;font-weight:600;color:#fff;\
+background:#1864ab;border:0;border-radius:8px;cursor:pointer}\
+fieldset{display:flex;flex-wrap:wrap;gap:.5rem;margin:1.25rem 0 0;padding:0;border:0}\
+legend{padding:0 0 .4rem}fieldset button{flex:1 1 auto;width:auto;margin:0;padding:0 .75rem;\
+color:#1864ab;background:transparent;border:1px solid #1864ab}\
+button:focus-visible,a:focus-visible{outline:3px solid #74c0fc;outline-offset:2px}a{color:#1864ab}\
+@media(prefers-color-scheme:dark){body{background:#1a1b1e;color:#e9ecef}\
+section{background:#242424;border-color:#495057}.quiet{color:#adb5bd}a{color:#74c0fc}\
+fieldset button{color:#74c0fc;border-color:#74c0fc}}";
+
+/// Why there is no alert to see.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Nothing {
+    /// Its alert does not fire any more.
+    Over,
+    /// Not a link of ours.
+    Unknown,
+    /// Without a quorum, for instance.
+    NotNow,
+}
+
+/// The alert of the link.
+pub(super) struct Shown {
+    /// What the link holds.
+    pub(super) link: String,
+    pub(super) name: String,
+    pub(super) severity: String,
+    pub(super) place: String,
+    pub(super) summary: String,
+    pub(super) since: UnixMs,
+    pub(super) now: UnixMs,
+    /// Who got the message.
+    pub(super) told: String,
+    /// Who has it.
+    pub(super) holder: Option<String>,
+    /// Whoever got the message has it.
+    pub(super) is_theirs: bool,
+    /// Until when it is silenced.
+    pub(super) silenced: Option<String>,
+    /// Path of its page.
+    pub(super) portal: String,
+}
+
+impl Nothing {
+    pub(super) fn answer(self, language: Language, product: &str) -> Response {
+        let words = words(language);
+        let (status, title, more) = match self {
+            Self::Over => (StatusCode::GONE, words.over, words.over_more),
+            Self::Unknown => (StatusCode::NOT_FOUND, words.unknown, words.unknown_more),
+            Self::NotNow => (StatusCode::SERVICE_UNAVAILABLE, words.not_now, words.not_now_more),
+        };
+        page(status, title, &said(more), language, product)
+    }
+}
+
+impl Shown {
+    pub(super) fn answer(&self, language: Language, product: &str) -> Response {
+        page(StatusCode::OK, &self.name, &question(self, language), language, product)
+    }
+}
+
+fn page(
+    status: StatusCode,
+    title: &str,
+    body: &str,
+    language: Language,
+    product: &str,
+) -> Response {
+    let nonce = STANDARD.encode(unguessable::bytes::<16>());
+    let (title, product, language) = (escape(title), escape(product), language.as_str());
+    let text = format!(
+        "<!doctype html><html lang=\"{language}\"><head><meta charset=\"utf-8\">\
+         <meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\
+         <meta name=\"robots\" content=\"noindex\"><title>{title} · {product}</title>\
+         <style nonce=\"{nonce}\">{STYLE}</style></head>\
+         <body><main><section><h1>{title}</h1>{body}</section></main></body></html>"
+    );
+    (status, headers(&nonce), Html(text)).into_response()
+}
+
+fn said(text: &str) -> String {
+    format!("<p class=\"quiet\">{}</p>", escape(text))
+}
+
+fn question(shown: &Shown, language: Language) -> String {
+    let words: &Words = words(language);
+    let lasted = lasted(shown.since, shown.now, language);
+    let facts = [shown.severity.as_str(), shown.place.as_str(), lasted.as_str()];
+    let facts: Vec<&str> = facts.into_iter().filter(|fact| !fact.is_empty()).collect();
+    let mut body = said(&facts.join(" · "));
+    if !shown.summary.is_empty() {
+        body.push_str(&format!("<p>{}</p>", escape(&shown.summary)));
+    }
+    let (who, button) = match &shown.holder {
+        _ if shown.is_theirs => (words.yours.to_owned(), None),
+        Some(name) => (theirs(language, name), Some((words.take_over, "&amp;over=1"))),
+        None => (words.nobody.to_owned(), Some((words.take, ""))),
+    };
+    body.push_str(&format!("<p role=\"status\"><strong>{}</strong></p>", escape(&who)));
+    let link = escape(&shown.link);
+    if let Some((label, over)) = &button {
+        body.push_str(&format!(
+            "<form method=\"post\" action=\"?t={link}{over}\"><button>{label}</button></form>"
+        ));
+    }
+    match &shown.silenced {
+        Some(until) => body.push_str(&said(&silenced(language, until))),
+        None => body.push_str(&lengths(&link, words)),
+    }
+    if button.is_some() || shown.silenced.is_none() {
+        body.push_str(&said(&for_whom(language, &shown.told)));
+    }
+    let portal = escape(&shown.portal);
+    body.push_str(&format!("<p><a href=\"{portal}\">{}</a></p>", words.portal));
+    body
+}
+
+/// A button for each time that it can be silenced for.
+fn lengths(link: &str, words: &Words) -> String {
+    let button = |length: Length| {
+        let label = match length {
+            Length::Hour => words.hour,
+            Length::FourHours => words.four_hours,
+            Length::Tomorrow => words.tomorrow,
+        };
+        let length = length.as_str();
+        format!("<button formaction=\"?t={link}&amp;silence={length}\">{label}</button>")
+    };
+    let buttons: String = Length::ALL.into_iter().map(button).collect();
+    let legend = words.silence;
+    format!("<form method=\"post\"><fieldset><legend>{legend}</legend>{buttons}</fieldset></form>")
+}
+
+/// No script, no frame around it, nothing from elsewhere, and no other site learns the address.
+fn headers(nonce: &str) -> HeaderMap {
+    let policy = format!(
+        "default-src 'none'; style-src 'nonce-{nonce}'; form-action 'self'; base-uri 'none'; \
+         frame-ancestors 'none'"
+    );
+    let all: [(HeaderName, &str); 3] = [
+        (header::CONTENT_SECURITY_POLICY, policy.as_str()),
+        (header::CACHE_CONTROL, "no-store"),
+        (header::REFERRER_POLICY, "same-origin"),
+    ];
+    let known = all
+        .into_iter()
+        .filter_map(|(name, value)| Some((name, HeaderValue::from_str(value).ok()?)));
+    known.collect()
+}

@@ -1,0 +1,191 @@
+//! `/ack?…&silence=4h`: holds back the alert of a link for a while, in the name of whoever was told. It is an
+//! ordinary silence that matches all labels of this one alert.
+
+use super::{
+    Looked, Nothing, failed, look,
+    words::{silenced, silenced_by},
+};
+use jiff::{
+    civil::time,
+    tz::{Offset, TimeZone},
+};
+use watchkeep_access::Origin;
+use watchkeep_admission::{Expect, Put, Request};
+use watchkeep_base::{error_chain::ErrorChain, unguessable};
+use watchkeep_channel::time_said;
+use watchkeep_model::{
+    Kind, UnixMs,
+    audit::Verb,
+    cluster::DeclaredState,
+    label::Labels,
+    language::Language,
+    resource::Declared,
+    spec::{self, SilenceMatcher},
+    wall_clock,
+};
+use watchkeep_notify::{
+    care::{Act, Wish, began},
+    link::zone,
+};
+use watchkeep_silence::wanted::{Phase, Wanted, all_hold, prepare};
+use watchkeep_web::deps::{Deps, WRITE_DEADLINE, now};
+
+const HOUR_MS: u64 = 3_600_000;
+/// When people are back, as in the portal.
+const MORNING: i8 = 9;
+
+/// For how long, as the page offers it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Length {
+    Hour,
+    FourHours,
+    Tomorrow,
+}
+
+impl Length {
+    pub(super) const ALL: [Self; 3] = [Self::Hour, Self::FourHours, Self::Tomorrow];
+
+    /// As in the address.
+    pub(super) const fn as_str(self) -> &'static str {
+        match self {
+            Self::Hour => "1h",
+            Self::FourHours => "4h",
+            Self::Tomorrow => "tomorrow",
+        }
+    }
+
+    fn end(self, now: UnixMs, zone: &TimeZone) -> UnixMs {
+        match self {
+            Self::Hour => UnixMs(now.0 + HOUR_MS),
+            Self::FourHours => UnixMs(now.0 + 4 * HOUR_MS),
+            Self::Tomorrow => {
+                let (today, _) = wall_clock::shown(zone, now);
+                let tomorrow = today.tomorrow().unwrap_or(today);
+                wall_clock::when(zone, tomorrow, time(MORNING, 0, 0, 0))
+            }
+        }
+    }
+}
+
+/// Silences the alert of `link`; one that is silenced already stays as it is.
+pub(super) async fn put(
+    deps: &Deps,
+    origin: &Origin,
+    link: &str,
+    length: &str,
+    language: Language,
+) -> Result<(), Nothing> {
+    let length = Length::ALL.into_iter().find(|it| it.as_str() == length);
+    let length = length.ok_or(Nothing::Unknown)?;
+    let Looked { episode, told, .. } = look(deps, link)?;
+    let (state, now) = (deps.whole(), now());
+    let labels = &episode.alert.labels;
+    if ends(&state, labels, now).is_some() {
+        return Ok(());
+    }
+    let zone = place(&state, language);
+    let end = length.end(now, &zone);
+    let silence = spec::Silence {
+        matchers: labels.iter().map(matcher).collect(),
+        starts_at: now.to_string(),
+        ends_at: end.to_string(),
+        comment: silenced_by(language, &told.name),
+    };
+    let mut note = origin.note(&told.id, Verb::Change);
+    note.via = Some("link".to_owned());
+    let request = Request {
+        puts: vec![declared(&silence, now)?],
+        rows: vec![(&note).into()],
+        actor: told.id.clone(),
+        why: silence.comment.clone(),
+        request: unguessable::id128(),
+        at: now,
+        ..Request::default()
+    };
+    let fingerprint = episode.alert.fingerprint;
+    match deps.admission.submit(request, WRITE_DEADLINE).await {
+        Ok(outcome) if outcome.written.is_some() => {}
+        Ok(outcome) => {
+            let errors = outcome.plan.errors;
+            tracing::warn!(%fingerprint, ?errors, "alert not silenced by its link");
+            return Err(Nothing::NotNow);
+        }
+        Err(error) => {
+            let cause = ErrorChain(&error);
+            tracing::warn!(%fingerprint, %cause, "alert not silenced by its link");
+            return Err(Nothing::NotNow);
+        }
+    }
+    // Others who were told see it as what was last said of the alert.
+    let text = silenced(language, &time_said(end, language, Some(&zone)));
+    let act = Act { by: told, at: now, wish: Wish::Comment, text };
+    let mut note = origin.note(&act.by.id, Verb::AlertComment);
+    note.via = Some("link".to_owned());
+    if let Err(problem) =
+        watchkeep_web::alert_action::put(deps, fingerprint, began(&episode.span), &act, note).await
+    {
+        tracing::warn!(%fingerprint, code = problem.code, "nobody is told that an alert is silenced");
+    }
+    Ok(())
+}
+
+fn matcher((name, value): (&String, &String)) -> SilenceMatcher {
+    SilenceMatcher { name: name.clone(), value: value.clone(), is_regex: false, is_equal: true }
+}
+
+/// Under a name that nobody has, which says when it was made.
+fn declared(silence: &spec::Silence, now: UnixMs) -> Result<Put, Nothing> {
+    let digits: String = now.to_string().chars().filter(char::is_ascii_digit).take(12).collect();
+    let (day, minute) = digits.split_at(8);
+    let name = format!("s-{day}-{minute}-{:06x}", unguessable::id128() & 0xff_ffff);
+    let declared = Declared {
+        kind: Kind::Silence,
+        name: name.parse().map_err(|_| failed(format!("`{name}` is not a valid name")))?,
+        labels: Labels::new(),
+        spec: serde_json::to_value(silence).map_err(|error| failed(error.to_string()))?,
+    };
+    Ok(Put { expect: Expect::Absent, ..Put::new(declared) })
+}
+
+/// When the last silence ends that holds an alert back now; `None` = there is none.
+fn ends(state: &DeclaredState, labels: &Labels, now: UnixMs) -> Option<UnixMs> {
+    let holds = |silence: &Wanted| {
+        silence.phase(now) == Phase::Active
+            && prepare(&silence.matchers).is_some_and(|matchers| all_hold(&matchers, labels))
+    };
+    Wanted::all(state).into_iter().filter(holds).map(|silence| silence.ends).max()
+}
+
+/// The same for people.
+pub(super) fn until(
+    state: &DeclaredState,
+    labels: &Labels,
+    now: UnixMs,
+    language: Language,
+) -> Option<String> {
+    let end = ends(state, labels, now)?;
+    Some(time_said(end, language, Some(&place(state, language))))
+}
+
+/// Where the site is; without a word of it, where most are who read the language.
+fn place(state: &DeclaredState, language: Language) -> TimeZone {
+    zone(state).unwrap_or(match language {
+        Language::En => TimeZone::UTC,
+        Language::Zh => TimeZone::fixed(Offset::constant(8)),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn tomorrow_is_the_next_morning_where_the_site_is() {
+        // 23:30 in Shanghai, and the afternoon in UTC.
+        let now = UnixMs::parse("2026-03-01T15:30:00Z").unwrap();
+        let end = |zone| Length::Tomorrow.end(now, &wall_clock::zone(zone).unwrap()).to_string();
+        assert_eq!(end("Asia/Shanghai"), "2026-03-02T01:00:00.000Z");
+        assert_eq!(end(""), "2026-03-02T09:00:00.000Z");
+        assert_eq!(Length::FourHours.end(now, &TimeZone::UTC).since(now), 4 * HOUR_MS);
+    }
+}

@@ -1,0 +1,331 @@
+//! `/api/v1/alerts`: what all reachable Alertmanagers hold, merged, with what became of it.
+
+mod chosen;
+
+use super::{
+    care::{self, Acknowledged},
+    receipts::Receipt,
+    timeline::TimelineEntry,
+};
+use axum::extract::State as AxumState;
+use chosen::Chosen;
+use serde::{Deserialize, Serialize};
+use std::{borrow::Borrow, collections::BTreeMap, sync::Arc};
+use watchkeep_access::Policy;
+use watchkeep_channel::alert::Fingerprint;
+use watchkeep_health::{
+    alert::KnownAlert,
+    gathered::gather,
+    pending, remembered,
+    timeline::{self, timeline},
+};
+use watchkeep_model::{NodeId, label::Labels, spec::RoleName};
+use watchkeep_notify::{book::Episode, receipt::Filter};
+use watchkeep_observe::rules::{AlertLog, Transition};
+use watchkeep_silence::Wanted;
+use watchkeep_web::{
+    Front,
+    deps::{Deps, now},
+    error::Problem,
+    extract::{Opened, Path, Query},
+    list::{self, Page, Scope},
+    router::GuardedRouter,
+    routes,
+    shared::Shared,
+};
+
+/// Receipts of a single alert.
+const RECEIPTS: usize = 50;
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router
+        .add(Policy::Within(RoleName::Viewer), routes!(alerts))
+        .add(Policy::Within(RoleName::Viewer), routes!(alert))
+}
+
+/// One alert.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Alert {
+    /// Alertmanager's fingerprint of its labels.
+    pub fingerprint: String,
+    /// The label `alertname`.
+    pub name: String,
+    /// `firing`, `silenced`, `inhibited`; `pending` for one only Prometheus knows of; `resolved`
+    /// for a single one that is over, `inactive` where it was but pending.
+    pub state: String,
+    /// The label `severity`; may be empty.
+    pub severity: String,
+    /// The label `project`; may be empty.
+    pub project: String,
+    /// All labels.
+    pub labels: Labels,
+    /// Texts.
+    pub annotations: BTreeMap<String, String>,
+    /// RFC 3339.
+    pub starts_at: String,
+    /// RFC 3339.
+    pub updated_at: String,
+    /// Where the rule can be looked at, as Prometheus wrote it.
+    pub generator_url: String,
+    /// Names of the receivers it is routed to.
+    pub receivers: Vec<String>,
+    /// Ids of silences that hold it back.
+    pub silenced_by: Vec<String>,
+    /// Fingerprints of alerts that hold it back.
+    pub inhibited_by: Vec<String>,
+    /// Who has it; none = nobody.
+    #[serde(default)]
+    pub acknowledged: Option<Acknowledged>,
+    /// What became of its notifications, newest first; only for a single alert.
+    pub receipts: Vec<Receipt>,
+    /// What happened to it, oldest first; only for a single alert.
+    #[serde(default)]
+    pub timeline: Vec<TimelineEntry>,
+}
+
+impl From<KnownAlert> for Alert {
+    /// Nobody has it, and nothing has become of it yet.
+    fn from(alert: KnownAlert) -> Self {
+        Self {
+            fingerprint: alert.fingerprint,
+            name: alert.name,
+            state: alert.state,
+            severity: alert.severity,
+            project: alert.project,
+            labels: alert.labels,
+            annotations: alert.annotations,
+            starts_at: alert.starts_at,
+            updated_at: alert.updated_at,
+            generator_url: alert.generator_url,
+            receivers: alert.receivers,
+            silenced_by: alert.silenced_by,
+            inhibited_by: alert.inhibited_by,
+            acknowledged: None,
+            receipts: Vec::new(),
+            timeline: Vec::new(),
+        }
+    }
+}
+
+/// A page of alerts.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub struct Alerts {
+    /// Items, total, facets.
+    #[serde(flatten)]
+    pub page: Page<Alert>,
+    /// Ids of nodes whose Alertmanager did not answer.
+    pub missing: Vec<String>,
+    /// How many alerts lie outside the asked scope.
+    pub outside: usize,
+}
+
+#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct AlertQuery {
+    /// Items a page, 1 to 1000.
+    limit: Option<String>,
+    /// Items to skip.
+    offset: Option<String>,
+    /// `next` of the page before.
+    cursor: Option<String>,
+    /// Words that must all occur.
+    q: Option<String>,
+    /// `need` (the default), `severity`, `name`, `project` or `starts_at`; `-` turns it around.
+    sort: Option<String>,
+    /// Comma-separated: `firing,pending`.
+    state: Option<String>,
+    /// Comma-separated: `critical,warning`.
+    severity: Option<String>,
+    /// `false`: only those that nobody has; `true`: only those that somebody has.
+    acknowledged: Option<String>,
+    /// Only this department.
+    department: Option<String>,
+    /// Only this project.
+    project: Option<String>,
+    /// Only projects of this owner.
+    owner: Option<String>,
+    /// Only this environment.
+    environment: Option<String>,
+    /// `strong`: as of no earlier than this request.
+    consistency: Option<String>,
+}
+
+/// Alerts: what needs a person first, the most severe of it at the top.
+#[utoipa::path(get, path = "/api/v1/alerts", tag = "alerts", params(AlertQuery),
+    responses((status = 200, description = "Merged over all reachable Alertmanagers", body = Alerts)))]
+async fn alerts(
+    AxumState(front): AxumState<Front>,
+    Opened(deps): Opened,
+    Query(query): Query<AlertQuery>,
+) -> Result<axum::Json<Alerts>, Problem> {
+    let window =
+        list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
+    let strong = query.consistency.as_deref() == Some("strong");
+    let everything = everywhere(&front, &deps, strong).await?;
+    let (all, missing) = &*everything;
+    let scope = Scope {
+        department: query.department.clone(),
+        project: query.project.clone(),
+        owner: query.owner.clone(),
+        environment: query.environment.clone(),
+    };
+    let seen = |alert: &&KnownAlert| deps.seen.holds_labels(&alert.labels);
+    let (inside, outside): (Vec<&KnownAlert>, Vec<&KnownAlert>) =
+        all.iter().filter(seen).partition(|alert| scope.holds(&alert.labels));
+    let outside = outside.len();
+    let hands = care::hands(&deps, &inside)?;
+    let chosen = Chosen::new(&query, &hands)?;
+    let found: Vec<&KnownAlert> =
+        inside.into_iter().filter(|alert| chosen.has_words(alert)).collect();
+    let facets = chosen.facets(&found);
+    let mut items: Vec<&KnownAlert> =
+        found.into_iter().filter(|alert| chosen.takes(alert)).collect();
+    sort(&mut items, query.sort.as_deref())?;
+    if is_by_need(query.sort.as_deref()) {
+        chosen.nobodys_first(&mut items);
+    }
+    let shown = |alert: &KnownAlert| {
+        let acknowledged = hands.get(&alert.fingerprint).cloned();
+        Alert { acknowledged, ..alert.clone().into() }
+    };
+    let mut page = Page::cut(items, window).map(shown);
+    page.facets = facets;
+    let missing = missing.iter().map(ToString::to_string).collect();
+    Ok(axum::Json(Alerts { page, missing, outside }))
+}
+
+/// One alert with its receipts and its timeline; also one that is over, while it is remembered.
+#[utoipa::path(get, path = "/api/v1/alerts/{fingerprint}", tag = "alerts",
+    params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
+    responses((status = 200, description = "The alert", body = Alert)))]
+async fn alert(
+    AxumState(front): AxumState<Front>,
+    Opened(deps): Opened,
+    Path(fingerprint): Path<String>,
+) -> Result<axum::Json<Alert>, Problem> {
+    let wanted = parse(&fingerprint)?;
+    let Known { alert, episodes, states } = find(&front, &deps, wanted).await?;
+    let filter = Filter { fingerprint: Some(wanted), ..Filter::default() };
+    let receipts =
+        deps.notify.receipts(&filter, None, RECEIPTS).map_err(Problem::internal)?.receipts;
+    let silences = Wanted::all(&deps.state());
+    let (acknowledged, done) = care::of(&deps, wanted, &alert)?;
+    let known = timeline::Known {
+        labels: &alert.labels,
+        episodes: &episodes,
+        receipts: &receipts,
+        states: &states,
+        silences: &silences,
+        done: &done,
+    };
+    let timeline = timeline(&known, now()).into_iter().map(TimelineEntry::from).collect();
+    let receipts = receipts.iter().map(|it| Receipt::seen(it, &deps.seen)).collect();
+    Ok(axum::Json(Alert { acknowledged, receipts, timeline, ..alert.into() }))
+}
+
+/// What is known of an alert.
+pub(super) struct Known {
+    pub(super) alert: KnownAlert,
+    episodes: Vec<Episode>,
+    states: Vec<Transition>,
+}
+
+/// Reads a fingerprint; what is none is that of no alert.
+pub(super) fn parse(fingerprint: &str) -> Result<Fingerprint, Problem> {
+    fingerprint.parse().map_err(|_| missing(fingerprint))
+}
+
+fn missing(fingerprint: impl std::fmt::Display) -> Problem {
+    Problem::missing(format!("alert {fingerprint}"))
+}
+
+/// An alert as it is now, or as it was; 404 also where it may not be seen.
+pub(super) async fn find(
+    front: &Front,
+    deps: &Deps,
+    wanted: Fingerprint,
+) -> Result<Known, Problem> {
+    let gathered = everywhere(front, deps, false).await;
+    let episodes = deps.notify.episodes(wanted).map_err(Problem::internal)?;
+    let log = AlertLog::new(deps.store.clone());
+    let states = tokio::task::spawn_blocking(move || remembered::states(&log, wanted)).await;
+    let states = states.map_err(|error| Problem::internal(error.to_string()))??;
+    let memory = remembered::alert(&episodes, &states);
+    let text = wanted.to_string();
+    let found = match gathered {
+        Ok(all) => all.0.iter().find(|alert| alert.fingerprint == text).cloned(),
+        Err(problem) if memory.is_none() => return Err(problem),
+        Err(_) => None,
+    };
+    let found = found.or(memory).filter(|alert| deps.seen.holds_labels(&alert.labels));
+    let alert = found.ok_or_else(|| missing(wanted))?;
+    Ok(Known { alert, episodes, states })
+}
+
+/// All alerts, and the nodes whose Alertmanager did not answer.
+pub type Everything = (Vec<KnownAlert>, Vec<NodeId>);
+
+/// The last look at everything.
+pub(crate) type Cache = Shared<Everything>;
+
+/// What the Alertmanagers hold, and what is pending in Prometheus.
+pub async fn everywhere(
+    front: &Front,
+    deps: &Deps,
+    strong: bool,
+) -> Result<Arc<Everything>, Problem> {
+    let (replicas, state) = (deps.replicas(), deps.whole());
+    let look = move || async move {
+        let (gathered, waiting) =
+            tokio::join!(gather(&replicas), pending::pending(&replicas, &state));
+        let (mut alerts, missing) = gathered?;
+        pending::add(&mut alerts, waiting);
+        Ok((alerts, missing))
+    };
+    front.cache::<Cache>().get(strong, look).await
+}
+
+/// The usual severities from worst on; others after them.
+pub fn rank(severity: &str) -> usize {
+    ["critical", "error", "warning", "info"].iter().position(|s| *s == severity).unwrap_or(4)
+}
+
+/// What waits for a person, before what tells nobody: pending, silenced, held back.
+fn need(alert: &KnownAlert) -> usize {
+    ["firing", "pending"].iter().position(|state| *state == alert.state).unwrap_or(2)
+}
+
+fn is_by_need(sort: Option<&str>) -> bool {
+    matches!(sort, None | Some("" | "need"))
+}
+
+pub(super) fn sort<A: Borrow<KnownAlert>>(
+    items: &mut [A],
+    sort: Option<&str>,
+) -> Result<(), Problem> {
+    let text = if is_by_need(sort) { "need" } else { sort.unwrap_or_default() };
+    let (field, reverse) = text.strip_prefix('-').map_or((text, false), |field| (field, true));
+    if !["need", "severity", "name", "project", "starts_at"].contains(&field) {
+        return Err(Problem::bad_query(
+            "`sort` must be need, severity, name, project or starts_at",
+        ));
+    }
+    items.sort_by(|a, b| {
+        let (a, b) = (a.borrow(), b.borrow());
+        let order = match field {
+            "need" => (need(a), rank(&a.severity)).cmp(&(need(b), rank(&b.severity))),
+            "severity" => rank(&a.severity).cmp(&rank(&b.severity)),
+            "name" => a.name.cmp(&b.name),
+            "project" => a.project.cmp(&b.project),
+            _ => a.starts_at.cmp(&b.starts_at),
+        };
+        let ties = || (&b.starts_at, &a.fingerprint).cmp(&(&a.starts_at, &b.fingerprint));
+        let order = if reverse { order.reverse() } else { order };
+        order.then_with(ties)
+    });
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

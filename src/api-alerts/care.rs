@@ -1,0 +1,248 @@
+//! `POST /api/v1/alerts/FINGERPRINT/…`: taking an alert, giving it to somebody, saying something about
+//! it, giving it back. Whoever may silence an alert may do so.
+
+use super::alerts;
+use axum::{extract::State, http::StatusCode};
+use serde::{Deserialize, Serialize};
+use std::collections::HashMap;
+use watchkeep_access::{
+    Identity, Policy,
+    policy::{self, Belonging},
+};
+use watchkeep_health::alert::KnownAlert;
+use watchkeep_model::{Kind, audit::Verb, fingerprint::Fingerprint, label::Labels, spec};
+use watchkeep_notify::care::{self, Act, Done, Holder, Person, TEXT_MAX, Wish};
+use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_web::{
+    Front,
+    alert_action::{contact, person, put, started},
+    deps::{Deps, now},
+    error::Problem,
+    extract::{Json, Opened, Path},
+    router::GuardedRouter,
+    routes,
+};
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    let may_silence = Policy::Write(Kind::Silence);
+    router
+        .add(may_silence, routes!(acknowledge_alert))
+        .add(may_silence, routes!(assign_alert))
+        .add(may_silence, routes!(comment_alert))
+        .add(may_silence, routes!(release_alert))
+}
+
+/// Who has an alert.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Acknowledged {
+    /// An account, `token/NAME`, `contact/NAME`, `channel/NAME`, or the address that was told.
+    pub by: String,
+    /// For people.
+    pub name: String,
+    /// Since when, RFC 3339.
+    pub since: String,
+}
+
+impl From<Holder> for Acknowledged {
+    fn from(Holder { person, since }: Holder) -> Self {
+        Self { by: person.id, name: person.name, since: since.to_string() }
+    }
+}
+
+/// What has become of it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct AlertHolder {
+    /// Who has it now; none = nobody.
+    acknowledged: Option<Acknowledged>,
+}
+
+/// Takes an alert.
+#[derive(Debug, Default, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields, default)]
+pub(crate) struct AcknowledgeAlert {
+    /// Also from somebody who has it; without it that is a conflict.
+    take_over: bool,
+    /// At most 2,000 characters.
+    comment: String,
+}
+
+/// Gives an alert to somebody.
+#[derive(Debug, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct AssignAlert {
+    /// Name of an account or a contact.
+    to: String,
+    /// At most 2,000 characters.
+    #[serde(default)]
+    comment: String,
+}
+
+/// Says something about an alert.
+#[derive(Debug, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct CommentAlert {
+    /// 1 to 2,000 characters.
+    text: String,
+}
+
+/// Gives an alert back.
+#[derive(Debug, Default, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields, default)]
+pub(crate) struct ReleaseAlert {
+    /// At most 2,000 characters.
+    comment: String,
+}
+
+/// Take an alert: it is not repeated to anybody while you have it; its end is told as always.
+#[utoipa::path(post, path = "/api/v1/alerts/{fingerprint}/acknowledge", tag = "alerts",
+    params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
+    request_body = AcknowledgeAlert,
+    responses((status = 200, description = "You are handling it", body = AlertHolder)))]
+async fn acknowledge_alert(
+    State(front): State<Front>,
+    Opened(deps): Opened,
+    identity: Identity,
+    Path(fingerprint): Path<String>,
+    Json(form): Json<AcknowledgeAlert>,
+) -> Result<axum::Json<AlertHolder>, Problem> {
+    let wish = Wish::Take { over: form.take_over };
+    act(&front, deps, &identity, &fingerprint, wish, form.comment).await
+}
+
+/// Give an alert to an account or a contact, whoever has it.
+#[utoipa::path(post, path = "/api/v1/alerts/{fingerprint}/assign", tag = "alerts",
+    params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
+    request_body = AssignAlert,
+    responses((status = 200, description = "Assigned", body = AlertHolder)))]
+async fn assign_alert(
+    State(front): State<Front>,
+    Opened(deps): Opened,
+    identity: Identity,
+    Path(fingerprint): Path<String>,
+    Json(form): Json<AssignAlert>,
+) -> Result<axum::Json<AlertHolder>, Problem> {
+    let wish = Wish::Give(given_to(&deps, &identity, &form.to)?);
+    act(&front, deps, &identity, &fingerprint, wish, form.comment).await
+}
+
+/// Say something about an alert, also about one that is over.
+#[utoipa::path(post, path = "/api/v1/alerts/{fingerprint}/comment", tag = "alerts",
+    params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
+    request_body = CommentAlert,
+    responses((status = 200, description = "Comment added", body = AlertHolder)))]
+async fn comment_alert(
+    State(front): State<Front>,
+    Opened(deps): Opened,
+    identity: Identity,
+    Path(fingerprint): Path<String>,
+    Json(form): Json<CommentAlert>,
+) -> Result<axum::Json<AlertHolder>, Problem> {
+    if form.text.trim().is_empty() {
+        let item = ProblemItem::new("text", "WK-1005", "a comment needs a text");
+        return Err(Problem::invalid(vec![item]));
+    }
+    act(&front, deps, &identity, &fingerprint, Wish::Comment, form.text).await
+}
+
+/// Give an alert back: it is nobody's, and is repeated again.
+#[utoipa::path(post, path = "/api/v1/alerts/{fingerprint}/release", tag = "alerts",
+    params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
+    request_body = ReleaseAlert,
+    responses((status = 200, description = "Nobody is handling it", body = AlertHolder)))]
+async fn release_alert(
+    State(front): State<Front>,
+    Opened(deps): Opened,
+    identity: Identity,
+    Path(fingerprint): Path<String>,
+    Json(form): Json<ReleaseAlert>,
+) -> Result<axum::Json<AlertHolder>, Problem> {
+    act(&front, deps, &identity, &fingerprint, Wish::Release, form.comment).await
+}
+
+async fn act(
+    front: &Front,
+    deps: Deps,
+    identity: &Identity,
+    fingerprint: &str,
+    wish: Wish,
+    text: String,
+) -> Result<axum::Json<AlertHolder>, Problem> {
+    if text.chars().count() > TEXT_MAX {
+        let message = format!("a comment may have at most {TEXT_MAX} characters");
+        return Err(Problem::invalid(vec![ProblemItem::new("comment", "WK-1005", message)]));
+    }
+    let wanted = alerts::parse(fingerprint)?;
+    // What may be seen and not be taken is refused, not missing.
+    let deps = deps.confined(identity.access.visible());
+    let alert = alerts::find(front, &deps, wanted).await?.alert;
+    if !may_take(identity, &alert.labels) {
+        let detail = "acknowledging an alert needs the permission to silence it";
+        return Err(Problem::forbidden(detail));
+    }
+    let is_over = matches!(alert.state.as_str(), "resolved" | "inactive");
+    if is_over && wish != Wish::Comment {
+        let detail = format!("{} is no longer firing", alert.name);
+        return Err(Problem::new(StatusCode::CONFLICT, "WK-5002", detail));
+    }
+    let by = person(&deps.whole(), &identity.actor);
+    let act = Act { by, at: now(), wish, text };
+    let note = identity.note(verb(&act.wish));
+    let holder = put(&deps, wanted, started(&alert), &act, note).await?;
+    Ok(axum::Json(AlertHolder { acknowledged: holder.map(Acknowledged::from) }))
+}
+
+const fn verb(wish: &Wish) -> Verb {
+    match wish {
+        Wish::Take { .. } => Verb::AlertAcknowledge,
+        Wish::Give(_) => Verb::AlertAssign,
+        Wish::Comment => Verb::AlertComment,
+        Wish::Release => Verb::AlertRelease,
+    }
+}
+
+/// Whether somebody may silence an alert with these labels, and so take it.
+fn may_take(identity: &Identity, labels: &Labels) -> bool {
+    let writable = |whose| policy::writable(&identity.access, Kind::Silence, whose);
+    let is_owned = labels.get("project").is_some_and(|project| !project.is_empty());
+    is_owned && writable(Belonging::Projects).holds_labels(labels)
+        || writable(Belonging::Shared).is_all()
+}
+
+/// Somebody whom an alert can be given to. Of an account nothing is told but that there is one.
+fn given_to(deps: &Deps, identity: &Identity, name: &str) -> Result<Person, Problem> {
+    let name = name.strip_prefix("contact/").unwrap_or(name);
+    if deps.sight(identity).part(Kind::Contact).get(Kind::Contact, name).is_some() {
+        return Ok(contact(&deps.whole(), name));
+    }
+    let account = deps.whole().get(Kind::User, name).cloned();
+    let account = account.and_then(|account| account.spec_as::<spec::User>().ok());
+    if account.is_some_and(|account| !account.disabled) {
+        return Ok(Person { id: name.to_owned(), name: name.to_owned() });
+    }
+    let message = format!("there is no contact or account `{name}`");
+    Err(Problem::invalid(vec![ProblemItem::new("to", "WK-1010", message)]))
+}
+
+/// Who has which of these alerts, by fingerprint.
+pub(super) fn hands(
+    deps: &Deps,
+    alerts: &[&KnownAlert],
+) -> Result<HashMap<String, Acknowledged>, Problem> {
+    let firing = alerts.iter().filter_map(|alert| {
+        let fingerprint: Fingerprint = alert.fingerprint.parse().ok()?;
+        Some((fingerprint, started(alert)))
+    });
+    let holders = care::holders(&deps.store, firing)?.into_iter();
+    Ok(holders.map(|(fingerprint, holder)| (fingerprint.to_string(), holder.into())).collect())
+}
+
+/// Who has an alert, and what people did about it.
+pub(super) fn of(
+    deps: &Deps,
+    fingerprint: Fingerprint,
+    alert: &KnownAlert,
+) -> Result<(Option<Acknowledged>, Vec<Done>), Problem> {
+    let holder = care::holder(&deps.store, fingerprint, started(alert))?;
+    let done = care::read(&deps.store, fingerprint)?.map(|(_, care)| care.done);
+    Ok((holder.map(Acknowledged::from), done.unwrap_or_default()))
+}

@@ -1,0 +1,34 @@
+//! Routes for alerts and notifications: lists, acknowledgements, silences, receipts, routing and test messages.
+
+mod ack;
+mod alert_history;
+pub mod alerts;
+pub mod care;
+mod messages;
+mod on_call;
+pub mod receipts;
+mod routing;
+pub mod silences;
+mod timeline;
+mod trials;
+mod why;
+
+use watchkeep_web::router::GuardedRouter;
+
+/// Adds the routes of this crate.
+#[must_use]
+pub fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add_all(&[
+        ack::routes,
+        alert_history::routes,
+        alerts::routes,
+        care::routes,
+        messages::routes,
+        on_call::routes,
+        receipts::routes,
+        routing::routes,
+        silences::routes,
+        trials::routes,
+        why::routes,
+    ])
+}

@@ -1,0 +1,172 @@
+//! `/api/v1/on-call`: who is on call, until when, and on which days.
+
+use serde::{Deserialize, Serialize};
+use watchkeep_access::{Identity, Policy};
+use watchkeep_model::{
+    Kind, Resource, UnixMs,
+    cluster::DeclaredState,
+    rotation::{Day, Turn},
+    spec::{Contact, Rotation},
+    wall_clock,
+};
+use watchkeep_notify::on_call;
+use watchkeep_web::{
+    deps::now,
+    error::Problem,
+    extract::{Opened, Query},
+    router::GuardedRouter,
+    routes,
+};
+
+/// A week.
+const DAYS: usize = 7;
+const MOST_DAYS: usize = 92;
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add(Policy::Read(Kind::Rotation), routes!(on_call_list))
+}
+
+#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct OnCallQuery {
+    /// At this time, RFC 3339; none = now.
+    at: Option<String>,
+    /// The first day that is listed, such as `2026-01-05`; none = the one in which that time lies.
+    first: Option<String>,
+    /// So many days are listed, up to 92; default 7.
+    #[param(value_type = Option<u32>, maximum = 92)]
+    days: Option<String>,
+}
+
+impl OnCallQuery {
+    fn days(&self) -> Result<usize, Problem> {
+        let Some(text) = self.days.as_deref().filter(|text| !text.is_empty()) else {
+            return Ok(DAYS);
+        };
+        let days = text.parse::<usize>().ok().filter(|days| *days <= MOST_DAYS);
+        days.ok_or_else(|| Problem::bad_query(format!("`days` must be 0 to {MOST_DAYS}")))
+    }
+}
+
+/// Who is on call.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct OnCallList {
+    /// The time that was asked about, RFC 3339.
+    at: String,
+    /// One for each rotation, by name.
+    items: Vec<OnCallRotation>,
+}
+
+/// People who take turns.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct OnCallRotation {
+    /// Its name.
+    name: String,
+    /// For people; its name where it has none.
+    title: String,
+    /// Whose it is; empty = it is shared.
+    project: String,
+    /// Who is on call.
+    now: OnCallTurn,
+    /// Who takes over; none = nobody within a year.
+    next: Option<OnCallTurn>,
+    /// Whoever is on call has no channel that works: others are notified, if anybody.
+    unreachable: bool,
+    /// Day by day.
+    days: Vec<OnCallDay>,
+}
+
+/// Somebody on call without a break.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct OnCallTurn {
+    /// Name of the contact.
+    contact: String,
+    /// For people; the name where it has none.
+    title: String,
+    /// When the next one takes over, RFC 3339; none = not within a year.
+    until: Option<String>,
+}
+
+/// One day of a rotation, from one handover to the next.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct OnCallDay {
+    /// As the rotation's clocks show it at the handover: `2026-01-05`.
+    date: String,
+    /// When it begins, RFC 3339.
+    from: String,
+    /// When it ends, RFC 3339.
+    until: String,
+    /// Name of the contact who is on call.
+    contact: String,
+    /// For people; the name where it has none.
+    title: String,
+    /// Whose turn it would be, for people; none = theirs.
+    instead_of: Option<String>,
+}
+
+/// Who is on call at a time, and on the days around it.
+#[utoipa::path(get, path = "/api/v1/on-call", tag = "alerts", params(OnCallQuery),
+    responses((status = 200, description = "Every rotation that may be seen", body = OnCallList)))]
+async fn on_call_list(
+    Opened(deps): Opened,
+    identity: Identity,
+    Query(query): Query<OnCallQuery>,
+) -> Result<axum::Json<OnCallList>, Problem> {
+    let at = match query.at.as_deref().filter(|text| !text.is_empty()) {
+        None => now(),
+        Some(text) => UnixMs::parse(text)
+            .map_err(|_| Problem::bad_query("`at` must be a time like 2026-01-31T15:00:00Z"))?,
+    };
+    let first = match query.first.as_deref().filter(|text| !text.is_empty()) {
+        None => None,
+        Some(text) => {
+            let date = wall_clock::date(text);
+            Some(date.ok_or_else(|| Problem::bad_query("`first` must be a day like 2026-01-05"))?)
+        }
+    };
+    let days = query.days()?;
+    let state = deps.sight(&identity).part(Kind::Rotation);
+    let rotation = |object: &Resource| {
+        let read = on_call::read(&state, object.name.as_str())?;
+        let Rotation { title, project, .. } = object.spec_as().ok()?;
+        let now = read.turn(at);
+        let listed = read.days(first.unwrap_or_else(|| read.date(at)), days);
+        Some(OnCallRotation {
+            name: object.name.to_string(),
+            title: if title.is_empty() { object.name.to_string() } else { title },
+            project: project.unwrap_or_default(),
+            next: now.until.map(|until| turn(&state, &read.turn(until))),
+            now: turn(&state, &now),
+            unreachable: on_call::unreachable(&deps.whole(), object.name.as_str(), at).is_some(),
+            days: listed.map(|it| day(&state, &it)).collect(),
+        })
+    };
+    let items = state.of(Kind::Rotation).filter_map(rotation).collect();
+    Ok(axum::Json(OnCallList { at: at.to_string(), items }))
+}
+
+fn turn(state: &DeclaredState, turn: &Turn<'_>) -> OnCallTurn {
+    OnCallTurn {
+        contact: turn.contact.to_owned(),
+        title: called(state, turn.contact),
+        until: turn.until.map(|until| until.to_string()),
+    }
+}
+
+fn day(state: &DeclaredState, day: &Day<'_>) -> OnCallDay {
+    OnCallDay {
+        date: day.date.to_string(),
+        from: day.from.to_string(),
+        until: day.until.to_string(),
+        contact: day.contact.to_owned(),
+        title: called(state, day.contact),
+        instead_of: (day.regular != day.contact).then(|| called(state, day.regular)),
+    }
+}
+
+fn called(state: &DeclaredState, contact: &str) -> String {
+    let declared = state.get(Kind::Contact, contact).and_then(|it| it.spec_as::<Contact>().ok());
+    let title = declared.map(|declared| declared.title).filter(|title| !title.is_empty());
+    title.unwrap_or_else(|| contact.to_owned())
+}

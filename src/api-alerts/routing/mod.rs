@@ -1,0 +1,16 @@
+//! `/api/v1/routes/tree` and `/api/v1/routes/explain`: who is told of what, and why.
+
+mod explain;
+mod part;
+mod reach;
+mod tree;
+
+use watchkeep_access::Policy;
+use watchkeep_model::spec::RoleName;
+use watchkeep_web::{router::GuardedRouter, routes};
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router
+        .add(Policy::Role(RoleName::Viewer), routes!(tree::routes_tree))
+        .add(Policy::Within(RoleName::Viewer), routes!(explain::routes_explain))
+}

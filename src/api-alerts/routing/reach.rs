@@ -1,0 +1,191 @@
+//! Where a receiver's notifications go: its channels with masked addresses, and the people behind.
+
+use serde::Serialize;
+use std::collections::BTreeSet;
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    spec::{
+        Channel, Contact, Receiver, Team,
+        channel::{End, People},
+    },
+};
+use watchkeep_notify::{on_call, way::Way};
+
+/// One channel of a receiver.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct ReachedChannel {
+    /// Its name.
+    name: String,
+    /// `webhook`, `mail`, …
+    #[serde(rename = "type")]
+    type_: &'static str,
+    /// For people; may be empty.
+    title: String,
+    /// Addresses with their telling parts left out: `l***@example.org`, `https://host/…`.
+    to: Vec<String>,
+}
+
+/// Somebody who is reached.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, utoipa::ToSchema)]
+pub(crate) struct Person {
+    /// Name of the contact.
+    name: String,
+    /// For people; may be empty.
+    title: String,
+}
+
+/// Whoever is on call.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct OnCall {
+    /// Name of the rotation.
+    rotation: String,
+    /// Name of the contact.
+    name: String,
+    /// For people; may be empty.
+    title: String,
+    /// When the next one takes over, RFC 3339; none = not within a year, or they stand in for somebody who
+    /// cannot be reached.
+    until: Option<String>,
+}
+
+/// Who is behind a receiver.
+#[derive(Default)]
+pub(super) struct Reach {
+    pub(super) title: String,
+    pub(super) channels: Vec<ReachedChannel>,
+    /// Contacts of its mail channels, members of the teams it is the receiver of, and whoever is on call.
+    pub(super) people: Vec<Person>,
+    pub(super) on_call: Option<OnCall>,
+}
+
+impl Reach {
+    /// Behind a step of a policy: a receiver, or whoever is on call at `at`.
+    pub(super) fn of_step(state: &DeclaredState, (kind, name): (Kind, &str), at: UnixMs) -> Self {
+        if kind != Kind::Rotation {
+            return Self::of(state, name, at);
+        }
+        let declared = state.get(Kind::Rotation, name);
+        let title = declared.and_then(|rotation| rotation.spec.get("title")?.as_str());
+        let mut reach = Self { title: title.unwrap_or_default().to_owned(), ..Self::default() };
+        reach.add_on_call(state, name, at);
+        reach
+    }
+
+    /// Adds whoever would be told because they are on call.
+    fn add_on_call(&mut self, state: &DeclaredState, rotation: &str, at: UnixMs) {
+        let Some(way) = on_call::way(state, rotation, at) else { return };
+        let Some(person) = way.on_call().and_then(|name| person(state, name)) else { return };
+        let read = on_call::read(state, rotation);
+        let turn = read.as_ref().map(|read| read.turn(at));
+        let turn = turn.filter(|turn| turn.contact == person.name);
+        self.on_call = Some(OnCall {
+            rotation: rotation.to_owned(),
+            name: person.name.clone(),
+            title: person.title.clone(),
+            until: turn.and_then(|turn| turn.until).map(|until| until.to_string()),
+        });
+        if !self.people.contains(&person) {
+            self.people.push(person);
+        }
+        self.channels.extend(reached_by(state, way));
+    }
+
+    pub(super) fn of(state: &DeclaredState, receiver: &str, at: UnixMs) -> Self {
+        let mut reach = Self::default();
+        let declared = state.get(Kind::Receiver, receiver);
+        let Some(Receiver { title, channels, rotation, .. }) =
+            declared.and_then(|it| it.spec_as().ok())
+        else {
+            return reach;
+        };
+        reach.title = title;
+        let mut people = BTreeSet::new();
+        for name in channels {
+            let declared = state.get(Kind::Channel, &name);
+            let Some(channel) = declared.and_then(|it| it.spec_as::<Channel>().ok()) else {
+                continue;
+            };
+            if let Some(told) = channel.people() {
+                people.extend(told.contacts.iter().filter_map(|name| person(state, name)));
+            }
+            reach.channels.push(reached(state, name, &channel));
+        }
+        for team in state.of(Kind::Team).filter_map(|team| team.spec_as::<Team>().ok()) {
+            if team.receiver.as_deref() == Some(receiver) {
+                people.extend(team.members.iter().filter_map(|name| person(state, name)));
+            }
+        }
+        reach.people = people.into_iter().collect();
+        if let Some(rotation) = rotation {
+            reach.add_on_call(state, &rotation, at);
+        }
+        reach
+    }
+}
+
+fn person(state: &DeclaredState, name: &str) -> Option<Person> {
+    let contact: Contact = state.get(Kind::Contact, name)?.spec_as().ok()?;
+    Some(Person { name: name.to_owned(), title: contact.title })
+}
+
+/// The channel of one person, with their address alone.
+fn reached_by(state: &DeclaredState, way: Way) -> Option<ReachedChannel> {
+    let channel: Channel = state.get(Kind::Channel, &way.channel)?.spec_as().ok()?;
+    let to = if way.to.is_empty() { Vec::new() } else { vec![masked(&way.to)] };
+    let reached = reached(state, way.channel, &channel);
+    Some(if to.is_empty() { reached } else { ReachedChannel { to, ..reached } })
+}
+
+fn reached(state: &DeclaredState, name: String, channel: &Channel) -> ReachedChannel {
+    let to = match (channel.people(), channel.end()) {
+        (Some(people), _) => masked_recipients(state, &people),
+        (_, End::Url(url)) => vec![masked_url(url)],
+        (_, End::Server(host, port) | End::Silent(host, port)) => vec![format!("{host}:{port}")],
+        // Where a secret address leads is not told.
+        _ => Vec::new(),
+    };
+    let (type_, title) = (channel.kind().as_str(), channel.common().title.to_owned());
+    ReachedChannel { name, type_, title, to }
+}
+
+fn masked_recipients(state: &DeclaredState, people: &People<'_>) -> Vec<String> {
+    let of_contacts = people.contacts.iter().filter_map(|name| {
+        let contact: Contact = state.get(Kind::Contact, name)?.spec_as().ok()?;
+        people.address_of(contact)
+    });
+    people.to.iter().cloned().chain(of_contacts).map(|to| masked(&to)).collect()
+}
+
+/// A path often holds the secret of a chat robot: scheme and host alone.
+fn masked_url(url: &str) -> String {
+    let Some((scheme, rest)) = url.split_once("://") else { return "…".to_owned() };
+    let host = rest.split(['/', '?', '#']).next().unwrap_or_default();
+    let host = host.rsplit('@').next().unwrap_or_default();
+    format!("{scheme}://{host}/…")
+}
+
+/// A mail address by its domain, a number or an id by its first characters.
+fn masked(to: &str) -> String {
+    let first = |text: &str, n| text.chars().take(n).collect::<String>();
+    match to.rsplit_once('@') {
+        Some((person, domain)) => format!("{}***@{domain}", first(person, 1)),
+        None => format!("{}***", first(to, 3)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn addresses_are_told_without_their_telling_parts() {
+        assert_eq!(masked("li.na@shop.example"), "l***@shop.example");
+        assert_eq!(masked("+8613800000000"), "+86***");
+        assert_eq!(
+            masked_url("https://chat.example:8443/hook/SECRET?k=1"),
+            "https://chat.example:8443/…"
+        );
+        assert_eq!(masked_url("https://u:p@chat.example/x"), "https://chat.example/…");
+    }
+}

@@ -1,0 +1,170 @@
+//! `/api/v1/alerts/why`: why somebody was notified of an alert at some time, or nobody.
+
+use serde::{Deserialize, Serialize};
+use watchkeep_access::Policy;
+use watchkeep_health::why::{self, AFTER_MS, KEPT_MS, Known, Verdict};
+use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
+use watchkeep_notify::{care, delivery::DeliveryId, receipt};
+use watchkeep_observe::rules::{AlertLog, Filter, Transition};
+use watchkeep_scope::access::DIMENSIONS;
+use watchkeep_web::{
+    deps::{Deps, now},
+    error::Problem,
+    extract::{Json, Opened},
+    router::GuardedRouter,
+    routes,
+};
+
+/// Changes of alert states that are looked at; with more, older ones are not known.
+const HISTORY: usize = 5_000;
+/// Receipts of one alert.
+const RECEIPTS: usize = 100;
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add(Policy::Within(RoleName::Viewer), routes!(alert_why))
+}
+
+/// One alert and one instant.
+#[derive(Debug, Default, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct WhyQuestion {
+    /// Labels of the alert: as many as are needed to tell it from others. Of several the one that
+    /// was firing is meant.
+    #[serde(default)]
+    labels: Labels,
+    /// RFC 3339; none = now.
+    #[serde(default)]
+    at: Option<String>,
+}
+
+/// The way of an alert, stage by stage.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct WhyAnswer {
+    /// The instant that was asked about, RFC 3339.
+    at: String,
+    /// The alert that is meant, with all that is known of its labels.
+    labels: Labels,
+    /// Alertmanager's fingerprint; none where no such alert is remembered.
+    fingerprint: Option<String>,
+    /// Whether anybody was notified; none = that is no longer known.
+    notified: Option<bool>,
+    /// In the order in which an alert comes by.
+    steps: Vec<WhyStep>,
+}
+
+/// One stage.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct WhyStep {
+    /// `rule`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
+    /// `forgotten`; `silenced`, `inhibited`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
+    /// `delivered`, `merged`, `failed`, `limited`, `quiet_hours`, `waiting`, `nothing_sent`,
+    /// `sent_forgotten`; `changed`.
+    what: &'static str,
+    /// `passed`, `stopped`, or `unknown`.
+    verdict: &'static str,
+    /// RFC 3339: since when, where that is known.
+    at: Option<String>,
+    /// Whom or what it is about; may be empty. `?` is something that you may not see.
+    name: String,
+    /// What else there is to say; may be empty.
+    more: String,
+    /// English.
+    words: String,
+}
+
+/// Why somebody was notified of an alert at some time, or nobody, from what is kept: the history of
+/// alert states, silences, routes and receipts.
+#[utoipa::path(post, path = "/api/v1/alerts/why", tag = "alerts", request_body = WhyQuestion,
+    responses((status = 200, description = "One explanation, in order", body = WhyAnswer)))]
+async fn alert_why(
+    Opened(deps): Opened,
+    Json(question): Json<WhyQuestion>,
+) -> Result<axum::Json<WhyAnswer>, Problem> {
+    if !deps.seen.holds_labels(&question.labels) {
+        return Err(Problem::forbidden("`labels` must name a `project` in your scope"));
+    }
+    let now = now();
+    let at = match question.at.as_deref().filter(|text| !text.is_empty()) {
+        None => now,
+        Some(text) => UnixMs::parse(text)
+            .map_err(|_| Problem::malformed("`at` must be an instant like 2026-01-31T15:00:00Z"))?,
+    };
+    let reading = deps.clone();
+    let answered =
+        tokio::task::spawn_blocking(move || answer(&reading, question.labels, at, now)).await;
+    answered.map_err(|error| Problem::internal(error.to_string()))?.map(axum::Json)
+}
+
+/// Reads the whole of what is kept: blocking.
+fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<WhyAnswer, Problem> {
+    // Who is notified is decided by all routes, also by those that may not be seen.
+    let (state, visible) = (deps.whole(), deps.state());
+    if !deps.seen.is_all() {
+        // Those of another project lead to who is notified of that.
+        given.retain(|name, _| name == "project" || !DIMENSIONS.contains(&name.as_str()));
+    }
+    let (history, since) = history(deps, at, now)?;
+    let meant = why::meant(&history, &given).map(|transition| transition.labels.clone());
+    let is_known = meant.is_some();
+    let labels = meant.unwrap_or_else(|| {
+        let mut labels = given;
+        let project = labels.get("project").cloned().unwrap_or_default();
+        for (name, value) in state.project_labels(&project) {
+            labels.entry(name).or_insert(value);
+        }
+        // As Prometheus sends it.
+        labels.entry("cluster".to_owned()).or_insert_with(|| state.meta.name.clone());
+        labels
+    });
+    let fingerprint = Fingerprint::of(&labels);
+    let filter = receipt::Filter { fingerprint: Some(fingerprint), ..receipt::Filter::default() };
+    let before = DeliveryId::new(UnixMs(at.0.saturating_add(AFTER_MS)), u128::MAX);
+    let receipts = deps.notify.receipts(&filter, Some(before), RECEIPTS);
+    let receipts = receipts.map_err(Problem::internal)?.receipts;
+    let episodes = deps.notify.episodes(fingerprint).map_err(Problem::internal)?;
+    let done = care::read(&deps.store, fingerprint)?.map(|(_, care)| care.done);
+    let known = Known {
+        labels: &labels,
+        at,
+        now,
+        state: &state,
+        visible: &visible,
+        history: &history,
+        since,
+        episodes: &episodes,
+        receipts: &receipts,
+        done: &done.unwrap_or_default(),
+    };
+    let why = why::why(&known).map_err(|error| Problem::internal(error.to_string()))?;
+    let is_known = is_known || !episodes.is_empty();
+    Ok(WhyAnswer {
+        at: at.to_string(),
+        fingerprint: is_known.then(|| fingerprint.to_string()),
+        labels,
+        notified: why.notified,
+        steps: why.steps.into_iter().map(WhyStep::from).collect(),
+    })
+}
+
+/// Changes of alert states until `at`, newest first, and from when on they are complete.
+fn history(deps: &Deps, at: UnixMs, now: UnixMs) -> Result<(Vec<Transition>, UnixMs), Problem> {
+    let to = Some(UnixMs(at.0.saturating_add(1)));
+    let filter = Filter { to, projects: deps.seen.names(), ..Filter::default() };
+    let (entries, more) = AlertLog::new(deps.store.clone()).page(&filter, None, HISTORY)?;
+    let kept = UnixMs(now.0.saturating_sub(KEPT_MS)).max(deps.whole().meta.formed);
+    let oldest = entries.last().filter(|_| more).map(|entry| entry.transition.at);
+    let since = oldest.unwrap_or_default().max(kept);
+    Ok((entries.into_iter().map(|entry| entry.transition).collect(), since))
+}
+
+impl From<why::Step> for WhyStep {
+    fn from(step: why::Step) -> Self {
+        let verdict = match step.verdict {
+            Verdict::Passed => "passed",
+            Verdict::Stopped => "stopped",
+            Verdict::Unknown => "unknown",
+        };
+        let (words, at) = (step.words(), step.at.map(|at| at.to_string()));
+        Self { what: step.what, verdict, at, name: step.name, more: step.more, words }
+    }
+}

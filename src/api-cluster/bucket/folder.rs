@@ -1,0 +1,105 @@
+//! A folder as a place for blocks. It is tried as ourselves; whether the programs may write there, too, is
+//! seen by whose it is.
+
+use super::{
+    StorageStep,
+    StorageTried::{Delete, List, Read, Write},
+    TEXT, Trial, ensure, name,
+};
+use std::{
+    fs::{self, Metadata},
+    io,
+    os::unix::fs::{MetadataExt as _, chown},
+    path::Path,
+    time::Instant,
+};
+use watchkeep_base::atomic_file;
+use watchkeep_model::process::RunAs;
+
+/// Blocking. `user` runs the programs; `None` = we do.
+pub(super) fn attempt(folder: &Path, user: Option<RunAs>) -> Vec<StorageStep> {
+    let (mut trial, name) = (Trial::default(), name());
+    let file = folder.join(&name);
+    let why = |error: io::Error| format!("{}: {error}", folder.display());
+    let began = Instant::now();
+    let written = prepare(folder, user)
+        .and_then(|()| atomic_file::write(&file, TEXT.as_bytes(), 0o600).map_err(why));
+    if !trial.note(Write, began, written) {
+        return trial.0;
+    }
+    let began = Instant::now();
+    let read = fs::read(&file).map_err(why);
+    let read = read.and_then(|it| ensure(it == TEXT.as_bytes(), "it gives back something else"));
+    if trial.note(Read, began, read) {
+        let began = Instant::now();
+        let listed = fs::read_dir(folder).map_err(why).and_then(|entries| {
+            let is_there = entries.flatten().any(|entry| entry.file_name() == name.as_str());
+            ensure(is_there, "it does not list it")
+        });
+        trial.note(List, began, listed);
+    }
+    let began = Instant::now();
+    trial.note(Delete, began, fs::remove_file(&file).map_err(why));
+    trial.0
+}
+
+/// Makes the folder where it is missing, as the programs would get it.
+fn prepare(folder: &Path, user: Option<RunAs>) -> Result<(), String> {
+    let shown = folder.display();
+    let why = |error: io::Error| format!("{shown}: {error}");
+    if !folder.is_dir() {
+        fs::create_dir_all(folder).map_err(why)?;
+        let given = user.map_or(Ok(()), |user| chown(folder, Some(user.uid), Some(user.gid)));
+        given.map_err(why)?;
+    }
+    let Some(user) = user else { return Ok(()) };
+    if may_write(&fs::metadata(folder).map_err(why)?, user) {
+        return Ok(());
+    }
+    let RunAs { uid, gid } = user;
+    Err(format!(
+        "the programs run as user {uid} and may not write there: `chown {uid}:{gid} {shown}` on every \
+         node"
+    ))
+}
+
+fn may_write(folder: &Metadata, user: RunAs) -> bool {
+    let needed = match (folder.uid() == user.uid, folder.gid() == user.gid) {
+        (true, _) => 0o300,
+        (false, true) => 0o030,
+        (false, false) => 0o003,
+    };
+    folder.mode() & needed == needed
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{super::StorageWent, *};
+    use std::os::unix::fs::PermissionsExt as _;
+
+    #[test]
+    fn a_folder_is_made_tried_and_left_empty() {
+        let dir = tempfile::tempdir().unwrap();
+        let folder = dir.path().join("a/blocks");
+        let steps = attempt(&folder, None);
+        assert_eq!(steps.iter().map(|it| it.step).collect::<Vec<_>>(), [Write, Read, List, Delete]);
+        assert!(steps.iter().all(|it| it.went == StorageWent::Good), "{steps:?}");
+        assert_eq!(fs::read_dir(&folder).unwrap().count(), 0);
+    }
+
+    #[test]
+    fn what_is_no_folder_or_not_for_the_programs_is_said() {
+        let dir = tempfile::tempdir().unwrap();
+        let file = dir.path().join("file");
+        atomic_file::write(&file, b"", 0o600).unwrap();
+        let steps = attempt(&file.join("blocks"), None);
+        assert_eq!((steps.len(), steps[0].went), (1, StorageWent::Bad));
+
+        fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
+        let own = fs::metadata(dir.path()).unwrap();
+        let other = RunAs { uid: own.uid() + 1, gid: own.gid() + 1 };
+        let steps = attempt(dir.path(), Some(other));
+        assert!(steps.len() == 1 && steps[0].why.contains("`chown "), "{steps:?}");
+        assert!(may_write(&own, RunAs { uid: own.uid(), gid: 0 }));
+    }
+}

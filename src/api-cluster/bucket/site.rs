@@ -1,0 +1,31 @@
+//! The site's own S3 as a place for blocks: the Garage of this node, asked with Thanos' own key.
+
+use super::{StorageStep, StorageTried::Secret, Trial, s3};
+use std::time::Instant;
+use watchkeep_egress::outgoing::Guard;
+use watchkeep_garage::keys::{AccessKey, access_key};
+use watchkeep_model::spec::S3Place;
+use watchkeep_render::garage::{BUCKET, REGION, s3_of};
+use watchkeep_web::deps::Deps;
+
+pub(super) async fn attempt(deps: &Deps) -> Vec<StorageStep> {
+    let (mut trial, began, state) = (Trial::default(), Instant::now(), deps.whole());
+    let (Some(member), Ok(key)) = (state.members.get(&deps.node), deps.key()) else {
+        trial.note(Secret, began, Err("this node is not ready yet".to_owned()));
+        return trial.0;
+    };
+    let (address, AccessKey { id, secret }) = (s3_of(member), access_key(&key));
+    let place = S3Place {
+        endpoint: address.to_string(),
+        bucket: BUCKET.to_owned(),
+        prefix: String::new(),
+        region: REGION.to_owned(),
+        access_key: id,
+        secret_key: String::new(),
+        ca: None,
+        encryption: None,
+        kms_key: None,
+        insecure: true,
+    };
+    s3::attempt_with(deps, &place, secret, Guard::of(&state).and(address), trial).await
+}

@@ -1,0 +1,189 @@
+//! What a service says of a request that it does not do, in words that say what to change.
+
+use super::StorageTried::{self, Delete, List, Read, Secret, Write};
+use std::error::Error;
+use watchkeep_model::spec::S3Place;
+
+/// Services refuse whose clock is further off.
+const SKEW_MS: u64 = 15 * 60 * 1000;
+/// Of what a service says.
+const MAX_CHARS: usize = 200;
+
+/// An answer that is no success.
+pub(super) struct Refusal<'a> {
+    pub(super) status: u16,
+    /// How far our clock is ahead of the service's.
+    pub(super) ahead_ms: i64,
+    /// Its body.
+    pub(super) said: &'a str,
+}
+
+impl Refusal<'_> {
+    pub(super) fn told(&self, step: StorageTried, place: &S3Place) -> String {
+        let S3Place { endpoint, bucket, region, access_key, secret_key, .. } = place;
+        let code = self.part("Code").unwrap_or_default();
+        if code == "RequestTimeTooSkewed" || self.ahead_ms.unsigned_abs() > SKEW_MS {
+            return self.clocks();
+        }
+        match code {
+            "InvalidAccessKeyId" => format!("{endpoint} does not know the access key {access_key}"),
+            "ExpiredToken" | "InvalidToken" | "TokenRefreshRequired" => format!(
+                "access key {access_key} has expired: make a new one there, and set it and the value of secret `{secret_key}` here"
+            ),
+            "SignatureDoesNotMatch" => format!(
+                "the value of secret `{secret_key}` is not the key that belongs to access key {access_key}"
+            ),
+            "NoSuchBucket" => format!("there is no bucket `{bucket}` at {endpoint}: make it there"),
+            // So says Garage.
+            "AccessDenied" if self.said.contains("quota") => {
+                format!("{endpoint} has no space left for it")
+            }
+            "AccessDenied" | "AccessForbidden" => {
+                let (may, right) = right(step);
+                format!("access key {access_key} may not {may} there: give it the right {right}")
+            }
+            "SlowDown" | "ServiceUnavailable" | "InternalError" => {
+                format!("{endpoint} is busy or not well ({code}): try it again later")
+            }
+            "XMinioStorageFull" | "QuotaExceeded" | "XMinioAdminBucketQuotaExceeded" => {
+                format!("{endpoint} has no space left for it")
+            }
+            _ => match self.part("Region") {
+                Some(other) if other != region => {
+                    format!("the bucket is in region {other}, not in {region}")
+                }
+                _ => self.otherwise(place),
+            },
+        }
+    }
+
+    fn clocks(&self) -> String {
+        let side = if self.ahead_ms < 0 { "behind" } else { "ahead of" };
+        let seconds = self.ahead_ms.unsigned_abs() / 1000;
+        format!("the clock of this node is {seconds} s {side} the service's: set the right time")
+    }
+
+    fn otherwise(&self, S3Place { endpoint, insecure, .. }: &S3Place) -> String {
+        let status = self.status;
+        if (300..400).contains(&status) {
+            return format!("{endpoint} redirects: use the endpoint of the bucket's region");
+        }
+        if *insecure && self.said.contains("HTTPS") {
+            return format!("{endpoint} speaks TLS: remove `insecure`");
+        }
+        match (self.part("Code"), self.part("Message")) {
+            (None, _) => format!("{endpoint} answers with status {status}, and not as S3 does"),
+            (Some(code), message) => {
+                let message: String = message.unwrap_or_default().chars().take(MAX_CHARS).collect();
+                format!("{endpoint} refuses it: {code} {message}").trim_end().to_owned()
+            }
+        }
+    }
+
+    /// Text of an element; the answer has each once.
+    fn part(&self, name: &str) -> Option<&str> {
+        let (_, rest) = self.said.split_once(&format!("<{name}>"))?;
+        rest.split_once("</").map(|(text, _)| text)
+    }
+}
+
+/// What somebody may not do, and by which right they might.
+const fn right(step: StorageTried) -> (&'static str, &'static str) {
+    match step {
+        Secret | Read => ("read", "s3:GetObject"),
+        Write => ("write", "s3:PutObject"),
+        List => ("list objects", "s3:ListBucket"),
+        Delete => ("delete", "s3:DeleteObject"),
+    }
+}
+
+/// Why there was no answer.
+pub(super) fn lost(S3Place { endpoint, insecure, .. }: &S3Place, error: &reqwest::Error) -> String {
+    if error.is_timeout() {
+        return format!("{endpoint} does not answer in time");
+    }
+    let mut root: &dyn Error = error;
+    while let Some(cause) = root.source() {
+        root = cause;
+    }
+    no_connection(endpoint, *insecure, &root.to_string())
+}
+
+/// `why` in the words of the resolver, the operating system or the TLS library.
+fn no_connection(endpoint: &str, insecure: bool, why: &str) -> String {
+    if why.contains("certificate") {
+        return format!("the certificate of {endpoint} is not trusted ({why}): set `ca`");
+    }
+    if !insecure && why.contains("InvalidContentType") {
+        return format!(
+            "{endpoint} does not speak TLS: use another port, or plain HTTP with `insecure`"
+        );
+    }
+    format!("no connection to {endpoint}: {why}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{super::tests::place, *};
+    use serde_json::json;
+
+    fn told(step: StorageTried, status: u16, ahead_ms: i64, said: &str) -> String {
+        Refusal { status, ahead_ms, said }.told(step, &place(json!({})))
+    }
+
+    fn coded(step: StorageTried, code: &str) -> String {
+        let said = format!(
+            "<?xml version=\"1.0\"?><Error><Code>{code}</Code><Message>No.</Message></Error>"
+        );
+        told(step, 403, 0, &said)
+    }
+
+    #[test]
+    fn each_refusal_says_what_to_change() {
+        for (step, code, words) in [
+            (Write, "InvalidAccessKeyId", "does not know the access key AK"),
+            (Write, "SignatureDoesNotMatch", "the value of secret `s3` is not the key"),
+            (Read, "ExpiredToken", "access key AK has expired: make a new one there"),
+            (Write, "NoSuchBucket", "there is no bucket `metrics` at s3.example:9000"),
+            (Write, "AccessDenied", "may not write there: give it the right s3:PutObject"),
+            (List, "AccessDenied", "may not list objects there: give it the right s3:ListBucket"),
+            (Write, "SlowDown", "try it again later"),
+            (Write, "XMinioStorageFull", "no space left"),
+            (Write, "Whatever", "refuses it: Whatever No."),
+        ] {
+            let said = coded(step, code);
+            assert!(said.contains(words), "{code}: {said}");
+        }
+    }
+
+    #[test]
+    fn a_clock_that_is_wrong_is_named_whatever_the_service_calls_it() {
+        let skewed = "<Code>RequestTimeTooSkewed</Code>";
+        assert!(told(Write, 403, -1_200_000, skewed).contains("1200 s behind the service's"));
+        let denied = "<Code>AccessDenied</Code>";
+        assert!(told(Write, 403, 3_600_000, denied).contains("3600 s ahead of the service's"));
+    }
+
+    #[test]
+    fn another_region_and_what_is_no_s3_is_said() {
+        let malformed = "<Code>AuthorizationHeaderMalformed</Code><Region>eu-west-1</Region>";
+        let said = told(Write, 400, 0, malformed);
+        assert_eq!(said, "the bucket is in region eu-west-1, not in us-east-1");
+        assert!(told(Write, 404, 0, "<html>").contains("status 404, and not as S3 does"));
+        assert!(told(Write, 307, 0, "").contains("redirects"));
+        let plain = place(json!({"insecure": true}));
+        let said = "Client sent an HTTP request to an HTTPS server.";
+        let refusal = Refusal { status: 400, ahead_ms: 0, said };
+        assert!(refusal.told(Write, &plain).contains("remove `insecure`"));
+    }
+
+    #[test]
+    fn a_connection_that_fails_says_what_to_change() {
+        let said = no_connection("h:9", false, "invalid peer certificate: UnknownIssuer");
+        assert!(said.ends_with("set `ca`"), "{said}");
+        let corrupt = "received corrupt message of type InvalidContentType";
+        assert!(no_connection("h:9", false, corrupt).contains("does not speak TLS"));
+        let refused = "Connection refused (os error 111)";
+        assert_eq!(no_connection("h:9", true, refused), format!("no connection to h:9: {refused}"));
+    }
+}

@@ -1,0 +1,148 @@
+//! `/api/v1/first-steps`: what a new cluster still needs before it looks after anybody's machines.
+//!
+//! What is declared says most of it. The rest are facts that stand in no object: rows of their own, so
+//! that no file that is applied again takes them back.
+
+use axum::extract::State;
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+use watchkeep_access::{Identity, Policy};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    spec::{RoleName, Settings, User},
+};
+use watchkeep_render::routing::{self, Branch};
+use watchkeep_store::command::{Change, Space};
+use watchkeep_web::{
+    Front,
+    deps::{Deps, now},
+    error::Problem,
+    extract::{Json, Opened},
+    router::GuardedRouter,
+    routes,
+};
+
+// Rows of `Space::Cluster` that hold when it happened. Binaries that do not know them leave them alone.
+const CLOSED: &str = "first_steps/closed";
+const ARRIVED: &str = "first_steps/arrived";
+const BACKED_UP: &str = "first_steps/backed_up";
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    let admin = Policy::Role(RoleName::Admin);
+    router.add(admin, routes!(first_steps)).add(admin, routes!(take_first_step))
+}
+
+/// What is done already of what a new cluster needs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct FirstSteps {
+    /// Something is left, and nobody has closed the list.
+    open: bool,
+    /// The site has a name.
+    named: bool,
+    /// Machines are monitored besides those of the cluster.
+    monitored: bool,
+    /// A receiver that is notified of alerts; none = nobody is.
+    receiver: Option<String>,
+    /// Somebody has got a message.
+    arrived: bool,
+    /// There is a second administrator, or a backup.
+    spare: bool,
+    /// Alerts go to the site's own Alertmanager: receivers are notified of what that sends them.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    elsewhere: bool,
+}
+
+impl FirstSteps {
+    fn of(front: &Front, deps: &Deps) -> Result<Self, Problem> {
+        let state = deps.whole();
+        let is_there = |row: &str| -> Result<bool, Problem> {
+            Ok(deps.store.row(Space::Cluster, row.as_bytes())?.is_some())
+        };
+        let settings = state.get(Kind::Settings, "default");
+        let settings: Settings = settings.and_then(|it| it.spec_as().ok()).unwrap_or_default();
+        let tree = routing::tree(&state).map_err(|error| Problem::internal(error.to_string()))?;
+        let steps = Self {
+            open: false,
+            named: !settings.site.trim().is_empty(),
+            monitored: [Kind::Host, Kind::Target]
+                .iter()
+                .any(|kind| state.of(*kind).next().is_some()),
+            receiver: told(&tree).map(str::to_owned),
+            arrived: is_there(ARRIVED)?,
+            spare: has_other_admin(&state, &settings) || is_there(BACKED_UP)?,
+            elsewhere: front.settings().own_alertmanager,
+        };
+        let Self { named, monitored, arrived, spare, .. } = steps;
+        let is_done = named && monitored && steps.receiver.is_some() && arrived && spare;
+        Ok(Self { open: !is_done && !is_there(CLOSED)?, ..steps })
+    }
+}
+
+/// The first in the tree that is told of something.
+fn told(branch: &Branch) -> Option<&str> {
+    branch.receiver.as_deref().or_else(|| branch.children.iter().find_map(told))
+}
+
+/// Whether somebody still gets in when one administrator's password is lost.
+fn has_other_admin(state: &DeclaredState, settings: &Settings) -> bool {
+    let accounts = state.of(Kind::User).filter_map(|it| it.spec_as::<User>().ok());
+    let is_admin = |it: &User| {
+        !it.disabled && it.scope.is_empty() && it.role.built_in() == Some(RoleName::Admin)
+    };
+    let oidc = settings.sign_in.oidc.iter().flat_map(|it| &it.grants);
+    let mut groups = oidc.chain(settings.sign_in.ldap.iter().flat_map(|it| &it.grants));
+    accounts.filter(is_admin).count() > 1
+        || groups.any(|it| it.scope.is_empty() && it.role.built_in() == Some(RoleName::Admin))
+}
+
+/// That there is a backup by now.
+pub(super) fn backed_up() -> Change {
+    fact(BACKED_UP)
+}
+
+fn fact(row: &'static str) -> Change {
+    let when = now().to_string().into_bytes();
+    Change::PutRow(Space::Cluster, Bytes::from_static(row.as_bytes()), when.into())
+}
+
+/// What a new cluster still needs, for the checklist of the portal.
+#[utoipa::path(get, path = "/api/v1/first-steps", tag = "cluster",
+    responses((status = 200, description = "What is done", body = FirstSteps)))]
+async fn first_steps(
+    State(front): State<Front>,
+    Opened(deps): Opened,
+) -> Result<axum::Json<FirstSteps>, Problem> {
+    FirstSteps::of(&front, &deps).map(axum::Json)
+}
+
+/// What somebody knows and no object says; what is left out stays as it is.
+#[derive(Debug, Default, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields, default)]
+pub(crate) struct FirstStep {
+    /// A message has arrived.
+    arrived: Option<bool>,
+    /// Nobody needs the list any more.
+    closed: Option<bool>,
+}
+
+/// Say that a message has arrived, or close the list for everybody.
+#[utoipa::path(post, path = "/api/v1/first-steps", tag = "cluster", request_body = FirstStep,
+    responses((status = 200, description = "What is done now", body = FirstSteps)))]
+async fn take_first_step(
+    State(front): State<Front>,
+    Opened(deps): Opened,
+    identity: Identity,
+    Json(step): Json<FirstStep>,
+) -> Result<axum::Json<FirstSteps>, Problem> {
+    let facts = [(step.arrived, ARRIVED), (step.closed, CLOSED)].into_iter();
+    let change = |(is_so, row): (Option<bool>, &'static str)| match is_so? {
+        true => Some(fact(row)),
+        false => Some(Change::DeleteRow(Space::Cluster, Bytes::from_static(row.as_bytes()))),
+    };
+    let changes: Vec<Change> = facts.filter_map(change).collect();
+    if !changes.is_empty() {
+        deps.write(&identity.actor, "a first step", Vec::new(), changes).await?;
+    }
+    FirstSteps::of(&front, &deps).map(axum::Json)
+}

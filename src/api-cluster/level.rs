@@ -1,0 +1,239 @@
+//! `/api/v1/level`: whether the way back after an upgrade is still open, and ending it.
+
+use axum::http::StatusCode;
+use serde::{Deserialize, Serialize};
+use watchkeep_access::{Identity, Policy};
+use watchkeep_membership::level::{self, Binaries, Binary, Pace, Step};
+use watchkeep_model::{
+    Kind, NodeId,
+    audit::Verb,
+    cluster::DeclaredState,
+    level::{FEATURE_LEVEL, LATER},
+    spec::RoleName,
+};
+use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_store::WriteError;
+use watchkeep_web::{
+    deps::Deps,
+    error::Problem,
+    extract::{Json, Opened},
+    router::GuardedRouter,
+    routes,
+};
+
+/// A node not heard of for so long may run anything.
+const FRESH_MS: u64 = 10_000;
+const MOST_S: u64 = 365 * 24 * 3600;
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router
+        .add(Policy::Within(RoleName::Viewer), routes!(show))
+        .add(Policy::Role(RoleName::Admin), routes!(confirm, pace))
+}
+
+/// What the nodes of a cluster may write for each other to read.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+pub(crate) struct Level {
+    /// Feature level of the cluster: what the oldest binary that may run in it knows.
+    level: u32,
+    /// Highest level that the answering node's binary knows.
+    newest: u32,
+    /// The step that waits, if there is one.
+    next: Option<LevelStep>,
+    /// Seconds from the last exchange of a binary until a step comes by itself; none = only when it
+    /// is confirmed.
+    wait_s: Option<u64>,
+}
+
+/// A step that waits to be confirmed, or for its time.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+pub(crate) struct LevelStep {
+    /// Feature level after it.
+    level: u32,
+    /// Kinds of objects that can be declared after it.
+    kinds: Vec<String>,
+    /// Fields that can be used after it: `channel: proxy`.
+    fields: Vec<String>,
+    /// What ends with it, in a sentence.
+    ends: String,
+    /// Nodes that cannot follow yet; it can be confirmed when there are none.
+    behind: Vec<LevelBehind>,
+    /// When it comes by itself, if no node is behind then and no binary is exchanged; none = not by
+    /// itself, or not known yet.
+    rises: Option<String>,
+}
+
+/// A node that a step waits for.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+pub(crate) struct LevelBehind {
+    /// Its id.
+    id: String,
+    /// Its name.
+    name: String,
+    /// Highest feature level that its binary knows; none = it does not answer.
+    level: Option<u32>,
+}
+
+/// The step that is meant.
+#[derive(Debug, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct LevelConfirmed {
+    /// Feature level after it, as shown.
+    level: u32,
+}
+
+/// How long the way back stays open.
+#[derive(Debug, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct LevelPace {
+    /// Seconds from the last exchange of a binary until a step comes by itself, up to a year; null =
+    /// only when it is confirmed.
+    #[serde(deserialize_with = "Option::deserialize")]
+    wait_s: Option<u64>,
+}
+
+/// The feature level, the step that waits, what it brings and what it ends.
+#[utoipa::path(get, path = "/api/v1/level", tag = "cluster",
+    responses((status = 200, description = "The feature level", body = Level)))]
+async fn show(Opened(deps): Opened) -> Result<axum::Json<Level>, Problem> {
+    answer(&deps)
+}
+
+/// Take the step that waits: every node can use what it brings, and none can go back to an older
+/// binary.
+#[utoipa::path(post, path = "/api/v1/level", tag = "cluster", request_body = LevelConfirmed,
+    responses((status = 200, description = "Taken, or taken before", body = Level)))]
+async fn confirm(
+    Opened(deps): Opened,
+    identity: Identity,
+    Json(LevelConfirmed { level: wanted }): Json<LevelConfirmed>,
+) -> Result<axum::Json<Level>, Problem> {
+    let state = deps.state();
+    if wanted == state.meta.feature_level {
+        return answer(&deps);
+    }
+    let (_, pace) = level::pace(&deps.store)?;
+    let now = state.meta.feature_level;
+    let leads_there = |step: &Step| (now + 1..=step.level).contains(&wanted);
+    let Some(step) = level::next(&state, &binaries(&deps), &pace).filter(leads_there) else {
+        return Err(conflict(format!(
+            "there is no pending step to level {wanted}: the cluster is at {now}"
+        )));
+    };
+    if !step.behind.is_empty() {
+        let behind = behind(&state, &step);
+        let said = behind.iter().map(|node| match node.level {
+            Some(level) => format!("{} runs a binary that only knows level {level}", node.name),
+            None => format!("{} does not answer", node.name),
+        });
+        return Err(conflict(said.collect::<Vec<_>>().join("; ")));
+    }
+    let (unchanged, put) =
+        level::raise(&deps.store, wanted).map_err(|error| conflict(format!("{error:#}")))?;
+    let note = identity.note(Verb::LevelRaise).about(format!("level/{wanted}"));
+    let why = format!("feature level {wanted} confirmed");
+    match deps.write(&identity.actor, &why, vec![unchanged], vec![put, (&note).into()]).await {
+        Ok(_) => {}
+        Err(WriteError::Precondition(_)) => {
+            return Err(conflict("the cluster has just changed".to_owned()));
+        }
+        Err(error) => return Err(error.into()),
+    }
+    tracing::warn!(actor = identity.actor, level = wanted, "feature level confirmed");
+    answer(&deps)
+}
+
+/// Set how long after the last exchange of a binary a step comes by itself.
+#[utoipa::path(put, path = "/api/v1/level", tag = "cluster", request_body = LevelPace,
+    responses((status = 200, description = "Set", body = Level)))]
+async fn pace(
+    Opened(deps): Opened,
+    identity: Identity,
+    Json(LevelPace { wait_s }): Json<LevelPace>,
+) -> Result<axum::Json<Level>, Problem> {
+    if wait_s.is_some_and(|wait| wait > MOST_S) {
+        let what = format!("must be at most {MOST_S} (a year), or null");
+        return Err(Problem::invalid(vec![ProblemItem::new("wait_s", "WK-1005", what)]));
+    }
+    let said = wait_s.map_or("only when confirmed".to_owned(), |wait| format!("after {wait} s"));
+    loop {
+        let (same, before) = level::pace(&deps.store)?;
+        if before.wait_s == wait_s {
+            return answer(&deps);
+        }
+        let put = level::put_pace(&Pace { wait_s, ..before });
+        let put = put.map_err(|error| Problem::internal(error.to_string()))?;
+        let mut note = identity.note(Verb::LevelRaise).about("level");
+        note.why.clone_from(&said);
+        match deps.write(&identity.actor, &said, vec![same], vec![put, (&note).into()]).await {
+            Ok(_) => return answer(&deps),
+            // The leader has noted an exchange meanwhile.
+            Err(WriteError::Precondition(_)) => {}
+            Err(error) => return Err(error.into()),
+        }
+    }
+}
+
+fn conflict(detail: String) -> Problem {
+    Problem::new(StatusCode::CONFLICT, "WK-2012", detail)
+}
+
+fn answer(deps: &Deps) -> Result<axum::Json<Level>, Problem> {
+    let (state, (_, pace)) = (deps.state(), level::pace(&deps.store)?);
+    let next = level::next(&state, &binaries(deps), &pace);
+    Ok(axum::Json(Level {
+        level: state.meta.feature_level,
+        newest: FEATURE_LEVEL,
+        next: next.map(|step| told(&state, &step)),
+        wait_s: pace.wait_s,
+    }))
+}
+
+/// Of the nodes that were heard of just now.
+fn binaries(deps: &Deps) -> Binaries {
+    let fresh = deps.cluster.nodes().into_iter();
+    let fresh = fresh.filter(|seen| seen.status.id == deps.node || seen.age_ms < FRESH_MS);
+    let binary = |seen: watchkeep_web::deps::SeenNode| {
+        (seen.status.id, Binary { level: seen.status.level, version: seen.status.version })
+    };
+    fresh.map(binary).collect()
+}
+
+fn behind(state: &DeclaredState, step: &Step) -> Vec<LevelBehind> {
+    let line = |(id, level): &(NodeId, Option<u32>)| LevelBehind {
+        id: id.to_string(),
+        name: state.members.get(id).map(|member| member.name.clone()).unwrap_or_default(),
+        level: *level,
+    };
+    step.behind.iter().map(line).collect()
+}
+
+fn told(state: &DeclaredState, step: &Step) -> LevelStep {
+    let new = state.meta.feature_level + 1..=step.level;
+    let kinds = Kind::ALL.iter().filter(|kind| new.contains(&kind.since_level()));
+    let fields = LATER.iter().filter(|later| new.contains(&later.since));
+    LevelStep {
+        level: step.level,
+        kinds: kinds.map(ToString::to_string).collect(),
+        fields: fields.map(ToString::to_string).collect(),
+        ends: format!(
+            "No node can go back to a binary that knows only level {} any more.",
+            step.level - 1
+        ),
+        behind: behind(state, step),
+        rises: step.rises.filter(|_| step.behind.is_empty()).map(|at| at.to_string()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn never_has_to_be_said() {
+        let read = serde_json::from_str::<LevelPace>;
+        assert_eq!(read(r#"{"wait_s": null}"#).unwrap().wait_s, None);
+        assert_eq!(read(r#"{"wait_s": 5}"#).unwrap().wait_s, Some(5));
+        assert!(read("{}").is_err());
+    }
+}

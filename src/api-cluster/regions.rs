@@ -1,0 +1,238 @@
+//! `/api/v1/observed/regions`: other clusters that this one is the centre of, as this node sees them.
+
+use super::status::FaultLine;
+use serde::{Serialize, de::DeserializeOwned};
+use serde_json::Value;
+use std::collections::BTreeMap;
+use watchkeep_access::Policy;
+use watchkeep_api_alerts::{alerts::Alert, receipts::Receipt};
+use watchkeep_model::{Kind, cluster::DeclaredState, spec::Region};
+use watchkeep_region::{self as region, Handed, Lost, Seen};
+use watchkeep_web::{
+    deps::{Deps, now},
+    error::Problem,
+    extract::{Opened, Path},
+    router::GuardedRouter,
+    routes,
+};
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router
+        .add(Policy::Read(Kind::Region), routes!(observed_regions))
+        .add(Policy::Read(Kind::Region), routes!(observed_region))
+}
+
+/// Whether a region answers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum RegionState {
+    /// It does.
+    Reachable,
+    /// It does not: what is said of it is old.
+    Lost,
+    /// It has not been asked yet.
+    Unknown,
+}
+
+/// Another cluster as this node sees it.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct ObservedRegion {
+    /// Name of the `region`.
+    name: String,
+    /// For people; may be empty.
+    title: String,
+    /// Address of its own portal.
+    url: String,
+    /// Whether it answers.
+    state: RegionState,
+    /// Why it does not, while that is so.
+    lost: Option<RegionLost>,
+    /// What it said last; none while it has never answered this node.
+    last: Option<RegionFigures>,
+    /// Rules and dashboards that it gets from here; none where there are none for it.
+    handed: Option<RegionHanded>,
+}
+
+/// What became of the rules and dashboards for a region.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct RegionHanded {
+    /// Since when it is so, RFC 3339.
+    since: String,
+    /// Those for it.
+    n_objects: usize,
+    /// What the region keeps as it is, since people there have declared or changed it.
+    stays: Vec<String>,
+    /// Why it took nothing; empty = it did.
+    trouble: String,
+}
+
+/// A region that does not answer.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct RegionLost {
+    /// RFC 3339.
+    since: String,
+    /// `secret`, `token`, `role`, `inside`, `name`, `certificate`, `late`, `silent` or `broken`.
+    meaning: String,
+    /// The same in words, with what to do.
+    text: String,
+    /// What was seen, and where.
+    said: String,
+}
+
+/// What a region says of itself.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct RegionFigures {
+    /// When, RFC 3339.
+    at: String,
+    /// The same in seconds before now.
+    age_seconds: u64,
+    /// As it calls itself.
+    cluster: String,
+    /// Whether it can be changed.
+    quorum: bool,
+    /// Its nodes.
+    nodes: Vec<RegionNode>,
+    /// What somebody there should look at.
+    n_faults: usize,
+    /// Alerts that fire there; none where it cannot say.
+    alerts: Option<RegionAlerts>,
+}
+
+/// A node of a region.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct RegionNode {
+    /// For people.
+    name: String,
+    /// `ready`, `degraded`, `silent` or `gone`.
+    state: String,
+    /// Of its binary.
+    version: String,
+}
+
+/// Alerts that fire in a region.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct RegionAlerts {
+    /// All of them.
+    total: usize,
+    /// The same by severity.
+    severities: BTreeMap<String, usize>,
+}
+
+/// A region with its worst alerts and newest receipts.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct RegionDetail {
+    /// What the list says of it.
+    #[serde(flatten)]
+    region: ObservedRegion,
+    /// Those that fire, the most severe first; at most 100.
+    alerts: Vec<Alert>,
+    /// Newest first; at most 100.
+    receipts: Vec<Receipt>,
+}
+
+/// Regions: how they are, and what they said last where they cannot be asked.
+#[utoipa::path(get, path = "/api/v1/observed/regions", tag = "observed",
+    responses((status = 200, description = "By name", body = Vec<ObservedRegion>)))]
+async fn observed_regions(Opened(deps): Opened) -> axum::Json<Vec<ObservedRegion>> {
+    let (state, seen) = (deps.whole(), deps.regions.seen());
+    let names = state.of(Kind::Region).map(|region| region.name.as_str());
+    let regions = names.filter_map(|name| observed(&deps, &state, name, seen.get(name)));
+    axum::Json(regions.collect())
+}
+
+/// One region, with its alerts and receipts.
+#[utoipa::path(get, path = "/api/v1/observed/regions/{name}", tag = "observed",
+    params(("name" = String, Path, description = "Name of the region")),
+    responses((status = 200, description = "As this node sees it", body = RegionDetail)))]
+async fn observed_region(
+    Opened(deps): Opened,
+    Path(name): Path<String>,
+) -> Result<axum::Json<RegionDetail>, Problem> {
+    let seen = deps.regions.seen().remove(&name);
+    let region = observed(&deps, &deps.whole(), &name, seen.as_ref());
+    let region = region.ok_or_else(|| Problem::missing(format!("region {name}")))?;
+    let figures = seen.and_then(|seen| seen.said).map(|(_, figures)| figures);
+    let alerts = figures.as_ref().and_then(|figures| figures.alerts.as_ref());
+    Ok(axum::Json(RegionDetail {
+        region,
+        alerts: alerts.map(|alerts| readable(&alerts.worst)).unwrap_or_default(),
+        receipts: figures.map(|figures| readable(&figures.receipts)).unwrap_or_default(),
+    }))
+}
+
+/// Those of another release that this one can read, too.
+fn readable<T: DeserializeOwned>(items: &[Value]) -> Vec<T> {
+    items.iter().filter_map(|item| T::deserialize(item).ok()).collect()
+}
+
+fn observed(
+    deps: &Deps,
+    state: &DeclaredState,
+    name: &str,
+    seen: Option<&Seen>,
+) -> Option<ObservedRegion> {
+    let region: Region = state.get(Kind::Region, name)?.spec_as().ok()?;
+    let lost = seen.and_then(|seen| seen.lost.as_ref());
+    let last = seen.and_then(|seen| seen.said.as_ref());
+    Some(ObservedRegion {
+        name: name.to_owned(),
+        title: region.title,
+        url: region.servers.into_iter().next().unwrap_or_default(),
+        state: match (lost, last) {
+            (Some(_), _) => RegionState::Lost,
+            (None, Some(_)) => RegionState::Reachable,
+            (None, None) => RegionState::Unknown,
+        },
+        lost: lost.map(Into::into),
+        last: last.map(|(at, figures)| RegionFigures {
+            at: at.to_string(),
+            age_seconds: now().since(*at) / 1000,
+            cluster: figures.cluster.clone(),
+            quorum: figures.quorum,
+            nodes: figures.nodes.iter().map(Into::into).collect(),
+            n_faults: figures.n_faults,
+            alerts: figures.alerts.as_ref().map(|alerts| RegionAlerts {
+                total: alerts.total,
+                severities: alerts.severities.clone(),
+            }),
+        }),
+        handed: deps.regions.handed(name).map(Into::into),
+    })
+}
+
+impl From<Handed> for RegionHanded {
+    fn from(handed: Handed) -> Self {
+        let Handed { since, n_objects, stays, trouble } = handed;
+        Self { since: since.to_string(), n_objects, stays, trouble }
+    }
+}
+
+impl From<&Lost> for RegionLost {
+    fn from(lost: &Lost) -> Self {
+        Self {
+            since: lost.since.to_string(),
+            meaning: lost.trouble.meaning.as_str().to_owned(),
+            text: lost.trouble.meaning.words().to_owned(),
+            said: lost.trouble.said.clone(),
+        }
+    }
+}
+
+impl From<&region::Node> for RegionNode {
+    fn from(node: &region::Node) -> Self {
+        Self { name: node.name.clone(), state: node.state.clone(), version: node.version.clone() }
+    }
+}
+
+/// Regions that this node cannot ask.
+pub(super) fn faults(deps: &Deps) -> impl Iterator<Item = FaultLine> {
+    deps.regions.seen().into_iter().filter_map(|(name, seen)| {
+        let lost = seen.lost?;
+        Some(FaultLine {
+            code: region::CODE.to_owned(),
+            object: format!("region/{name}"),
+            message: format!("region {name} cannot be asked: {}", lost.trouble),
+            since: lost.since.to_string(),
+        })
+    })
+}

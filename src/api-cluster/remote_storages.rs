@@ -1,0 +1,265 @@
+//! `/api/v1/observed/remote-storages`: how far every Prometheus is with sending to storage elsewhere.
+//! `POST /api/v1/remote-storages/NAME/test`: would that one take series?
+
+mod trial;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use watchkeep_access::{Identity, Policy};
+use watchkeep_admission::{self as admission, Put, Request};
+use watchkeep_health::remote::{self, LastError, Meaning, Sender, State};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    label::Labels,
+    resource::Declared,
+    shard::Shard,
+    spec::{RemoteStorage, RoleName},
+};
+use watchkeep_render::thanos;
+use watchkeep_web::{
+    change,
+    deps::Deps,
+    error::Problem,
+    extract::{Json, Opened, Path, parse_name},
+    router::GuardedRouter,
+    routes,
+};
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    let kind = Kind::RemoteStorage;
+    router
+        .add(Policy::Read(kind), routes!(observed_remote_storages))
+        .add(Policy::Write(kind), routes!(test_remote_storage))
+}
+
+/// How sending to a storage goes; of several Prometheus that of the worst.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, utoipa::ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum RemoteState {
+    /// Everything has arrived.
+    Current,
+    /// No Prometheus says anything of it.
+    Unknown,
+    /// Samples wait; none is lost.
+    Behind,
+    /// Samples were lost within the last hour, or are now.
+    Losing,
+}
+
+impl From<State> for RemoteState {
+    fn from(state: State) -> Self {
+        match state {
+            State::Current => Self::Current,
+            State::Unknown => Self::Unknown,
+            State::Behind => Self::Behind,
+            State::Losing => Self::Losing,
+        }
+    }
+}
+
+/// A storage elsewhere as every Prometheus sees it.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct ObservedRemoteStorage {
+    /// Name of the `remote-storage`.
+    name: String,
+    /// The worst of `senders`.
+    state: RemoteState,
+    /// The same in a sentence.
+    text: String,
+    /// Whether old series are read back from it: never along with Thanos.
+    reads: bool,
+    /// Every Prometheus that sends there.
+    senders: Vec<RemoteSender>,
+}
+
+/// How one Prometheus does with sending.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct RemoteSender {
+    /// Name of its node.
+    node: String,
+    /// Its component there: `prometheus`.
+    component: String,
+    /// How it does.
+    state: RemoteState,
+    /// Age of what waits to be sent; none while nothing has arrived since it started.
+    behind_seconds: Option<u64>,
+    /// Samples in its queue; what waits behind that is not counted.
+    pending: u64,
+    /// Samples that the storage refused within the last hour.
+    failed: u64,
+    /// Samples that were given up for another reason within the last hour.
+    dropped: u64,
+    /// What went wrong last, for operators: it repeats the log.
+    error: Option<RemoteError>,
+}
+
+/// The last thing that went wrong with sending.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct RemoteError {
+    /// RFC 3339.
+    at: String,
+    /// What it comes down to, as in tests.
+    meaning: String,
+    /// The same in words.
+    text: String,
+    /// Prometheus' own words.
+    said: String,
+}
+
+impl From<LastError> for RemoteError {
+    fn from(error: LastError) -> Self {
+        let meaning = Meaning::of_words(&error.words);
+        let (meaning, text) = (meaning.as_str().to_owned(), meaning.words().to_owned());
+        Self { at: error.at, meaning, text, said: error.words }
+    }
+}
+
+impl RemoteSender {
+    fn new(sender: Sender, state: &DeclaredState) -> Self {
+        let member = state.members.get(&sender.node);
+        Self {
+            node: member.map_or_else(|| sender.node.to_string(), |member| member.name.clone()),
+            component: sender.shard.prometheus().to_owned(),
+            state: sender.state.into(),
+            behind_seconds: sender.behind_seconds,
+            pending: sender.pending,
+            failed: sender.failed,
+            dropped: sender.dropped,
+            error: sender.error.map(Into::into),
+        }
+    }
+}
+
+/// Storage elsewhere, and how sending there goes.
+#[utoipa::path(get, path = "/api/v1/observed/remote-storages", tag = "observed",
+    responses((status = 200, description = "By name", body = Vec<ObservedRemoteStorage>)))]
+async fn observed_remote_storages(
+    Opened(deps): Opened,
+    identity: Identity,
+) -> Result<axum::Json<Vec<ObservedRemoteStorage>>, Problem> {
+    let state = deps.whole();
+    let reads_logs = identity.access.is_everywhere(RoleName::Operator);
+    let seen = remote::see(&deps.replicas(), &state, reads_logs).await;
+    let are_joined = has_thanos(&deps) || Shard::count(&state) > 1;
+    let storages = seen.into_iter().map(|(name, senders)| {
+        let senders = senders.into_iter().map(|sender| RemoteSender::new(sender, &state));
+        let senders: Vec<RemoteSender> = senders.collect();
+        let worst = senders.iter().map(|sender| sender.state).max();
+        ObservedRemoteStorage {
+            state: worst.unwrap_or(RemoteState::Unknown),
+            text: sentence(&senders),
+            reads: !are_joined && is_read(&state, &name),
+            name,
+            senders,
+        }
+    });
+    Ok(axum::Json(storages.collect()))
+}
+
+fn has_thanos(deps: &Deps) -> bool {
+    let nodes = deps.cluster.nodes();
+    let mut components = nodes.iter().flat_map(|node| &node.status.components);
+    components.any(|component| component.name == thanos::QUERY)
+}
+
+fn is_read(state: &DeclaredState, name: &str) -> bool {
+    state.get(Kind::RemoteStorage, name).is_some_and(|it| it.spec["read"].is_object())
+}
+
+/// What somebody should know who looks for a moment.
+fn sentence(senders: &[RemoteSender]) -> String {
+    let worst = senders.iter().max_by_key(|sender| (sender.state, sender.behind_seconds));
+    let Some(worst) = worst else { return "no Prometheus runs".to_owned() };
+    let lost: u64 = senders.iter().map(|sender| sender.failed + sender.dropped).sum();
+    match (worst.state, worst.behind_seconds) {
+        (RemoteState::Current, _) => "up to date".to_owned(),
+        (RemoteState::Unknown, _) => "no metrics of it yet".to_owned(),
+        (RemoteState::Behind, None) => {
+            "nothing has arrived yet; after 2 hours without an answer samples are lost".to_owned()
+        }
+        (RemoteState::Behind, Some(seconds)) => format!(
+            "{} behind, nothing lost; after 2 hours without an answer samples are lost",
+            span(seconds)
+        ),
+        (RemoteState::Losing, _) if lost > 0 => {
+            format!("{lost} samples were lost within the last hour")
+        }
+        (RemoteState::Losing, seconds) => {
+            let behind = span(seconds.unwrap_or_default());
+            format!("{behind} behind; samples older than 2 hours are being lost")
+        }
+    }
+}
+
+fn span(seconds: u64) -> String {
+    match seconds / 60 {
+        0..=1 => format!("{seconds} seconds"),
+        minutes @ 2..=119 => format!("{minutes} minutes"),
+        minutes => format!("{} hours", minutes / 60),
+    }
+}
+
+/// A storage that is to be tried.
+#[derive(Debug, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct RemoteStorageDraft {
+    /// As in a `remote-storage`, saved or not.
+    spec: Value,
+}
+
+/// What a storage answered to an empty write request.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct RemoteStorageTest {
+    /// It takes series.
+    ok: bool,
+    /// What its answer comes down to: `good`, `login`, `path`, `busy`, `broken`, `redirect`, `refused`,
+    /// `name`, `certificate`, `late`, `silent` or `inside`.
+    meaning: String,
+    /// The same in words.
+    text: String,
+    /// Status and words of the other side, or what kept us from them.
+    said: String,
+    /// Name of the node that asked.
+    node: String,
+    /// Milliseconds.
+    took_ms: u64,
+}
+
+/// Send an empty write request from this node, with the login, headers and TLS of the storage. Writes
+/// nothing, here or there.
+#[utoipa::path(post, path = "/api/v1/remote-storages/{name}/test", tag = "observed",
+    params(("name" = String, Path, description = "Name that the storage has, or is to have")),
+    request_body = RemoteStorageDraft,
+    responses((status = 200, description = "What it answered", body = RemoteStorageTest)))]
+async fn test_remote_storage(
+    Opened(deps): Opened,
+    identity: Identity,
+    Path(name): Path<String>,
+    Json(draft): Json<RemoteStorageDraft>,
+) -> Result<axum::Json<RemoteStorageTest>, Problem> {
+    let kind = Kind::RemoteStorage;
+    let name = parse_name(kind, &name)?;
+    let declared = Declared { kind, name, labels: Labels::new(), spec: draft.spec };
+    let state = deps.whole();
+    let request = Request { puts: vec![Put::new(declared)], ..Request::default() };
+    let plan = admission::plan(&state, &request);
+    if !plan.errors.is_empty() {
+        return Err(change::refused(&plan.errors));
+    }
+    // It shows a password to the address that is tried.
+    deps.authorizer(&identity).check_secret_binding(&request.puts)?;
+    let spec = request.puts.first().map(|put| put.declared.spec.clone()).unwrap_or_default();
+    let storage: RemoteStorage =
+        serde_json::from_value(spec).map_err(|error| Problem::malformed(error.to_string()))?;
+    let tried = trial::attempt(&deps, &state, &storage).await;
+    let node = state.members.get(&deps.node).map(|member| member.name.clone());
+    Ok(axum::Json(RemoteStorageTest {
+        ok: tried.meaning == Meaning::Good,
+        meaning: tried.meaning.as_str().to_owned(),
+        text: tried.meaning.words().to_owned(),
+        said: tried.said,
+        node: node.unwrap_or_default(),
+        took_ms: tried.took_ms,
+    }))
+}

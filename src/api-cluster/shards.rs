@@ -1,0 +1,200 @@
+//! `/api/v1/shards`: how much each shard has, and whose it is.
+
+use super::program;
+use futures_util::future::join_all;
+use serde::Serialize;
+use serde_json::Value;
+use watchkeep_access::Policy;
+use watchkeep_model::{
+    NodeId,
+    cluster::{DeclaredState, Member},
+    shard::{Shard, Spread},
+    spec::RoleName,
+};
+use watchkeep_observe::prometheus::form;
+use watchkeep_render::Placement;
+use watchkeep_web::{deps::Deps, extract::Opened, router::GuardedRouter, routes};
+
+/// Who scrapes most. Of targets that are gone Prometheus tells for five more minutes.
+const OWNERS: &str = "topk(10, sum by (project, job) (scrape_samples_scraped))";
+const TARGETS: &str = "count(up)";
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add(Policy::Role(RoleName::Viewer), routes!(shards))
+}
+
+/// The shards of a cluster; one where targets are not spread.
+#[derive(Serialize, utoipa::ToSchema)]
+pub(crate) struct Shards {
+    /// The first one first.
+    items: Vec<ShardLine>,
+    /// Over how many the targets were spread before, while both numbers hold; none = nothing moves.
+    before: Option<u16>,
+    /// Over how many they are to be spread.
+    wanted: u16,
+}
+
+/// One shard.
+#[derive(Debug, Default, Serialize, utoipa::ToSchema)]
+pub(crate) struct ShardLine {
+    /// Its number, from 0.
+    shard: u16,
+    /// Whether it scrapes; one that was given up still answers for what it knows.
+    scrapes: bool,
+    /// Nodes with one of its Prometheus, by name.
+    nodes: Vec<String>,
+    /// Series in memory.
+    series: Option<f64>,
+    /// Samples a second, over five minutes.
+    samples: Option<f64>,
+    /// Targets, the cluster's own programs included.
+    targets: Option<f64>,
+    /// Who has most samples in each scrape, the largest first.
+    owners: Vec<ShardOwner>,
+    /// Metrics with most series, the largest first.
+    metrics: Vec<ShardMetric>,
+    /// Why it says nothing; empty = it does.
+    error: String,
+}
+
+/// A part of what a shard scrapes.
+#[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct ShardOwner {
+    /// Whose; empty = nobody's in particular.
+    project: String,
+    /// Scrape job.
+    job: String,
+    /// Samples of one scrape of all its targets.
+    samples: f64,
+}
+
+/// A metric of a shard.
+#[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct ShardMetric {
+    /// Its name.
+    name: String,
+    /// In memory.
+    series: f64,
+}
+
+/// Load and series of each shard, and who causes most of them.
+#[utoipa::path(get, path = "/api/v1/shards", tag = "cluster",
+    responses((status = 200, description = "As one Prometheus of each says", body = Shards)))]
+async fn shards(Opened(deps): Opened) -> axum::Json<Shards> {
+    let state = deps.whole();
+    let placement = Placement::of(&state);
+    let lines = Shard::all(&state).map(|shard| {
+        let of_shard = placement.prometheus.iter().filter(move |((of, _), _)| *of == shard);
+        let nodes: Vec<&Member> = of_shard.filter_map(|(_, at)| state.members.get(at)).collect();
+        line(&deps, &state, shard, nodes)
+    });
+    let items = join_all(lines).await;
+    let Spread { before, wanted } = Spread::of(&state);
+    axum::Json(Shards { items, before, wanted })
+}
+
+async fn line(deps: &Deps, state: &DeclaredState, shard: Shard, nodes: Vec<&Member>) -> ShardLine {
+    let mut line = ShardLine {
+        shard: shard.number(),
+        scrapes: shard.scrapes(state),
+        nodes: nodes.iter().map(|node| node.name.clone()).collect(),
+        ..ShardLine::default()
+    };
+    let mut silent = Vec::new();
+    for node in nodes {
+        match ask(deps, node.id, shard, "/api/v1/status/tsdb?limit=10").await {
+            Ok(said) => {
+                line.series = said["headStats"]["numSeries"].as_f64();
+                line.metrics = metrics(&said);
+                let rate = samples(node, shard);
+                let (owned, counted, rated) = tokio::join!(
+                    query(deps, node.id, shard, OWNERS),
+                    query(deps, node.id, shard, TARGETS),
+                    query(deps, node.id, shard, &rate),
+                );
+                line.owners = owners(&owned);
+                (line.targets, line.samples) = (first(&counted), first(&rated));
+                return line;
+            }
+            Err(why) => silent.push(why),
+        }
+    }
+    line.error = match silent.is_empty() {
+        true => "no node runs it".to_owned(),
+        false => silent.join("; "),
+    };
+    line
+}
+
+/// How fast it records, as it has scraped itself.
+fn samples(node: &Member, shard: Shard) -> String {
+    let number = if shard == Shard::FIRST { String::new() } else { shard.number().to_string() };
+    let name = Value::from(node.name.as_str());
+    format!(
+        "sum(rate(prometheus_tsdb_head_samples_appended_total{{job=\"watchkeep\",\
+         component=\"prometheus\",node={name},shard=\"{number}\"}}[5m]))"
+    )
+}
+
+async fn query(deps: &Deps, node: NodeId, shard: Shard, text: &str) -> Value {
+    let path = format!("/api/v1/query?{}", form(&[("query", text)]));
+    ask(deps, node, shard, &path).await.unwrap_or_default()
+}
+
+/// `data` of a good answer.
+async fn ask(deps: &Deps, node: NodeId, shard: Shard, path: &str) -> Result<Value, String> {
+    let answer = program::ask(deps, node, shard.prometheus(), path).await?;
+    let mut answer: Value = serde_json::from_slice(&answer).map_err(|error| error.to_string())?;
+    Ok(answer.get_mut("data").map(Value::take).unwrap_or_default())
+}
+
+fn value(item: &Value) -> Option<f64> {
+    item["value"][1].as_str()?.parse().ok()
+}
+
+fn first(data: &Value) -> Option<f64> {
+    value(&data["result"][0])
+}
+
+fn owners(data: &Value) -> Vec<ShardOwner> {
+    let text =
+        |item: &Value, name: &str| item["metric"][name].as_str().unwrap_or_default().to_owned();
+    let owner = |item: &Value| {
+        let (project, job) = (text(item, "project"), text(item, "job"));
+        Some(ShardOwner { project, job, samples: value(item)? })
+    };
+    let items = data["result"].as_array().into_iter().flatten();
+    let mut owners: Vec<ShardOwner> = items.filter_map(owner).collect();
+    owners.sort_by(|a, b| b.samples.total_cmp(&a.samples));
+    owners
+}
+
+fn metrics(data: &Value) -> Vec<ShardMetric> {
+    let metric = |item: &Value| {
+        Some(ShardMetric {
+            name: item["name"].as_str()?.to_owned(),
+            series: item["value"].as_f64()?,
+        })
+    };
+    let items = data["seriesCountByMetricName"].as_array().into_iter().flatten();
+    items.filter_map(metric).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn those_with_most_come_first() {
+        let data = json!({"result": [
+            {"metric": {"job": "node"}, "value": [1, "20"]},
+            {"metric": {"job": "web", "project": "shop"}, "value": [1, "300"]},
+        ]});
+        let said = owners(&data);
+        assert_eq!((said[0].project.as_str(), said[0].samples), ("shop", 300.0));
+        assert_eq!((said[1].project.as_str(), said[1].job.as_str()), ("", "node"));
+        let data = json!({"seriesCountByMetricName": [{"name": "up", "value": 7}]});
+        assert_eq!(metrics(&data), [ShardMetric { name: "up".into(), series: 7.0 }]);
+    }
+}

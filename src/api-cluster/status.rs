@@ -1,0 +1,217 @@
+//! `/api/v1/status`: the cluster as this node sees it.
+
+mod faults;
+mod lines;
+mod reach;
+
+pub(super) use faults::divergence;
+
+use serde::{Deserialize, Serialize};
+use watchkeep_access::Policy;
+use watchkeep_model::{
+    cluster::{DeclaredState, Member},
+    spec::RoleName,
+};
+use watchkeep_scope::Owner;
+use watchkeep_store::RaftStatus;
+use watchkeep_web::{deps::Deps, extract::Opened, router::GuardedRouter, routes};
+
+/// A quorum not heard of for so long is none.
+const QUORUM_AGE_MS: u64 = 5_000;
+/// A node not heard of for so long is silent.
+const SILENT_AGE_MS: u64 = 10_000;
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add(Policy::Within(RoleName::Viewer), routes!(status))
+}
+
+/// The cluster at a glance. Ids are strings: they do not fit into a JavaScript number.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct Status {
+    /// The whole.
+    pub cluster: ClusterLine,
+    /// Its members, by name.
+    pub nodes: Vec<NodeLine>,
+    /// All supervised programs.
+    pub components: Vec<ComponentLine>,
+    /// What somebody should look at.
+    pub faults: Vec<FaultLine>,
+    /// Which configuration is live where.
+    pub configs: Vec<ConfigLine>,
+}
+
+/// The Raft group.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ClusterLine {
+    /// Minted at formation.
+    pub id: String,
+    /// The `cluster` label of all series.
+    pub name: String,
+    /// Raft term.
+    pub term: u64,
+    /// Id of the leader, while one is known.
+    pub leader: Option<String>,
+    /// Whether writes are possible.
+    pub quorum: bool,
+    /// Log index applied on the answering node.
+    pub index: u64,
+    /// Milliseconds since a quorum was last heard of.
+    pub age_ms: u64,
+    /// Number and hash of the newest audit record on the answering node, as `NUMBER:HASH`: written
+    /// down elsewhere it proves later that nothing before it was changed.
+    #[serde(default)]
+    pub audit_head: String,
+}
+
+/// One member.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct NodeLine {
+    /// Its id.
+    pub id: String,
+    /// For people.
+    pub name: String,
+    /// Address under which the others reach it.
+    pub address: String,
+    /// `leader`, `voter` or `learner`.
+    pub role: String,
+    /// Version of its binary; empty while never heard of.
+    pub version: String,
+    /// `ready`, `degraded` (it has faults), `silent` (not heard of), `gone` (left out of placement).
+    pub state: String,
+    /// RFC 3339; none while never heard of.
+    pub last_seen: Option<String>,
+    /// Log index that `state_hash` is of.
+    pub index: Option<u64>,
+    /// Hash of its replicated state: the same on all nodes at the same index.
+    pub state_hash: Option<String>,
+}
+
+/// One supervised program.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ComponentLine {
+    /// Id of its node.
+    pub node: String,
+    /// `prometheus`, `alertmanager`, …
+    pub name: String,
+    /// Its version. Where the wanted one does not stay up, it is that one, as is `state`.
+    pub version: String,
+    /// Version that runs in its place then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub running: Option<String>,
+    /// `starting`, `ready`, `unhealthy`, `back_off`, `stopping` or `stopped`.
+    pub state: String,
+    /// Process id while there is one.
+    pub pid: Option<u32>,
+    /// Starts after the first one.
+    pub restarts: u64,
+    /// When `state` last changed.
+    pub since: String,
+    /// What went wrong last.
+    pub error: Option<String>,
+}
+
+/// Something an operator should look at.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct FaultLine {
+    /// Stable code; its page is `/help/CODE`.
+    pub code: String,
+    /// What it is about.
+    pub object: String,
+    /// What is wrong and what to do.
+    pub message: String,
+    /// Since when.
+    pub since: String,
+}
+
+/// One component's files on one node.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct ConfigLine {
+    /// Id of the node.
+    pub node: String,
+    /// The component.
+    pub component: String,
+    /// Index that was rendered.
+    pub rendered_index: u64,
+    /// Index whose files are verified to be live.
+    pub live_index: u64,
+    /// SHA-256 over the live files.
+    pub live_hash: String,
+    /// Why the newest are not live, while they are not.
+    pub refused: Option<String>,
+}
+
+/// The cluster: nodes, components, faults.
+#[utoipa::path(get, path = "/api/v1/status", tag = "cluster",
+    responses((status = 200, description = "As this node sees it", body = Status)))]
+async fn status(Opened(deps): Opened) -> axum::Json<Status> {
+    let whole = of(&deps);
+    axum::Json(if deps.seen.is_all() { whole } else { whole.confined(&deps.state()) })
+}
+
+impl Status {
+    /// As it is shown to people with a scope: whether everything works, but no words of programs,
+    /// which may be about the objects of others, and no addresses.
+    fn confined(self, visible: &DeclaredState) -> Self {
+        let named = |fault: &FaultLine| {
+            let (kind, name) = fault.object.split_once('/')?;
+            visible.get(kind.parse().ok()?, name)
+        };
+        let nodes = self.nodes.into_iter().map(|node| NodeLine { address: String::new(), ..node });
+        let components = self.components.into_iter();
+        let components = components.map(|it| ComponentLine { pid: None, error: None, ..it });
+        let faults = self.faults.into_iter().filter_map(|fault| {
+            let object = named(&fault)?;
+            // Of what many share, the words may be about the others.
+            let is_shared = Owner::of(object.kind, object.name.as_str(), &object.spec, visible)
+                == Owner::Shared;
+            let message = match is_shared {
+                true => format!("{} has a fault; operators can see the details", fault.object),
+                false => fault.message,
+            };
+            Some(FaultLine { message, ..fault })
+        });
+        Self {
+            nodes: nodes.collect(),
+            components: components.collect(),
+            faults: faults.collect(),
+            configs: Vec::new(),
+            ..self
+        }
+    }
+}
+
+/// The status document.
+#[must_use]
+pub fn of(deps: &Deps) -> Status {
+    let state = deps.state();
+    let raft = deps.store.raft().borrow().clone();
+    let seen = deps.cluster.nodes();
+    let line = |member: &Member| {
+        lines::node(member, &raft, seen.iter().find(|node| node.status.id == member.id))
+    };
+    let mut nodes: Vec<NodeLine> = state.members.values().map(line).collect();
+    nodes.sort_by(|a, b| a.name.cmp(&b.name));
+    let faults = faults::of(deps, &state, &seen, &mut nodes);
+    Status {
+        cluster: ClusterLine {
+            id: state.meta.cluster_id.clone(),
+            name: state.meta.name.clone(),
+            term: raft.term,
+            leader: raft.leader.map(|leader| leader.to_string()),
+            quorum: has_quorum(&raft),
+            index: raft.applied,
+            age_ms: raft.quorum_age_ms.unwrap_or(0),
+            audit_head: deps.audit_head(),
+        },
+        nodes,
+        components: seen.iter().flat_map(lines::components).collect(),
+        faults,
+        configs: seen.iter().flat_map(lines::configs).collect(),
+    }
+}
+
+/// Whether a quorum is there as far as this node can tell.
+#[must_use]
+pub fn has_quorum(raft: &RaftStatus) -> bool {
+    raft.leader.is_some() && raft.quorum_age_ms.is_some_and(|age| age < QUORUM_AGE_MS)
+}

@@ -1,0 +1,99 @@
+//! What somebody should look at, wherever it is known from.
+
+use super::{FaultLine, NodeLine, reach};
+use crate::regions;
+use watchkeep_admission::kept_fault;
+use watchkeep_model::{
+    Kind, Resource,
+    cluster::DeclaredState,
+    observed::{Fault, StateHash},
+};
+use watchkeep_notify::{failing_template, on_call, way::Way};
+use watchkeep_web::deps::{Deps, SeenNode, now};
+
+/// All of it. Corrects the state of `nodes` where it is this one that does not hear of them.
+pub(super) fn of(
+    deps: &Deps,
+    state: &DeclaredState,
+    seen: &[SeenNode],
+    nodes: &mut [NodeLine],
+) -> Vec<FaultLine> {
+    let mut faults: Vec<FaultLine> =
+        seen.iter().flat_map(|node| node.status.faults.iter().map(line)).collect();
+    faults.extend(reach::faults(state.members.get(&deps.node), seen, nodes));
+    faults.extend(divergence_faults(seen));
+    faults.extend(kept_faults(deps));
+    faults.extend(regions::faults(deps));
+    let templates = failing_template::faults(&deps.store, state).unwrap_or_default();
+    faults.extend(templates.iter().map(line));
+    faults.extend(state.of(Kind::Rotation).filter_map(|rotation| on_call_fault(state, rotation)));
+    faults
+}
+
+fn line(fault: &Fault) -> FaultLine {
+    FaultLine {
+        code: fault.code.clone(),
+        object: fault.object.clone(),
+        message: fault.message.clone(),
+        since: fault.since.to_string(),
+    }
+}
+
+/// Nodes that applied the same log to another end: one of them is damaged, or there is a bug.
+fn divergence_faults(seen: &[SeenNode]) -> Vec<FaultLine> {
+    let mut faults = Vec::new();
+    for (place, one) in seen.iter().enumerate() {
+        for other in &seen[place + 1..] {
+            faults.extend(divergence(one, other).map(|message| FaultLine {
+                code: "WK-3025".into(),
+                object: format!("node/{}", one.status.id),
+                message,
+                since: one.status.at.to_string(),
+            }));
+        }
+    }
+    faults
+}
+
+/// What is to be said of a node whose state is not that of another.
+pub(crate) fn divergence(one: &SeenNode, other: &SeenNode) -> Option<String> {
+    let index = StateHash::differ(&one.status.state_hashes, &other.status.state_hashes)?;
+    Some(format!(
+        "its replicated state is not that of node {} at index {index}, although both have the same \
+         log; do not rely on either until they have been compared",
+        other.status.id
+    ))
+}
+
+/// Whoever is on call cannot be reached.
+fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine> {
+    let (name, at) = (rotation.name.as_str(), now());
+    let contact = on_call::unreachable(state, name, at)?;
+    let way = on_call::way(state, name, at);
+    let instead = match way.as_ref().and_then(Way::on_call) {
+        Some(other) => format!("{other} is notified instead"),
+        None => "nobody is notified".to_owned(),
+    };
+    let read = on_call::read(state, name)?;
+    let since = read.days(read.date(at), 1).next().map_or(at, |day| day.from);
+    Some(FaultLine {
+        code: "WK-5004".into(),
+        object: format!("rotation/{name}"),
+        message: format!(
+            "{contact} is on call and has no channel that works, so {instead}: name one in \
+             contact/{contact}"
+        ),
+        since: since.to_string(),
+    })
+}
+
+/// What stays until somebody acts on it.
+fn kept_faults(deps: &Deps) -> impl Iterator<Item = FaultLine> {
+    let kept = kept_fault::all(&deps.store).map(|(standing, _)| standing);
+    kept.unwrap_or_default().into_iter().map(|fault| FaultLine {
+        code: fault.code,
+        object: fault.object,
+        message: fault.message,
+        since: fault.since.to_string(),
+    })
+}

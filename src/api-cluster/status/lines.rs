@@ -1,0 +1,91 @@
+//! Members, programs and their files as the status document has them.
+
+use super::{ComponentLine, ConfigLine, NodeLine, SILENT_AGE_MS};
+use crate::members::role;
+use watchkeep_model::{
+    UnixMs,
+    cluster::Member,
+    observed::{ComponentStatus, ProcessState},
+};
+use watchkeep_store::RaftStatus;
+use watchkeep_web::deps::{SeenNode, now};
+
+pub(super) fn node(member: &Member, raft: &RaftStatus, seen: Option<&SeenNode>) -> NodeLine {
+    let role = role(member.id, raft);
+    let unwell = |seen: &SeenNode| {
+        let ready = |c: &ComponentStatus| c.state == ProcessState::Ready;
+        !seen.status.faults.is_empty() || !seen.status.components.iter().all(ready)
+    };
+    let state = match seen {
+        _ if member.gone => "gone",
+        None => "silent",
+        Some(seen) if seen.age_ms >= SILENT_AGE_MS => "silent",
+        Some(seen) if unwell(seen) => "degraded",
+        Some(_) => "ready",
+    };
+    let hash = seen.and_then(|seen| seen.status.state_hashes.last());
+    NodeLine {
+        id: member.id.to_string(),
+        name: member.name.clone(),
+        address: member.address.to_string(),
+        role: role.into(),
+        version: seen.map(|seen| seen.status.version.clone()).unwrap_or_default(),
+        state: state.into(),
+        last_seen: seen.map(|seen| UnixMs(now().0.saturating_sub(seen.age_ms)).to_string()),
+        index: hash.map(|hash| hash.index),
+        state_hash: hash.map(|hash| hash.hash.clone()),
+    }
+}
+
+pub(super) fn components(node: &SeenNode) -> impl Iterator<Item = ComponentLine> {
+    node.status.components.iter().map(move |component| component_line(component, node))
+}
+
+/// What is shown is the state of the wanted version: that the one before runs on is no reason to
+/// call a new one ready that ends at once.
+fn component_line(component: &ComponentStatus, node: &SeenNode) -> ComponentLine {
+    let line = ComponentLine {
+        node: component.node.to_string(),
+        name: component.name.clone(),
+        version: component.version.clone(),
+        running: None,
+        state: state_text(component.state).into(),
+        pid: component.pid,
+        restarts: component.restarts,
+        since: component.since.to_string(),
+        error: component.error.clone(),
+    };
+    let config = node.status.configs.iter().find(|config| config.component == component.name);
+    let Some(failed) = config.and_then(|config| config.failed_build.as_ref()) else { return line };
+    ComponentLine {
+        version: failed.version.clone(),
+        running: Some(component.version.clone()),
+        state: state_text(ProcessState::BackOff).into(),
+        since: failed.since.to_string(),
+        error: Some(format!("{} is running instead: {}", component.version, failed.reason)),
+        ..line
+    }
+}
+
+const fn state_text(state: ProcessState) -> &'static str {
+    match state {
+        ProcessState::Starting => "starting",
+        ProcessState::Ready => "ready",
+        ProcessState::Unhealthy => "unhealthy",
+        ProcessState::BackOff => "back_off",
+        ProcessState::Stopping => "stopping",
+        ProcessState::Stopped => "stopped",
+    }
+}
+
+pub(super) fn configs(node: &SeenNode) -> impl Iterator<Item = ConfigLine> {
+    let id = node.status.id;
+    node.status.configs.iter().map(move |config| ConfigLine {
+        node: id.to_string(),
+        component: config.component.clone(),
+        rendered_index: config.rendered_index,
+        live_index: config.live_index,
+        live_hash: config.live_hash.clone(),
+        refused: config.refused.clone(),
+    })
+}

@@ -1,0 +1,171 @@
+//! Nodes that do not hear of each other: who is down, and who is only not reached.
+
+use super::{FaultLine, NodeLine, SILENT_AGE_MS};
+use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::cluster::Member;
+use watchkeep_web::deps::{SeenNode, now};
+
+/// What `me`, the node that is asked, has to say of it.
+pub(super) fn faults(
+    me: Option<&Member>,
+    seen: &[SeenNode],
+    nodes: &mut [NodeLine],
+) -> Vec<FaultLine> {
+    let (known, own) = me.and_then(|me| unheard(me, seen, nodes)).unzip();
+    let silent = silent_faults(nodes, &known.unwrap_or_default());
+    let mut faults: Vec<FaultLine> = own.into_iter().chain(silent).collect();
+    faults.extend(unreached_faults(seen, nodes));
+    faults
+}
+
+/// A node that says nothing cannot report its own fault; `known` are silent for a known reason.
+fn silent_faults(nodes: &[NodeLine], known: &BTreeSet<String>) -> Vec<FaultLine> {
+    let silent = nodes.iter().filter(|node| node.state == "silent" && !known.contains(&node.id));
+    let fault = |node: &NodeLine| FaultLine {
+        code: "WK-3001".into(),
+        object: format!("node/{}", node.name),
+        message: "is not responding; check the machine, its Watchkeep process and port 8421".into(),
+        since: node.last_seen.clone().unwrap_or_else(|| now().to_string()),
+    };
+    silent.map(fault).collect()
+}
+
+/// Whether it is this node itself that nobody reaches: it hears of no other, although its own
+/// connections come through to some of them. Gives those, and the fault.
+fn unheard(
+    me: &Member,
+    seen: &[SeenNode],
+    nodes: &mut [NodeLine],
+) -> Option<(BTreeSet<String>, FaultLine)> {
+    let own = &seen.iter().find(|node| node.status.id == me.id)?.status;
+    let id = me.id.to_string();
+    let others = || nodes.iter().filter(|node| node.id != id && node.state != "gone");
+    if others().any(|node| node.state != "silent") {
+        return None;
+    }
+    let up_ms = own.at.0.saturating_sub(own.started.0);
+    let is_reached = |node: &&NodeLine| {
+        let heard = seen.iter().find(|it| it.status.id.to_string() == node.id);
+        // Only after a while is it known that no connection comes to one that is down.
+        heard.map_or(up_ms, |it| it.age_ms) >= 2 * SILENT_AGE_MS
+            && own.unreached.iter().all(|it| it.node.to_string() != node.id)
+    };
+    let reached: BTreeSet<String> =
+        others().filter(is_reached).map(|node| node.id.clone()).collect();
+    if reached.is_empty() {
+        return None;
+    }
+    let last_heard = others().filter_map(|node| node.last_seen.clone()).max();
+    let fault = FaultLine {
+        code: "WK-3002".into(),
+        object: format!("node/{}", me.name),
+        // Not where: what this node knows of its own address may be as old.
+        message: "does not hear from any other node, although it can connect to them: they cannot \
+                  reach it. Open port 8421 on this machine, or start it with --advertise and an \
+                  address that the others can reach"
+            .into(),
+        since: last_heard.unwrap_or_else(|| own.started.to_string()),
+    };
+    nodes.iter_mut().filter(|node| node.id == id).for_each(|node| node.state = "degraded".into());
+    Some((reached, fault))
+}
+
+/// Nodes that are alive and say so, but to whom others get no connection: no change and no alert
+/// reaches them.
+fn unreached_faults(seen: &[SeenNode], nodes: &mut [NodeLine]) -> Vec<FaultLine> {
+    let names: BTreeMap<String, String> =
+        nodes.iter().map(|node| (node.id.clone(), node.name.clone())).collect();
+    let fresh = seen.iter().filter(|node| node.age_ms < SILENT_AGE_MS);
+    let said: Vec<_> =
+        fresh.flat_map(|by| by.status.unreached.iter().map(|it| (by.status.id, it))).collect();
+    let mut faults = Vec::new();
+    for node in nodes.iter_mut().filter(|node| matches!(&*node.state, "ready" | "degraded")) {
+        let about: Vec<_> = said.iter().filter(|(_, it)| it.node.to_string() == node.id).collect();
+        let Some((_, first)) = about.iter().min_by_key(|(_, it)| it.since) else { continue };
+        node.state = "degraded".into();
+        let by = about.iter().map(|(by, _)| by.to_string());
+        let by: Vec<String> = by.map(|id| names.get(&id).cloned().unwrap_or(id)).collect();
+        faults.push(FaultLine {
+            code: "WK-3002".into(),
+            object: format!("node/{}", node.name),
+            message: format!(
+                "{} cannot reach it at {}: {}. Open that port there, or start it with --advertise \
+                 and an address that the others can reach",
+                by.join(" and "),
+                first.address,
+                first.reason
+            ),
+            since: first.since.to_string(),
+        });
+    }
+    faults
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use watchkeep_model::{
+        NodeId, UnixMs,
+        fixture::member,
+        observed::{NodeStatus, Unreached},
+    };
+
+    /// Of three nodes the second is asked: how long ago it heard of the others, and to whom it gets no
+    /// connection itself.
+    fn second_says(heard: [u64; 2], unreached: &[u64]) -> Vec<String> {
+        let status = |id: u64| NodeStatus {
+            id: NodeId(id),
+            version: "1".into(),
+            level: 1,
+            pid: 1,
+            started: UnixMs(0),
+            at: UnixMs(600_000),
+            applied_index: 1,
+            state_hashes: Vec::new(),
+            components: Vec::new(),
+            configs: Vec::new(),
+            faults: Vec::new(),
+            unreached: Vec::new(),
+        };
+        let to = |id: &u64| Unreached {
+            node: NodeId(*id),
+            address: "10.0.0.9:8421".into(),
+            since: UnixMs(0),
+            reason: "refused".into(),
+        };
+        let own = NodeStatus { unreached: unreached.iter().map(to).collect(), ..status(2) };
+        let seen = [(status(1), heard[0]), (own, 0), (status(3), heard[1])];
+        let seen = seen.map(|(status, age_ms)| SeenNode { status, age_ms });
+        let line = |it: &SeenNode| NodeLine {
+            id: it.status.id.to_string(),
+            name: format!("vm{}", it.status.id),
+            address: String::new(),
+            role: "voter".into(),
+            version: String::new(),
+            state: if it.age_ms >= SILENT_AGE_MS { "silent" } else { "ready" }.into(),
+            last_seen: None,
+            index: None,
+            state_hash: None,
+        };
+        let mut nodes: Vec<NodeLine> = seen.iter().map(line).collect();
+        let me = member(2, "vm2", [10, 0, 0, 2].into());
+        let faults = faults(Some(&me), &seen, &mut nodes);
+        faults.iter().map(|it| format!("{} {}", it.code, it.object)).collect()
+    }
+
+    #[test]
+    fn who_hears_nobody_and_reaches_them_is_not_reached_itself() {
+        let long = 3 * SILENT_AGE_MS;
+        assert_eq!(second_says([0, 0], &[]), [""; 0]);
+        assert_eq!(second_says([long, long], &[]), ["WK-3002 node/vm2"]);
+        // One of the others is down besides.
+        assert_eq!(second_says([long, long], &[3]), ["WK-3002 node/vm2", "WK-3001 node/vm3"]);
+        // Its own cable is out, or both are down.
+        let both = ["WK-3001 node/vm1", "WK-3001 node/vm3"];
+        assert_eq!(second_says([long, long], &[1, 3]), both);
+        // They may have gone down just now.
+        assert_eq!(second_says([SILENT_AGE_MS, long], &[3]), both);
+        // One that hangs takes connections, too.
+        assert_eq!(second_says([long, 0], &[]), ["WK-3001 node/vm1"]);
+    }
+}

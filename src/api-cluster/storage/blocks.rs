@@ -1,0 +1,279 @@
+//! Where blocks in long-term storage leave time out or tell it twice, out of what a Store knows of them. Pure.
+//!
+//! Gaps raise no alert: one stays for as long as the series around it, so its alert would never end. What makes them
+//! does: failing uploads, and missing replicas. Overlaps halt Compact, which has an alert.
+
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::{UnixMs, shard::PROMETHEUS};
+
+/// What a Store answers there with the blocks that it reads: without those that were merged into others.
+pub(super) const PATH: &str = "/api/v1/blocks?view=loaded";
+
+/// The label that tells the blocks of one shard from those of another.
+const SHARD: &str = "watchkeep_shard";
+/// The label that says who has uploaded it: `CLUSTER/NODE`.
+const ORIGIN: &str = "watchkeep_origin";
+/// A block begins with its first sample, which may come a little after the end of the one before.
+const SHORTEST_GAP_MS: i64 = 10 * 60 * 1000;
+/// So many of each are told.
+const MOST: usize = 20;
+
+/// Gaps and overlaps of the blocks in long-term storage.
+#[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct StorageBlocks {
+    /// Times of which there is nothing, from no replica, though there is something before and after. The
+    /// latest 20, the last one first.
+    gaps: Vec<StorageSpan>,
+    /// How many there are in all.
+    gaps_total: usize,
+    /// Times that one Prometheus has in two blocks: Compact halts at them. The latest 20, the last one first.
+    overlaps: Vec<StorageSpan>,
+    /// How many there are in all.
+    overlaps_total: usize,
+    /// Blocks that another Watchkeep cluster has uploaded, such as that of which this one was restored. Graphs
+    /// here show them, too.
+    foreign: usize,
+}
+
+/// A time in long-term storage.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, utoipa::ToSchema)]
+pub(crate) struct StorageSpan {
+    /// Its beginning, RFC 3339.
+    from: String,
+    /// Its end, RFC 3339.
+    to: String,
+    /// `prometheus`, or that of another shard; none = all of them.
+    program: Option<&'static str>,
+    /// The blocks that overlap.
+    blocks: Vec<String>,
+}
+
+#[derive(Deserialize)]
+struct Answer {
+    data: Listed,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Listed {
+    blocks: Option<Vec<Block>>,
+    refreshed_at: String,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Block {
+    ulid: String,
+    min_time: i64,
+    /// The first moment after it.
+    max_time: i64,
+    thanos: Origin,
+}
+
+#[derive(Deserialize)]
+struct Origin {
+    /// None of a block that no Thanos has uploaded.
+    labels: Option<BTreeMap<String, String>>,
+    #[serde(default)]
+    downsample: Downsample,
+}
+
+#[derive(Default, Deserialize)]
+struct Downsample {
+    #[serde(default)]
+    resolution: i64,
+}
+
+impl Block {
+    fn shard(&self) -> Option<&str> {
+        self.label(SHARD)
+    }
+
+    fn label(&self, name: &str) -> Option<&str> {
+        self.thanos.labels.as_ref()?.get(name).map(String::as_str)
+    }
+
+    fn is_of(&self, cluster: &str) -> bool {
+        let origin = self.label(ORIGIN).and_then(|origin| origin.split('/').next());
+        origin.is_none_or(|origin| origin == cluster)
+    }
+}
+
+impl StorageBlocks {
+    /// From the answer of a Store of `cluster`; `None` = it does not know yet, or it is no such answer.
+    pub(super) fn read(answer: &[u8], cluster: &str) -> Option<Self> {
+        let Listed { blocks, refreshed_at } = serde_json::from_slice::<Answer>(answer).ok()?.data;
+        // As Go writes a time that there was not.
+        let mut blocks = blocks.filter(|_| !refreshed_at.starts_with("0001-"))?;
+        blocks.sort_by_key(|block| (block.min_time, block.max_time));
+        let (gaps, gaps_total) = latest(gaps(&blocks));
+        let (overlaps, overlaps_total) = latest(overlaps(&blocks));
+        let foreign = blocks.iter().filter(|block| !block.is_of(cluster)).count();
+        Some(Self { gaps, gaps_total, overlaps, overlaps_total, foreign })
+    }
+}
+
+/// The last ones, and how many there are.
+fn latest(mut spans: Vec<StorageSpan>) -> (Vec<StorageSpan>, usize) {
+    let total = spans.len();
+    spans.sort_by(|a, b| b.cmp(a));
+    spans.truncate(MOST);
+    (spans, total)
+}
+
+fn span((from, to): (i64, i64), shard: Option<&str>, blocks: Vec<String>) -> StorageSpan {
+    let time = |ms: i64| UnixMs(u64::try_from(ms).unwrap_or_default()).to_string();
+    let number = shard.and_then(|shard| shard.parse::<usize>().ok());
+    let program = number.and_then(|number| PROMETHEUS.get(number).copied());
+    StorageSpan { from: time(from), to: time(to), program, blocks }
+}
+
+/// Times that no replica has, in any resolution. `blocks` are in the order of their beginnings.
+fn gaps(blocks: &[Block]) -> Vec<StorageSpan> {
+    let of_all = holes(blocks.iter());
+    let mut gaps: Vec<_> = of_all.iter().map(|hole| span(*hole, None, Vec::new())).collect();
+    let shards: BTreeSet<&str> = blocks.iter().filter_map(Block::shard).collect();
+    for shard in shards {
+        let is_own = |block: &&Block| block.shard() == Some(shard);
+        // Before there were several, and where there is one again, its targets were with all others.
+        let is_there = |block: &&Block| is_own(block) || block.shard().is_none();
+        // Others may have been there before it, and after it was given up.
+        let first = blocks.iter().find(is_own).map_or(i64::MAX, |block| block.min_time);
+        let last = blocks.iter().rfind(is_own).map_or(i64::MIN, |block| block.min_time);
+        let own = holes(blocks.iter().filter(is_there)).into_iter();
+        let own = own.filter(|(from, to)| *from >= first && *to <= last);
+        let own = own.filter(|hole| !of_all.contains(hole));
+        gaps.extend(own.map(|hole| span(hole, Some(shard), Vec::new())));
+    }
+    gaps
+}
+
+fn holes<'a>(blocks: impl Iterator<Item = &'a Block>) -> Vec<(i64, i64)> {
+    let (mut holes, mut end) = (Vec::new(), None::<i64>);
+    for block in blocks {
+        if let Some(end) = end.filter(|end| block.min_time.saturating_sub(*end) >= SHORTEST_GAP_MS)
+        {
+            holes.push((end, block.min_time));
+        }
+        end = end.max(Some(block.max_time));
+    }
+    holes
+}
+
+/// Times that two blocks of the same labels and resolution have. `blocks` are in the order of their
+/// beginnings.
+fn overlaps(blocks: &[Block]) -> Vec<StorageSpan> {
+    let (mut overlaps, mut last) = (Vec::new(), BTreeMap::<_, &Block>::new());
+    for block in blocks {
+        let longest = last.entry((&block.thanos.labels, block.thanos.downsample.resolution));
+        let longest = longest.or_insert(block);
+        if longest.ulid != block.ulid && longest.max_time > block.min_time {
+            let both = (block.min_time, block.max_time.min(longest.max_time));
+            let names = vec![longest.ulid.clone(), block.ulid.clone()];
+            overlaps.push(span(both, block.shard(), names));
+        }
+        if block.max_time > longest.max_time {
+            *longest = block;
+        }
+    }
+    overlaps
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+
+    const HOUR: i64 = 3_600_000;
+
+    /// Name, first and last hour, replica and shard.
+    fn block(name: &str, hours: (i64, i64), replica: &str, shard: Option<&str>) -> Value {
+        let mut labels = json!({"watchkeep_replica": replica});
+        if let Some(shard) = shard {
+            labels[SHARD] = json!(shard);
+        }
+        json!({"ulid": name, "minTime": hours.0 * HOUR, "maxTime": hours.1 * HOUR, "version": 1,
+            "thanos": {"labels": labels, "downsample": {"resolution": 0}, "source": "sidecar"}})
+    }
+
+    fn read(blocks: &[Value]) -> StorageBlocks {
+        let data = json!({"label": "", "blocks": blocks, "err": null,
+            "refreshedAt": "2026-11-21T12:00:00.123456789Z"});
+        let answer = json!({"status": "success", "data": data}).to_string();
+        StorageBlocks::read(answer.as_bytes(), "ours").unwrap()
+    }
+
+    fn told(spans: &[StorageSpan]) -> Vec<(&str, &str, Option<&str>)> {
+        spans.iter().map(|it| (&it.from[11..16], &it.to[11..16], it.program)).collect()
+    }
+
+    #[test]
+    fn a_gap_is_what_neither_replica_has() {
+        let known = read(&[
+            block("1", (0, 2), "a", None),
+            block("2", (8, 10), "a", None),
+            block("3", (0, 4), "b", None),
+            block("4", (6, 10), "b", None),
+        ]);
+        assert_eq!(told(&known.gaps), [("04:00", "06:00", None)]);
+        assert_eq!((known.gaps_total, known.overlaps_total), (1, 0));
+    }
+
+    #[test]
+    fn a_shard_has_gaps_of_its_own_and_none_before_it_began() {
+        let known = read(&[
+            block("1", (0, 4), "a", None),
+            block("2", (4, 12), "a", Some("0")),
+            block("3", (4, 6), "a", Some("1")),
+            block("4", (8, 12), "a", Some("1")),
+            block("5", (10, 12), "a", Some("2")),
+            block("6", (14, 16), "a", None),
+            block("7", (12, 14), "a", Some("0")),
+        ]);
+        assert_eq!(told(&known.gaps), [("06:00", "08:00", Some("prometheus_1"))]);
+    }
+
+    #[test]
+    fn an_overlap_names_both_blocks_of_one_prometheus() {
+        let mut coarse = block("5", (0, 8), "a", None);
+        coarse["thanos"]["downsample"]["resolution"] = json!(300_000);
+        let known = read(&[
+            block("1", (0, 8), "a", None),
+            block("2", (2, 4), "a", None),
+            block("3", (6, 10), "a", None),
+            block("4", (0, 10), "b", None),
+            coarse,
+        ]);
+        assert_eq!(told(&known.overlaps), [("06:00", "08:00", None), ("02:00", "04:00", None)]);
+        assert_eq!(known.overlaps[0].blocks, ["1", "3"]);
+        assert_eq!(known.gaps, []);
+    }
+
+    #[test]
+    fn blocks_of_another_cluster_are_counted() {
+        let by = |name: &str, origin: &str| {
+            let mut block = block(name, (0, 2), "a", None);
+            block["thanos"]["labels"][ORIGIN] = json!(origin);
+            block
+        };
+        let known = read(&[by("1", "ours/1"), by("2", "theirs/1"), by("3", "ours2/1")]);
+        assert_eq!((known.foreign, known.overlaps_total), (2, 0));
+    }
+
+    #[test]
+    fn the_latest_are_told_and_all_are_counted() {
+        let blocks: Vec<_> = (0..30).map(|n| block("1", (n * 4, n * 4 + 2), "a", None)).collect();
+        let known = read(&blocks);
+        assert_eq!((known.gaps.len(), known.gaps_total), (MOST, 29));
+        assert!(known.gaps[0].from > known.gaps[1].from);
+    }
+
+    #[test]
+    fn a_store_that_has_not_looked_yet_says_nothing() {
+        let data = json!({"blocks": [], "refreshedAt": "0001-01-01T00:00:00Z", "err": null});
+        let answer = json!({"status": "success", "data": data}).to_string();
+        assert_eq!(StorageBlocks::read(answer.as_bytes(), "ours"), None);
+        assert_eq!(StorageBlocks::read(b"404 page not found", "ours"), None);
+    }
+}

@@ -1,0 +1,157 @@
+//! `/api/v1/topology`: where this cluster is on the road from one machine to many, and how it goes on.
+
+use serde::Serialize;
+use serde_json::Value;
+use watchkeep_access::Policy;
+use watchkeep_health::topology::{Needs, Topology, road};
+use watchkeep_model::{Kind, cluster::DeclaredState, label::Labels, spec::RoleName};
+use watchkeep_render::{ALERTMANAGER, PROMETHEUS, entry, grafana, thanos};
+use watchkeep_web::{
+    deps::{Deps, SeenNode},
+    extract::Opened,
+    router::GuardedRouter,
+    routes,
+};
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add(Policy::Role(RoleName::Viewer), routes!(topology))
+}
+
+/// The topology of a cluster.
+#[derive(Serialize, utoipa::ToSchema)]
+pub(crate) struct TopologyState {
+    /// Where the cluster is: `single`, `alerting`, `ha`, `sharded`, `federated` or `distributed`.
+    #[schema(value_type = String)]
+    here: Topology,
+    /// All stages, in order.
+    stages: Vec<TopologyStage>,
+    /// What goes from program to program now.
+    flows: Vec<TopologyFlow>,
+}
+
+/// A stage of the road.
+#[derive(Serialize, utoipa::ToSchema)]
+pub(crate) struct TopologyStage {
+    /// Which, as in `here`.
+    #[schema(value_type = String)]
+    topology: Topology,
+    /// What it brings, in a sentence.
+    brings: &'static str,
+    /// What it costs, in a sentence.
+    costs: &'static str,
+    /// What is missing for it: `receiver`, `nodes`, `thanos`, `region`, `place` or `fewer_nodes`.
+    #[schema(value_type = Vec<String>)]
+    needs: Vec<Needs>,
+    /// The object that leads there, for `POST /api/v1/apply`; none = something else is missing first, no
+    /// setting does, or it is so.
+    change: Option<TopologyChange>,
+}
+
+/// The settings of the cluster as they would be.
+#[derive(Serialize, utoipa::ToSchema)]
+pub(crate) struct TopologyChange {
+    /// `settings`
+    #[schema(value_type = String)]
+    kind: Kind,
+    /// `default`
+    name: &'static str,
+    /// As they are.
+    labels: Labels,
+    /// Their revision now: refused when somebody has changed them since.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    if_match: Option<String>,
+    /// What they say.
+    #[schema(value_type = Object)]
+    spec: Value,
+}
+
+/// Something that goes from one kind of program to another.
+#[derive(Debug, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct TopologyFlow {
+    /// `scrape`, `alerts`, `queries` or `blocks`.
+    what: &'static str,
+    /// A program as in the status, or `targets`.
+    from: &'static str,
+    /// A program as in the status, or `people`, `portal`, `storage`.
+    to: &'static str,
+}
+
+/// Where this cluster is on the road from one machine to many, what each stage brings, costs and needs,
+/// and the settings that lead there or back.
+#[utoipa::path(get, path = "/api/v1/topology", tag = "cluster",
+    responses((status = 200, description = "As it is now", body = TopologyState)))]
+async fn topology(Opened(deps): Opened) -> axum::Json<TopologyState> {
+    axum::Json(look(&deps))
+}
+
+fn look(deps: &Deps) -> TopologyState {
+    let (state, nodes) = (deps.whole(), deps.cluster.nodes());
+    let settings = state.get(Kind::Settings, "default");
+    let stages = road(&state, runs(&nodes, thanos::QUERY)).into_iter().map(|stage| {
+        let change = |spec| TopologyChange {
+            kind: Kind::Settings,
+            name: "default",
+            labels: settings.map(|it| it.labels.clone()).unwrap_or_default(),
+            if_match: settings.map(|it| it.revision.to_string()),
+            spec,
+        };
+        TopologyStage {
+            topology: stage.topology,
+            brings: stage.topology.brings(),
+            costs: stage.topology.costs(),
+            needs: stage.needs,
+            change: stage.settings.map(change),
+        }
+    });
+    let (here, stages) = (Topology::of(&state), stages.collect());
+    TopologyState { here, stages, flows: flows(&state, |name| runs(&nodes, name)) }
+}
+
+fn runs(nodes: &[SeenNode], component: &str) -> bool {
+    nodes.iter().any(|node| node.status.components.iter().any(|it| it.name == component))
+}
+
+fn flows(state: &DeclaredState, runs: impl Fn(&str) -> bool) -> Vec<TopologyFlow> {
+    let (prometheus, alertmanager) = (PROMETHEUS.name(), ALERTMANAGER.name());
+    let entries = [thanos::QUERY, entry::NAME];
+    let entry = entries.into_iter().find(|name| runs(name)).unwrap_or(prometheus);
+    let has_storage = thanos::has_storage(state);
+    let all = [
+        (runs(prometheus), "scrape", "targets", prometheus),
+        (runs(prometheus) && runs(alertmanager), "alerts", prometheus, alertmanager),
+        (runs(alertmanager), "alerts", alertmanager, "people"),
+        (entry != prometheus, "queries", prometheus, entry),
+        (runs(entry), "queries", entry, "portal"),
+        (runs(entry) && runs(grafana::NAME), "queries", entry, grafana::NAME),
+        (has_storage && runs(prometheus), "blocks", prometheus, "storage"),
+        (has_storage && runs(thanos::STORE), "blocks", "storage", thanos::STORE),
+        (has_storage && runs(thanos::STORE), "queries", thanos::STORE, entry),
+    ];
+    let there = all.into_iter().filter(|(is_there, ..)| *is_there);
+    there.map(|(_, what, from, to)| TopologyFlow { what, from, to }).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use watchkeep_model::fixture::cluster;
+
+    #[test]
+    fn what_flows_is_between_programs_that_run() {
+        let state = cluster(3);
+        let said = |running: &[&str]| {
+            let flows = flows(&state, |name| running.contains(&name));
+            let line = |it: &TopologyFlow| format!("{} {} {}", it.what, it.from, it.to);
+            flows.iter().map(line).collect::<Vec<_>>()
+        };
+        assert_eq!(
+            said(&["prometheus"]),
+            ["scrape targets prometheus", "queries prometheus portal"]
+        );
+        let all = said(&["prometheus", "alertmanager", "thanos_query"]);
+        assert!(all.contains(&"queries prometheus thanos_query".to_owned()), "{all:?}");
+        assert!(all.contains(&"alerts alertmanager people".to_owned()), "{all:?}");
+        let sharded = said(&["prometheus", "prometheus_query"]);
+        assert!(sharded.contains(&"queries prometheus_query portal".to_owned()), "{sharded:?}");
+    }
+}

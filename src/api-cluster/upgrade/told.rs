@@ -1,0 +1,163 @@
+//! How an upgrade is shown.
+
+use serde::Serialize;
+use std::collections::BTreeMap;
+use watchkeep_model::NodeId;
+use watchkeep_upgrade::{
+    Build, Plan, Report, State, conductor,
+    decide::{Step, Wait, WaitsOn},
+    rows,
+};
+use watchkeep_web::{deps::Deps, error::Problem};
+
+/// The newest upgrade of the binary, and what the cluster can go back to.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+pub(crate) struct Upgrade {
+    /// The newest one; none = there was none yet, or it was forgotten.
+    plan: Option<UpgradePlan>,
+    /// What ran before, where all nodes can return to it.
+    back: Option<UpgradeBuild>,
+}
+
+/// A binary of Watchkeep.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+pub(crate) struct UpgradeBuild {
+    /// Its version.
+    version: String,
+    /// Sum of the file.
+    sha256: String,
+    /// Highest feature level that it can apply.
+    level: u32,
+}
+
+/// One upgrade of all nodes.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+pub(crate) struct UpgradePlan {
+    /// What is to run.
+    to: UpgradeBuild,
+    /// Id of the key that has signed it; none = it was taken by its sum alone.
+    signer: Option<String>,
+    /// Nothing is exchanged: the nodes only say whether they could.
+    rehearsal: bool,
+    /// Who wanted it; empty for people with a scope.
+    by: String,
+    /// Since when.
+    since: String,
+    /// `running`, `done` or `stopped`.
+    state: String,
+    /// What has stopped it; empty for people with a scope.
+    why: String,
+    /// What it waits for now.
+    waits: Option<UpgradeWait>,
+    /// All nodes, by name.
+    nodes: Vec<UpgradeNode>,
+}
+
+/// What an upgrade waits for.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+pub(crate) struct UpgradeWait {
+    /// Name of the node.
+    node: String,
+    /// What it has to do: `answer`, `quorum` (answer, since too few others would be left), `file` (fetch
+    /// and try the binary), `exchange` or `program` (have it ready, with its state).
+    on: String,
+    /// Which program.
+    program: Option<String>,
+}
+
+/// How far a node is.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+pub(crate) struct UpgradeNode {
+    /// Its id.
+    id: String,
+    /// Its name.
+    name: String,
+    /// `preparing`, `ready`, `exchanging`, `done`, `refused` (it cannot run the binary) or `returned` (it
+    /// has tried, and runs the one before).
+    state: String,
+    /// What is in the way; empty for people with a scope.
+    why: String,
+}
+
+/// The newest upgrade as whoever asks may see it.
+pub(super) fn answer(deps: &Deps) -> Result<axum::Json<Upgrade>, Problem> {
+    let Some(plan) = rows::plan(&deps.store)?.1 else {
+        return Ok(axum::Json(Upgrade { plan: None, back: None }));
+    };
+    let level = deps.state().meta.feature_level;
+    let is_way_back =
+        |back: &&Build| plan.end.is_some() && back.level >= level && back.sha256 != plan.to.sha256;
+    let back = plan.back.as_ref().filter(is_way_back).map(UpgradeBuild::from);
+    Ok(axum::Json(Upgrade { back, plan: Some(shown(deps, plan)?) }))
+}
+
+impl From<&Build> for UpgradeBuild {
+    fn from(build: &Build) -> Self {
+        let Build { version, sha256, level, .. } = build;
+        Self { version: version.clone(), sha256: sha256.clone(), level: *level }
+    }
+}
+
+fn shown(deps: &Deps, plan: Plan) -> Result<UpgradePlan, Problem> {
+    let (state, reports) = (deps.state(), rows::reports(&deps.store, &plan.id)?);
+    let name = |node: NodeId| {
+        let member = state.members.get(&node);
+        member.map_or_else(|| node.to_string(), |member| member.name.clone())
+    };
+    let step = match &plan.end {
+        Some(_) => None,
+        None => Some(conductor::next(&deps.store, &*deps.cluster, &plan)?),
+    };
+    let waits = match step {
+        Some(Step::Wait(Wait { node, on })) => Some(waits(name(node), on)),
+        _ => None,
+    };
+    // Names and words of the machines are for those who look after them.
+    let hush = |text: String| if deps.seen.is_all() { text } else { String::new() };
+    let nodes = state.members.keys().map(|node| UpgradeNode {
+        id: node.to_string(),
+        name: name(*node),
+        state: far(*node, &plan, &reports).to_owned(),
+        why: hush(reports.get(node).map(|report| report.why.clone()).unwrap_or_default()),
+    });
+    let mut nodes: Vec<UpgradeNode> = nodes.collect();
+    nodes.sort_by(|a, b| a.name.cmp(&b.name));
+    let (state, why) = match &plan.end {
+        None => ("running", String::new()),
+        Some(end) if end.done => ("done", String::new()),
+        Some(end) => ("stopped", end.why.clone()),
+    };
+    Ok(UpgradePlan {
+        to: UpgradeBuild::from(&plan.to),
+        signer: plan.signer,
+        rehearsal: plan.rehearsal,
+        by: hush(plan.by),
+        since: plan.at.to_string(),
+        state: state.to_owned(),
+        why: hush(why),
+        waits,
+        nodes,
+    })
+}
+
+fn waits(node: String, on: WaitsOn) -> UpgradeWait {
+    let (on, program) = match on {
+        WaitsOn::Answer => ("answer", None),
+        WaitsOn::Quorum => ("quorum", None),
+        WaitsOn::File => ("file", None),
+        WaitsOn::Exchange => ("exchange", None),
+        WaitsOn::Program(program) => ("program", Some(program)),
+    };
+    UpgradeWait { node, on: on.to_owned(), program }
+}
+
+fn far(node: NodeId, plan: &Plan, reports: &BTreeMap<NodeId, Report>) -> &'static str {
+    match reports.get(&node).map(|report| report.state) {
+        None => "preparing",
+        Some(State::Ready) if plan.turn == Some(node) && plan.end.is_none() => "exchanging",
+        Some(State::Ready) => "ready",
+        Some(State::Refused) => "refused",
+        Some(State::Done) => "done",
+        Some(State::Returned) => "returned",
+    }
+}

@@ -1,0 +1,101 @@
+//! Undoing what a revision changed.
+
+use super::{entries_of, no_revision};
+use axum::response::{IntoResponse as _, Response};
+use serde::{Deserialize, Serialize};
+use watchkeep_access::Identity;
+use watchkeep_admission::undo;
+use watchkeep_model::{Kind, audit::Verb, resource::Key};
+use watchkeep_web::{
+    apply::{self, Applied},
+    change::{self, Author},
+    context::INDEX,
+    error::Problem,
+    extract::{Opened, Path, Query, flag},
+    history::visible,
+};
+
+#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct RevertQuery {
+    /// `true`: also where an object changed again since; those later changes are lost.
+    force: Option<String>,
+    /// `true`: says what would happen, writes nothing.
+    dry_run: Option<String>,
+    /// Only what the revision changed in the object of this kind; needs `name`.
+    kind: Option<String>,
+    /// Name of that object.
+    name: Option<String>,
+}
+
+/// A revert that was done, or would be.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct Reverted {
+    /// The revision that undid it; none in a dry run and when everything was as before already.
+    revision: Option<String>,
+    /// What it does.
+    #[serde(flatten)]
+    applied: Applied,
+}
+
+/// Undo what a revision changed, all of it or in one object, as a new change. A revert can be
+/// reverted.
+#[utoipa::path(post, path = "/api/v1/history/{revision}/revert", tag = "history",
+    params(("revision" = String, Path, description = "A revision"), RevertQuery),
+    responses((status = 200, description = "Undone", body = Reverted)))]
+pub(super) async fn revert(
+    Opened(deps): Opened,
+    identity: Identity,
+    Path(text): Path<String>,
+    Query(query): Query<RevertQuery>,
+    request: axum::extract::Request,
+) -> Result<Response, Problem> {
+    let force = flag("force", query.force.as_deref())?;
+    let dry_run = flag("dry_run", query.dry_run.as_deref())?;
+    let (parts, _) = request.into_parts();
+    let sight = deps.sight(&identity);
+    let author = Author::of(identity, &parts)?;
+    let mut entries = entries_of(&deps, &text)?;
+    // Of what somebody with a scope cannot see nothing is undone, and nothing said.
+    if !deps.seen.is_all() {
+        entries.retain(|entry| visible(entry, &sight));
+        if entries.is_empty() {
+            return Err(no_revision(&text));
+        }
+    }
+    let mut what = format!("revert of {text}");
+    if let Some(key) = key_of(&query)? {
+        entries.retain(|entry| entry.key == key);
+        if entries.is_empty() {
+            return Err(Problem::missing(format!("{key} in {}", no_revision(&text).detail)));
+        }
+        what = format!("revert of {text} in {key}");
+    }
+    let request = undo::request(&entries, force, author.request_to(Verb::Revert, &what));
+    let outcome = if dry_run {
+        change::foresee(&deps, &author, request).await?
+    } else {
+        change::submit(&deps, &author, request).await?
+    };
+    let revision = outcome.written.as_ref().map(|written| written.index.to_string());
+    let applied = apply::applied(&deps, dry_run, revision.clone(), outcome).await?;
+    let answer = axum::Json(Reverted { revision: revision.clone(), applied });
+    Ok(match revision {
+        Some(index) => ([(INDEX, index)], answer).into_response(),
+        None => answer.into_response(),
+    })
+}
+
+fn key_of(query: &RevertQuery) -> Result<Option<Key>, Problem> {
+    match (query.kind.as_deref(), query.name.as_deref()) {
+        (None, None) => Ok(None),
+        (Some(kind), Some(name)) => {
+            let kind: Kind = kind.parse().map_err(|e: watchkeep_model::kind::UnknownKind| {
+                Problem::bad_query(e.to_string())
+            })?;
+            Ok(Some(Key { kind, name: watchkeep_web::extract::parse_name(kind, name)? }))
+        }
+        _ => Err(Problem::bad_query("`kind` and `name` go together")),
+    }
+}

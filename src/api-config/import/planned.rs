@@ -1,0 +1,194 @@
+//! Files on their way into the store: what of them is good, what a write of it would change, and
+//! whether the one who sends them has seen that.
+
+use super::given::NewValue;
+use axum::http::StatusCode;
+use serde_json::Value;
+use sha2::{Digest as _, Sha256};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use watchkeep_admission::{Action, Expect, ObjectPlan, Put, Request};
+use watchkeep_import::{FileKind, FileRead};
+use watchkeep_model::{cluster::DeclaredState, resource::Key};
+use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_web::{
+    change::{self, Author, action_text},
+    deps::{Deps, off_runtime},
+    error::Problem,
+};
+
+/// Files on their way into the store.
+pub(super) struct Planned {
+    pub(super) files: Vec<FileRead>,
+    partial: bool,
+    /// What planning found wrong, by file.
+    pub(super) refused: Vec<Vec<ProblemItem>>,
+    /// Objects that cannot be.
+    pub(super) bad: BTreeSet<Key>,
+    /// What becomes of each object that is good.
+    pub(super) outcome: BTreeMap<Key, (Action, Value, String)>,
+    /// What secrets get that are declared already.
+    pub(super) values: BTreeMap<Key, NewValue>,
+    pub(super) warnings: Vec<String>,
+}
+
+impl Planned {
+    pub(super) fn new(files: Vec<FileRead>, partial: bool) -> Self {
+        let refused = files.iter().map(|_| Vec::new()).collect();
+        let (bad, outcome, warnings) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
+        Self { files, partial, refused, bad, outcome, values: BTreeMap::new(), warnings }
+    }
+
+    pub(super) fn is_left_out(&self, at: usize) -> bool {
+        !self.partial && (!self.files[at].problems.is_empty() || !self.refused[at].is_empty())
+    }
+
+    /// What is to be written, each object once: files may need the same new project.
+    fn puts(&self) -> Vec<Put> {
+        let mut puts: Vec<Put> = Vec::new();
+        let mut known: BTreeMap<Key, usize> = BTreeMap::new();
+        let files = self.files.iter().enumerate().filter(|(at, _)| !self.is_left_out(*at));
+        for (_, file) in files {
+            for put in file.puts.iter().filter(|put| !self.bad.contains(&put.key())) {
+                match known.get(&put.key()) {
+                    None => {
+                        known.insert(put.key(), puts.len());
+                        puts.push(put.clone());
+                    }
+                    // What a list only needs gives way to what another file declares.
+                    Some(at) if file.kind != FileKind::Targets => puts[*at] = put.clone(),
+                    Some(_) => {}
+                }
+            }
+        }
+        puts
+    }
+
+    /// Leaves out what cannot be, and then what needs it, until the rest is good.
+    pub(super) async fn settle(&mut self, deps: &Deps, author: &Author) -> Result<(), Problem> {
+        loop {
+            let puts = self.puts();
+            if puts.is_empty() {
+                return Ok(());
+            }
+            let request = Request { puts, partial: true, ..author.request("imported") };
+            let (errors, outcome) = match change::foresee(deps, author, request).await {
+                Ok(outcome) => {
+                    (outcome.plan.errors.iter().map(change::item).collect(), Some(outcome))
+                }
+                Err(problem) if !problem.errors.is_empty() => (problem.errors, None),
+                Err(problem) => return Err(problem),
+            };
+            let before = (self.bad.len(), self.left_out());
+            self.blame(errors)?;
+            if let Some(outcome) = outcome
+                && before == (self.bad.len(), self.left_out())
+            {
+                self.warnings = outcome.warnings;
+                let objects = outcome.plan.objects;
+                self.outcome = off_runtime(move || objects.into_iter().map(told).collect()).await?;
+                return Ok(());
+            }
+        }
+    }
+
+    fn left_out(&self) -> usize {
+        (0..self.files.len()).filter(|at| self.is_left_out(*at)).count()
+    }
+
+    /// Gives each error to the file that its object is of.
+    fn blame(&mut self, errors: Vec<ProblemItem>) -> Result<(), Problem> {
+        let mut owners = HashMap::new();
+        for (at, file) in self.files.iter().enumerate() {
+            for put in &file.puts {
+                let key = put.key();
+                let line = put.places.at("").map(|place| place.0);
+                owners.entry(key.to_string()).or_insert((at, key, line));
+            }
+        }
+        let (mut strange, mut told) = (Vec::new(), HashSet::new());
+        for error in errors {
+            let Some((at, key, line)) = owners.get(object(&error.path)) else {
+                strange.push(error);
+                continue;
+            };
+            self.bad.insert(key.clone());
+            if told.insert((error.path.clone(), error.code.clone(), error.message.clone())) {
+                let line = error.line.or(*line);
+                self.refused[*at].push(ProblemItem { line, ..error });
+            }
+        }
+        // Of an object that is in no file: the whole would break it.
+        if strange.is_empty() { Ok(()) } else { Err(Problem::invalid(strange)) }
+    }
+
+    /// The same for the same objects as long as what they would change is the same.
+    pub(super) fn id(&self, state: &DeclaredState) -> String {
+        let mut hash = Sha256::new();
+        for (key, (action, spec, _)) in &self.outcome {
+            let before = state.get(key.kind, key.name.as_str()).map(|it| it.revision.to_string());
+            let line =
+                format!("{key} {} {} {spec}\n", action_text(*action), before.unwrap_or_default());
+            hash.update(line.as_bytes());
+        }
+        for (key, value) in self.new_values() {
+            hash.update(format!("{key} {}\n", value.mark).as_bytes());
+        }
+        data_encoding::HEXLOWER.encode(&hash.finalize()[..12])
+    }
+
+    pub(super) async fn write(
+        &mut self,
+        deps: &Deps,
+        author: &Author,
+        id: &str,
+        agreed: Option<&str>,
+    ) -> Result<Option<String>, Problem> {
+        let state = deps.whole();
+        let is_update = |(_, it): &(&Key, &(Action, Value, String))| it.0 == Action::Update;
+        let updates = self.outcome.iter().filter(is_update).map(|(key, _)| key);
+        let replaced = self.new_values().filter(|(_, value)| value.replaces).map(|(key, _)| key);
+        let updates: BTreeSet<String> = updates.chain(replaced).map(Key::to_string).collect();
+        if agreed.is_some_and(|agreed| agreed != id) || (agreed.is_none() && !updates.is_empty()) {
+            return Err(not_agreed(&updates, agreed.is_some()));
+        }
+        let mut puts = self.puts();
+        puts.retain(|put| self.outcome.get(&put.key()).is_some_and(|it| it.0 != Action::Unchanged));
+        if puts.is_empty() {
+            return Ok(None);
+        }
+        for put in &mut puts {
+            let there = state.get(put.declared.kind, put.declared.name.as_str());
+            put.expect = there.map_or(Expect::Absent, |it| Expect::Revision(it.revision));
+        }
+        let names: Vec<&str> = self.files.iter().map(|file| file.file.as_str()).take(3).collect();
+        let why = format!("imported {}", names.join(", "));
+        let outcome =
+            change::submit(deps, author, Request { puts, ..author.request(&why) }).await?;
+        Ok(outcome.written.map(|written| written.index.to_string()))
+    }
+}
+
+fn told(object: ObjectPlan) -> (Key, (Action, Value, String)) {
+    let diff = object.diff();
+    let spec = object.after.map(|it| it.spec).unwrap_or_default();
+    (object.key, (object.action, spec, diff))
+}
+
+/// The object that an error is of: `target/web` of `target/web/spec/job`.
+fn object(path: &str) -> &str {
+    path.match_indices('/').nth(1).map_or(path, |(end, _)| &path[..end])
+}
+
+fn not_agreed(updates: &BTreeSet<String>, was_shown: bool) -> Problem {
+    let detail = if was_shown {
+        "the plan has changed since it was shown: review it again".to_owned()
+    } else {
+        let shown = updates.iter().take(5).cloned().collect::<Vec<_>>().join(", ");
+        format!(
+            "{} existing objects would change ({shown}): review the plan (`dry_run=true`) and send \
+             its ID as `plan`",
+            updates.len()
+        )
+    };
+    Problem::new(StatusCode::CONFLICT, "WK-2008", detail)
+}

@@ -1,0 +1,28 @@
+//! Routes for declared objects: one pair of paths for each kind, history, import, export and secrets.
+
+mod drafts;
+mod export;
+mod history;
+mod import;
+pub mod operations;
+pub mod resources;
+mod rule_check;
+mod rule_files;
+mod secrets;
+
+use watchkeep_web::router::GuardedRouter;
+
+/// Adds the routes of this crate.
+#[must_use]
+pub fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add_all(&[
+        drafts::routes,
+        export::routes,
+        history::routes,
+        import::routes,
+        resources::routes,
+        rule_check::routes,
+        rule_files::routes,
+        secrets::routes,
+    ])
+}

@@ -1,0 +1,98 @@
+//! `POST /api/v1/secrets/NAME/value`: sets a secret's value. Nothing reads it back.
+
+use axum::http::StatusCode;
+use serde::Deserialize;
+use watchkeep_access::{Identity, Policy};
+use watchkeep_admission::authorize::may_touch;
+use watchkeep_base::redact::Secret;
+use watchkeep_model::{Kind, Revision, audit::Verb, resource::Key};
+use watchkeep_notify::secret::SecretError;
+use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_store::{WriteError, command::Precondition};
+use watchkeep_web::{
+    deps::Deps,
+    error::Problem,
+    extract::{Hushed, Opened, Path, parse_name},
+    router::GuardedRouter,
+    routes,
+};
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add(Policy::Write(Kind::Secret), routes!(set_secret))
+}
+
+/// A secret's new value. Never printed.
+#[derive(Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SecretValue {
+    /// 1 byte to 16 KiB.
+    value: String,
+}
+
+/// Set a secret's value; it takes effect with the next message. It is never shown again.
+#[utoipa::path(post, path = "/api/v1/secrets/{name}/value", tag = "secrets",
+    params(("name" = String, Path, description = "Name of the secret")),
+    request_body = SecretValue, responses((status = 204, description = "Set")))]
+async fn set_secret(
+    Opened(deps): Opened,
+    identity: Identity,
+    Path(name): Path<String>,
+    Hushed(form): Hushed<SecretValue>,
+) -> Result<StatusCode, Problem> {
+    set(&deps, &identity, &name, &Secret::new(form.value)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Sets a value in somebody's name, if it is theirs to set.
+pub(super) async fn set(
+    deps: &Deps,
+    identity: &Identity,
+    name: &str,
+    value: &Secret<String>,
+) -> Result<(), Problem> {
+    let (key, revision) = may_set(deps, identity, name)?;
+    let judged = Precondition::Revision(key, revision);
+    let (exists, put) =
+        deps.notify.put_secret(name, value, &identity.actor).map_err(|error| match error {
+            SecretError::Missing(name) => Problem::missing(format!("secret {name}")),
+            SecretError::Length => {
+                let path = format!("secret/{name}/value");
+                Problem::invalid(vec![ProblemItem::new(path, "WK-1005", error.to_string())])
+            }
+            other => Problem::internal(other.to_string()),
+        })?;
+    let note = identity.note(Verb::SecretSet).about(format!("secret/{name}"));
+    let changes = vec![put, (&note).into()];
+    let written = deps.write(&identity.actor, "secret set", vec![exists, judged], changes).await;
+    written.map_err(|error| match error {
+        WriteError::Precondition(lost) if lost.position == 0 => {
+            Problem::missing(format!("secret {name}"))
+        }
+        WriteError::Precondition(lost) => {
+            Problem::changed(&format!("secret/{name}"), &revision.to_string(), lost.found)
+        }
+        other => other.into(),
+    })?;
+    tracing::info!(actor = identity.actor, name, "value of a secret was set");
+    Ok(())
+}
+
+/// Whose value it is now is whose it must still be when it is written.
+pub(super) fn may_set(
+    deps: &Deps,
+    identity: &Identity,
+    name: &str,
+) -> Result<(Key, Revision), Problem> {
+    let missing = || Problem::missing(format!("secret {name}"));
+    let key = Key { kind: Kind::Secret, name: parse_name(Kind::Secret, name)? };
+    let state = deps.whole();
+    let object = state.get(Kind::Secret, name).ok_or_else(missing)?;
+    match may_touch(&state, &key, identity) {
+        Ok(()) => Ok((key, object.revision)),
+        // That of somebody else is none at all.
+        Err(_) if deps.sight(identity).part(Kind::Secret).get(Kind::Secret, name).is_none() => {
+            Err(missing())
+        }
+        Err(denial) => Err(denial.into()),
+    }
+}

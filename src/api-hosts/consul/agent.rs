@@ -1,0 +1,211 @@
+//! `/v1/agent`: what a client asks of the agent that it talks to, and the checks that services report.
+
+use super::{
+    catalog::AgentService,
+    checks::{self, Check, Status},
+    services::{instances, is_of, registered},
+};
+use axum::{
+    extract::{RawQuery, State},
+    http::StatusCode,
+};
+use serde::Serialize;
+use std::collections::BTreeMap;
+use watchkeep_access::{
+    Identity, Policy,
+    policy::{self, Belonging},
+};
+use watchkeep_model::{Kind, cluster::DeclaredState, spec::RoleName};
+use watchkeep_scope::Projects;
+use watchkeep_web::{
+    Front,
+    deps::{Deps, WRITE_DEADLINE, now},
+    error::Problem,
+    extract::{Opened, Path},
+    router::GuardedRouter,
+    routes,
+};
+
+/// Begins the id of a check that was given none.
+const SERVICE: &str = "service:";
+
+pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
+    let (viewer, writer) = (Policy::Within(RoleName::Viewer), Policy::Write(Kind::Target));
+    router
+        .add(viewer, routes!(agent_self))
+        .add(viewer, routes!(agent_services))
+        .add(writer, routes!(agent_check_pass))
+        .add(writer, routes!(agent_check_warn))
+        .add(writer, routes!(agent_check_fail))
+}
+
+/// Who answers.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+#[serde(rename_all = "PascalCase")]
+struct AgentSelf {
+    /// Its settings.
+    config: AgentConfig,
+}
+
+/// Part of `AgentSelf`.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+#[serde(rename_all = "PascalCase")]
+struct AgentConfig {
+    /// Name of the cluster.
+    datacenter: String,
+    /// Name of the node.
+    node_name: String,
+    /// Always: each node answers for the whole cluster.
+    server: bool,
+    /// Version of Watchkeep.
+    version: String,
+}
+
+/// The node that answers, as an agent of Consul.
+#[utoipa::path(get, path = "/v1/agent/self", tag = "consul",
+    responses((status = 200, description = "Who it is", body = AgentSelf)))]
+async fn agent_self(Opened(deps): Opened) -> axum::Json<AgentSelf> {
+    let state = deps.whole();
+    let node = state.members.get(&deps.node).map(|member| member.name.clone());
+    axum::Json(AgentSelf {
+        config: AgentConfig {
+            datacenter: state.meta.name.clone(),
+            node_name: node.unwrap_or_default(),
+            server: true,
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+        },
+    })
+}
+
+/// All instances of all services.
+#[utoipa::path(get, path = "/v1/agent/services", tag = "consul",
+    responses((status = 200, description = "By id", body = BTreeMap<String, AgentService>)))]
+async fn agent_services(Opened(deps): Opened) -> axum::Json<BTreeMap<String, AgentService>> {
+    let all = instances(&deps.state(), None, &BTreeMap::new());
+    axum::Json(all.iter().map(|it| (it.id.clone(), it.into())).collect())
+}
+
+/// Report that a check passes, for as long as its time to live lasts.
+#[utoipa::path(put, path = "/v1/agent/check/pass/{id}", tag = "consul",
+    params(("id" = String, Path, description = "Id of the check: `service:ID` where it was given none"),
+        ("note" = Option<String>, Query, description = "For people")),
+    responses((status = 200, description = "It counts")))]
+async fn agent_check_pass(
+    front: State<Front>,
+    opened: Opened,
+    identity: Identity,
+    id: Path<String>,
+    query: RawQuery,
+) -> Result<StatusCode, Problem> {
+    report(&front, opened, &identity, (id, query), Status::Passing).await
+}
+
+/// Report that somebody should look at a service.
+#[utoipa::path(put, path = "/v1/agent/check/warn/{id}", tag = "consul",
+    params(("id" = String, Path, description = "Id of the check"),
+        ("note" = Option<String>, Query, description = "For people")),
+    responses((status = 200, description = "It counts")))]
+async fn agent_check_warn(
+    front: State<Front>,
+    opened: Opened,
+    identity: Identity,
+    id: Path<String>,
+    query: RawQuery,
+) -> Result<StatusCode, Problem> {
+    report(&front, opened, &identity, (id, query), Status::Warning).await
+}
+
+/// Report that a service fails.
+#[utoipa::path(put, path = "/v1/agent/check/fail/{id}", tag = "consul",
+    params(("id" = String, Path, description = "Id of the check"),
+        ("note" = Option<String>, Query, description = "For people")),
+    responses((status = 200, description = "It counts")))]
+async fn agent_check_fail(
+    front: State<Front>,
+    opened: Opened,
+    identity: Identity,
+    id: Path<String>,
+    query: RawQuery,
+) -> Result<StatusCode, Problem> {
+    report(&front, opened, &identity, (id, query), Status::Critical).await
+}
+
+async fn report(
+    front: &Front,
+    Opened(deps): Opened,
+    identity: &Identity,
+    (Path(id), RawQuery(query)): (Path<String>, RawQuery),
+    status: Status,
+) -> Result<StatusCode, Problem> {
+    let unknown = || {
+        let detail = format!(
+            "Unknown check ID {id:?}. Ensure that the check ID is passed, not the check name."
+        );
+        Problem::new(StatusCode::NOT_FOUND, "WK-2005", detail)
+    };
+    let mut found = find(front, &deps, identity, &id)?;
+    if found.is_none() {
+        // It may have been registered at another node a moment ago.
+        deps.store.barrier(WRITE_DEADLINE).await?;
+        found = find(front, &deps, identity, &id)?;
+    }
+    let (target, mut check) = found.ok_or_else(unknown)?;
+    let (output, now) = (note(query.as_deref().unwrap_or_default()), now());
+    if check.says_the_same(status, &output, now) {
+        return Ok(StatusCode::OK);
+    }
+    (check.status, check.output, check.at) = (status, output, now);
+    let change = checks::put(&target, &id, &check)?;
+    deps.write(&identity.actor, "a service reported a check", Vec::new(), vec![change]).await?;
+    Ok(StatusCode::OK)
+}
+
+/// A check of the projects of whoever reports it, with the name of its target.
+fn find(
+    front: &Front,
+    deps: &Deps,
+    identity: &Identity,
+    id: &str,
+) -> Result<Option<(String, Check)>, Problem> {
+    let own = policy::writable(&identity.access, Kind::Target, Belonging::Projects);
+    let (state, hints) = (deps.whole(), &front.cache::<crate::consul::hints::Hints>());
+    let is_own = |name: &str| state.get(Kind::Target, name).is_some_and(|it| is_of(it, &own));
+    if let Some(target) = hints.get(&identity.actor, id).filter(|target| is_own(target))
+        && let Some(check) = checks::one(deps, &target, id)?
+    {
+        return Ok(Some((target, check)));
+    }
+    let found = look_for(deps, &state, &own, id)?;
+    if let Some((target, _)) = &found {
+        hints.set(&identity.actor, id, target);
+    }
+    Ok(found)
+}
+
+fn look_for(
+    deps: &Deps,
+    state: &DeclaredState,
+    own: &Projects,
+    id: &str,
+) -> Result<Option<(String, Check)>, Problem> {
+    // Most checks are called after their service: so not all are read.
+    let service = id.strip_prefix(SERVICE).unwrap_or(id);
+    for target in registered(state, service, own) {
+        if let Some(check) = checks::one(deps, target.name.as_str(), id)? {
+            return Ok(Some((target.name.to_string(), check)));
+        }
+    }
+    let is_own = |name: &str| state.get(Kind::Target, name).is_some_and(|it| is_of(it, own));
+    Ok(checks::all(deps)?.into_iter().find_map(|(target, mut checks)| {
+        let check = checks.remove(id).filter(|_| is_own(&target))?;
+        Some((target, check))
+    }))
+}
+
+/// `?note=…`, at most a line of it.
+fn note(query: &str) -> String {
+    let note = query.split('&').find_map(|pair| pair.strip_prefix("note=")).unwrap_or_default();
+    let note = note.replace('+', " ");
+    let text = percent_encoding::percent_decode_str(&note).decode_utf8_lossy();
+    text.chars().filter(|c| !c.is_control()).take(500).collect()
+}

@@ -1,0 +1,69 @@
+//! Parameters of Consul's API. Those that mean nothing here (`dc`, `stale`, `near`) are passed over.
+
+use axum::{extract::FromRequestParts, http::request::Parts};
+use std::time::Duration;
+use watchkeep_web::{Front, error::Problem};
+
+/// Longest wait for a change, as Consul has it.
+const WAIT_MAX: Duration = Duration::from_mins(10);
+/// Wait where nothing is said.
+const WAIT: Duration = Duration::from_mins(5);
+
+/// What a question says besides its path.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Asked {
+    /// Index of the last answer: wait for another one.
+    pub(super) index: Option<u64>,
+    /// For how long.
+    pub(super) wait: Option<Duration>,
+    /// All of them.
+    pub(super) tags: Vec<String>,
+    /// Only instances of which no check fails.
+    pub(super) passing: bool,
+}
+
+impl FromRequestParts<Front> for Asked {
+    type Rejection = Problem;
+    async fn from_request_parts(parts: &mut Parts, _: &Front) -> Result<Self, Problem> {
+        let pairs = axum::extract::Query::<Vec<(String, String)>>::try_from_uri(&parts.uri);
+        let pairs = pairs.map_err(|refused| Problem::bad_query(refused.body_text()))?;
+        Self::of(&pairs.0)
+    }
+}
+
+impl Asked {
+    pub(super) fn of(pairs: &[(String, String)]) -> Result<Self, Problem> {
+        let mut asked = Self::default();
+        for (name, value) in pairs {
+            match name.as_str() {
+                "index" if !value.is_empty() => {
+                    let index = value.parse().map_err(|_| Problem::bad_query("Invalid index"))?;
+                    asked.index = Some(index).filter(|index| *index > 0);
+                }
+                "wait" if !value.is_empty() => asked.wait = Some(wait(value)?),
+                "tag" => asked.tags.push(value.clone()),
+                "passing" => asked.passing = !matches!(value.as_str(), "0" | "false"),
+                "filter" if !value.is_empty() => {
+                    let detail = "Failed to create boolean expression evaluator: `filter` is not supported \
+                                  here; use `tag`";
+                    return Err(Problem::bad_query(detail));
+                }
+                _ => {}
+            }
+        }
+        Ok(asked)
+    }
+
+    /// For how long an answer may take.
+    pub(super) fn patience(&self) -> Duration {
+        self.wait.unwrap_or(WAIT).min(WAIT_MAX)
+    }
+}
+
+/// `10s`, `5m`, `1m30s`, and a plain number of seconds, which some clients send.
+fn wait(text: &str) -> Result<Duration, Problem> {
+    if let Ok(seconds) = text.parse() {
+        return Ok(Duration::from_secs(seconds));
+    }
+    watchkeep_admission::parse_duration(text).map_err(|_| Problem::bad_query("Invalid wait time"))
+}

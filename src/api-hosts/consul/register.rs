@@ -1,0 +1,319 @@
+//! `/v1/agent/service/register` and `deregister`: a service is a `target`, in the project of whoever registers it.
+//!
+//! Its name is the scrape job; where there is none of that name, one is made with it. Its metadata are labels,
+//! `project` among them says which project where the token is good for several.
+
+use super::{
+    checks::{self, Check, Checks, Status},
+    services::{ID, TAGS, registered},
+};
+use axum::{
+    extract::{FromRequest as _, State},
+    http::StatusCode,
+};
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+use std::{net::IpAddr, time::Duration};
+use watchkeep_access::{
+    Identity, Policy,
+    policy::{self, Belonging},
+};
+use watchkeep_admission::{
+    Delete, Expect, Put, Request, authorize::plain_jobs as brought_jobs, parse_duration,
+};
+use watchkeep_discovery::fitting;
+use watchkeep_model::{
+    Kind, Name, UnixMs, cluster::DeclaredState, label::Labels, resource::Declared, spec::Target,
+};
+use watchkeep_scope::Projects;
+use watchkeep_web::{
+    Front,
+    auth::RemoteAddress,
+    change::{self, Author},
+    deps::{Deps, WRITE_DEADLINE, now, off_runtime},
+    error::Problem,
+    extract::{Opened, Path, Raw, json},
+    router::GuardedRouter,
+    routes,
+};
+
+/// Longest name of a target that is made of an id.
+const NAME_MAX: usize = 200;
+/// How often a service is registered anew because others register the same.
+const ATTEMPTS: usize = 5;
+/// Checks of one service: each is a row, and whoever sends thousands would hide those of others.
+const CHECKS_MAX: usize = 100;
+/// A check whose time to live cannot be read.
+const TTL: Duration = Duration::from_secs(30);
+
+pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
+    let writer = Policy::Write(Kind::Target);
+    router.add(writer, routes!(register_service)).add(writer, routes!(deregister_service))
+}
+
+/// A service as clients register it. Field names are read in any case, as Consul does.
+#[derive(Debug, Clone, Default, PartialEq, Deserialize, utoipa::ToSchema)]
+#[serde(default)]
+pub(super) struct Registration {
+    /// Unique; the name where there is none.
+    #[schema(rename = "ID")]
+    id: Option<String>,
+    /// Which service: the scrape job.
+    #[schema(rename = "Name")]
+    name: String,
+    /// For clients that ask by them.
+    #[schema(rename = "Tags")]
+    tags: Option<Vec<String>>,
+    /// Where it is; none = where the request comes from.
+    #[schema(rename = "Address")]
+    address: Option<String>,
+    /// Its port.
+    #[schema(rename = "Port")]
+    port: Option<u16>,
+    /// Labels of its series.
+    #[schema(rename = "Meta")]
+    meta: Option<Labels>,
+    /// A check that the service reports itself: `{"TTL": "30s"}`.
+    #[schema(rename = "Check", value_type = Object)]
+    check: Option<Value>,
+    /// Several of them.
+    #[schema(rename = "Checks", value_type = Vec<Object>)]
+    checks: Option<Vec<Value>>,
+}
+
+/// Register a service: it becomes a target. The same once more changes nothing.
+#[utoipa::path(put, path = "/v1/agent/service/register", tag = "consul",
+    request_body = Registration,
+    responses((status = 200, description = "It is one")))]
+async fn register_service(
+    State(front): State<Front>,
+    Opened(deps): Opened,
+    identity: Identity,
+    request: axum::extract::Request,
+) -> Result<StatusCode, Problem> {
+    let (parts, body) = request.into_parts();
+    let own = policy::writable(&identity.access, Kind::Target, Belonging::Projects);
+    let mut author = Author::of(identity, &parts)?;
+    let from = parts.extensions.get::<RemoteAddress>().map(|RemoteAddress(address)| *address);
+    let request = axum::extract::Request::from_parts(parts, body);
+    // Clients send it without a type, or as a form.
+    let Raw(body) = Raw::from_request(request, &front).await?;
+    let it: Registration = read(&body)?;
+    let mut attempts = 1;
+    loop {
+        let done = register(&deps, &author, &it, &own, from).await;
+        let is_late = done.as_ref().is_err_and(|problem| {
+            matches!(problem.status, StatusCode::CONFLICT | StatusCode::PRECONDITION_FAILED)
+        });
+        if !is_late || attempts == ATTEMPTS {
+            return done.map(|()| StatusCode::OK);
+        }
+        // Instances of a new service start together, and each brings its scrape job.
+        (attempts, author) = (attempts + 1, author.again());
+    }
+}
+
+async fn register(
+    deps: &Deps,
+    author: &Author,
+    it: &Registration,
+    own: &Projects,
+    from: Option<IpAddr>,
+) -> Result<(), Problem> {
+    // It may have been registered at another node a moment ago.
+    deps.store.barrier(WRITE_DEADLINE).await?;
+    let Service { id, target, puts } = service(it, &deps.whole(), own, from)?;
+    let (known, _) = checks::of_target(deps, target.as_str())?;
+    let mut rows = checks::changes(target.as_str(), &known, &it.checks(&id, now(), &known))?;
+    if puts.last().is_some_and(|put| put.expect == Expect::Absent) {
+        // Not each time: clients register again and again.
+        let tidying = deps.clone();
+        let tidy = move || checks::left_behind(&tidying);
+        rows.extend(off_runtime(tidy).await??);
+    }
+    let mut request = Request { puts, ..author.request("registered") };
+    request.rows.extend(rows.clone());
+    let outcome = change::submit(deps, author, request).await?;
+    if outcome.written.is_none() && !rows.is_empty() {
+        deps.write(&author.identity.actor, "registered", Vec::new(), rows).await?;
+    }
+    Ok(())
+}
+
+/// Take a service out: its target goes. The scrape job stays.
+#[utoipa::path(put, path = "/v1/agent/service/deregister/{id}", tag = "consul",
+    params(("id" = String, Path, description = "Id of the service")),
+    responses((status = 200, description = "It is gone")))]
+async fn deregister_service(
+    Opened(deps): Opened,
+    identity: Identity,
+    Path(id): Path<String>,
+    request: axum::extract::Request,
+) -> Result<StatusCode, Problem> {
+    let (parts, _) = request.into_parts();
+    let own = policy::writable(&identity.access, Kind::Target, Belonging::Projects);
+    let author = Author::of(identity, &parts)?;
+    deps.store.barrier(WRITE_DEADLINE).await?;
+    let state = deps.whole();
+    let Some(target) = registered(&state, &id, &own).next() else {
+        let detail = format!(
+            "Unknown service ID {id:?}. Ensure that the service ID is passed, not the service name."
+        );
+        return Err(Problem::new(StatusCode::NOT_FOUND, "WK-2005", detail));
+    };
+    let deletes = vec![Delete { key: target.key(), expect: Expect::Any }];
+    let mut request = Request { deletes, ..author.request("deregistered") };
+    let (known, _) = checks::of_target(&deps, target.name.as_str())?;
+    request.rows.extend(checks::changes(target.name.as_str(), &known, &Checks::new())?);
+    change::submit(&deps, &author, request).await?;
+    Ok(StatusCode::OK)
+}
+
+/// Reads a registration whatever the case of its fields is.
+pub(super) fn read(body: &[u8]) -> Result<Registration, Problem> {
+    let value: Map<String, Value> = json(body).map_err(|problem| {
+        Problem::malformed(format!("Request decode failed: {}", problem.detail))
+    })?;
+    let it: Registration = serde_json::from_value(lower(value))
+        .map_err(|error| Problem::malformed(format!("Request decode failed: {error}")))?;
+    match it.checks.as_ref().map_or(0, Vec::len) {
+        0..=CHECKS_MAX => Ok(it),
+        n => Err(Problem::malformed(format!("a service has at most {CHECKS_MAX} checks, not {n}"))),
+    }
+}
+
+fn lower(fields: Map<String, Value>) -> Value {
+    fields.into_iter().map(|(name, value)| (name.to_ascii_lowercase(), value)).collect()
+}
+
+/// What becomes of a registration.
+#[derive(Debug)]
+pub(super) struct Service {
+    pub(super) id: String,
+    pub(super) target: Name,
+    pub(super) puts: Vec<Put>,
+}
+
+/// The objects of a registration; `own` = the projects in which whoever sends it may declare targets.
+pub(super) fn service(
+    it: &Registration,
+    state: &DeclaredState,
+    own: &Projects,
+    from: Option<IpAddr>,
+) -> Result<Service, Problem> {
+    if it.name.is_empty() {
+        return Err(Problem::malformed("Missing service name"));
+    }
+    let id = it.id.clone().filter(|id| !id.is_empty()).unwrap_or_else(|| it.name.clone());
+    let mut meta = it.meta.clone().unwrap_or_default();
+    let project = project(meta.remove("project"), state, own)?;
+    let address = it.address.clone().filter(|address| !address.is_empty());
+    let address = address.or_else(|| from.map(|from| from.to_string()));
+    let Some((host, port)) = address.zip(it.port.filter(|port| *port != 0)) else {
+        let detail = "a service here is scraped by Prometheus: it needs an Address and a Port";
+        return Err(Problem::malformed(detail));
+    };
+    let host = if host.contains(':') { format!("[{host}]") } else { host };
+    let job = state.get(Kind::ScrapeJob, &it.name).map(|job| job.name.clone());
+    let job = match job {
+        Some(job) => job,
+        None => name(&it.name).ok_or_else(|| {
+            Problem::malformed(format!("Service name {:?} has no letters for a name", it.name))
+        })?,
+    };
+    let mut labels = meta;
+    fitting(&mut labels, &state.project_labels(&project));
+    let targets = vec![format!("{host}:{port}")];
+    let there = registered(state, &id, own).min_by_key(|there| there.spec["project"] != project);
+    let spec = Target { job: job.to_string(), project, targets, labels, shard: None };
+    let name = there.map_or_else(|| free(&id, state), |there| there.name.clone());
+    let mut labels = there.map(|there| there.labels.clone()).unwrap_or_default();
+    labels.insert(ID.to_owned(), id.clone());
+    match it.tags.as_deref().unwrap_or_default() {
+        [] => drop(labels.remove(TAGS)),
+        tags => drop(labels.insert(TAGS.to_owned(), tags.join(","))),
+    }
+    let (kind, target) = (Kind::Target, name.clone());
+    let mut put = Put::new(Declared { kind, name, labels, spec: json!(spec) });
+    if there.is_none() {
+        // Whoever got that name a moment ago keeps it.
+        put.expect = Expect::Absent;
+    }
+    let mut puts = brought_jobs::missing(state, std::slice::from_ref(&put));
+    puts.push(put);
+    Ok(Service { id, target, puts })
+}
+
+/// The project that is meant: the one that is named, else the only one that there is for the author.
+fn project(
+    named: Option<String>,
+    state: &DeclaredState,
+    own: &Projects,
+) -> Result<String, Problem> {
+    if let Some(named) = named {
+        return Ok(named);
+    }
+    let mut all = state.of(Kind::Project).map(|it| it.name.as_str()).filter(|it| own.holds(it));
+    match (all.next(), all.next()) {
+        (Some(only), None) => Ok(only.to_owned()),
+        _ => Err(Problem::malformed(
+            "say which project the service belongs to: Meta {\"project\": \"NAME\"}, or use a token \
+             whose scope is one project",
+        )),
+    }
+}
+
+/// The letters of a text that a name may have.
+fn name(text: &str) -> Option<Name> {
+    let keep =
+        |c: char| if c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-') { c } else { '-' };
+    let text: String = text.to_ascii_lowercase().chars().take(NAME_MAX).map(keep).collect();
+    text.trim_matches(|c: char| !c.is_ascii_alphanumeric()).parse().ok()
+}
+
+/// A name for an id that no other target has.
+fn free(id: &str, state: &DeclaredState) -> Name {
+    let wanted = name(id).map_or_else(|| "service".to_owned(), |name| name.to_string());
+    let numbered = (2_u32..).map(|n| format!("{wanted}-{n}"));
+    let mut all = [wanted.clone()].into_iter().chain(numbered);
+    let is_free = |name: &String| state.get(Kind::Target, name).is_none();
+    #[expect(
+        clippy::expect_used,
+        reason = "what a name is made of is one with a number behind, too"
+    )]
+    all.find(is_free).and_then(|name| name.parse().ok()).expect("a free number")
+}
+
+impl Registration {
+    /// Checks that the service reports itself. What was reported of them counts on.
+    pub(super) fn checks(&self, id: &str, now: UnixMs, known: &Checks) -> Checks {
+        let all: Vec<Value> =
+            self.check.iter().chain(self.checks.iter().flatten()).cloned().collect();
+        let is_one = all.len() == 1;
+        let mut checks = Checks::new();
+        for (check, n) in all.into_iter().zip(1..) {
+            let Value::Object(check) = check else { continue };
+            let check = lower(check);
+            let text = |field: &str| check[field].as_str().filter(|text| !text.is_empty());
+            let Some(ttl) = text("ttl") else { continue };
+            let usual = if is_one { format!("service:{id}") } else { format!("service:{id}:{n}") };
+            let called = text("checkid").or_else(|| text("id")).map_or(usual, str::to_owned);
+            let ttl = parse_duration(ttl).unwrap_or(TTL).as_millis();
+            let ttl_ms = u64::try_from(ttl).unwrap_or(u64::MAX);
+            let status = match text("status") {
+                Some("passing") => Status::Passing,
+                Some("warning") => Status::Warning,
+                _ => Status::Critical,
+            };
+            let name = text("name")
+                .map_or_else(|| format!("Service '{}' check", self.name), str::to_owned);
+            let new = Check { name, ttl_ms, status, output: String::new(), at: now };
+            let check = match known.get(&called) {
+                Some(known) => Check { name: new.name, ttl_ms, ..known.clone() },
+                None => new,
+            };
+            checks.insert(called, check);
+        }
+        checks
+    }
+}

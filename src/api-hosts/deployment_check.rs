@@ -1,0 +1,98 @@
+//! Whether hosts could run an exporter, before one of them is told to.
+
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+use watchkeep_admission::programs;
+use watchkeep_model::{
+    Resource,
+    host::{Kept, Needs, Obstacle},
+    spec::{Exporter, HOST_EXPORTER, Host},
+};
+use watchkeep_observe::prometheus::{self, Question};
+use watchkeep_store::command::Space;
+use watchkeep_web::{deps::Deps, error::Problem};
+
+/// For Prometheus to say which hosts it reaches.
+const PATIENCE: Duration = Duration::from_secs(5);
+
+/// One host of it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct DeploymentHost {
+    /// Its name.
+    pub(super) host: String,
+    /// What runs there, as its agent says.
+    pub(super) os: String,
+    /// Its architecture.
+    pub(super) arch: String,
+    /// In which wave it gets it, from 1; none = it is left out.
+    pub(super) wave: Option<usize>,
+    /// What keeps it from running there.
+    pub(super) obstacles: Vec<DeploymentObstacle>,
+}
+
+/// Something that is in the way.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct DeploymentObstacle {
+    /// `silent`, `down`, `machine`, `port` or `disk`.
+    pub(super) what: String,
+    /// What it is about: `9104 (nginx)`; may be empty.
+    pub(super) about: String,
+    /// For people.
+    pub(super) message: String,
+}
+
+/// Each host with what keeps it from running the exporter.
+pub(super) async fn checked(
+    deps: &Deps,
+    (name, spec): (&str, &Exporter),
+    chosen: &[Resource],
+) -> Result<Vec<DeploymentHost>, Problem> {
+    let down = down(deps).await;
+    let programs = programs::exporters(&deps.store)?.into_iter();
+    let versions = programs.filter(|it| it.name == spec.program).flat_map(|it| it.versions);
+    let machines: Vec<String> = versions.flat_map(|(_, machines)| machines).collect();
+    let needs = Needs { exporter: name, port: spec.port, machines: &machines };
+    let check = |host: &Resource| -> Result<DeploymentHost, Problem> {
+        let agent = host.spec_as::<Host>().map(|it| it.agent).unwrap_or_default();
+        let row = deps.store.row(Space::Host, agent.as_bytes())?;
+        let kept: Option<Kept> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
+        let report = kept.map(|kept| kept.report).unwrap_or_default();
+        let obstacle = |it: &Obstacle| DeploymentObstacle {
+            what: it.word().to_owned(),
+            about: it.about(),
+            message: it.to_string(),
+        };
+        let mut obstacles: Vec<_> = report.obstacles(&needs).iter().map(obstacle).collect();
+        obstacles.extend(down.contains(host.name.as_str()).then(|| DeploymentObstacle {
+            what: "down".to_owned(),
+            about: String::new(),
+            message: "Prometheus does not reach it".to_owned(),
+        }));
+        let host = host.name.to_string();
+        Ok(DeploymentHost { host, os: report.os, arch: report.arch, wave: None, obstacles })
+    };
+    chosen.iter().map(check).collect()
+}
+
+#[derive(Deserialize)]
+struct Vector {
+    result: Vec<Series>,
+}
+
+#[derive(Deserialize)]
+struct Series {
+    metric: BTreeMap<String, String>,
+}
+
+/// Hosts that Prometheus does not reach. None where it cannot be asked: that is no fault of theirs.
+async fn down(deps: &Deps) -> BTreeSet<String> {
+    let query = format!("up{{job=\"{HOST_EXPORTER}\"}} == 0");
+    let question = Question::post("/api/v1/query", &[("query", &query)]);
+    let answer = prometheus::first::<Vector>(&deps.replicas(), &question, PATIENCE).await;
+    let series = answer.ok().and_then(|(_, answer)| answer.data).map(|data| data.result);
+    let series = series.unwrap_or_default().into_iter();
+    series.filter_map(|mut series| series.metric.remove("instance")).collect()
+}

@@ -1,0 +1,36 @@
+//! Routes for what is monitored: hosts, exporters, packs, discovery sources and the Consul API.
+
+pub mod consul;
+mod deployment_check;
+mod deployments;
+pub mod exporters;
+mod found;
+pub mod hosts;
+mod http_sd;
+mod install;
+mod pack_list;
+mod packs;
+mod renewals;
+mod source_pulls;
+mod sources;
+mod versions;
+
+use watchkeep_web::router::GuardedRouter;
+
+/// Adds the routes of this crate.
+#[must_use]
+pub fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add_all(&[
+        consul::routes,
+        deployments::routes,
+        exporters::routes,
+        http_sd::routes,
+        install::routes,
+        pack_list::routes,
+        packs::routes,
+        renewals::routes,
+        source_pulls::routes,
+        sources::routes,
+        versions::routes,
+    ])
+}

@@ -1,0 +1,159 @@
+//! `GET /api/v1/packs`: what can be monitored by filling in one form, and what is.
+
+use axum::http::HeaderMap;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_access::{Identity, Policy};
+use watchkeep_admission::programs;
+use watchkeep_model::{
+    Kind, Resource,
+    cluster::DeclaredState,
+    language::{Language, Text},
+    resource::Key,
+    spec::RoleName,
+};
+use watchkeep_pack::{self as pack, Field, PACK, Pack, SERVICE};
+use watchkeep_web::{
+    error::Problem,
+    extract::{Opened, Query},
+    preferences,
+    router::GuardedRouter,
+    routes,
+};
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add(Policy::Within(RoleName::Viewer), routes!(list_packs))
+}
+
+#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct PackQuery {
+    /// `en` or `zh`; else the account's, else the browser's.
+    #[param(value_type = Option<String>)]
+    language: Option<Language>,
+}
+
+/// Everything to monitor one kind of thing.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct PackLine {
+    /// `mysqld`, `http`, …
+    name: String,
+    /// What is monitored.
+    title: String,
+    /// What one learns of it.
+    about: String,
+    /// The form.
+    fields: Vec<PackField>,
+    /// The program that hosts run for it; none where what is monitored answers by itself.
+    program: Option<String>,
+    /// No bundle of the cluster has that program yet.
+    program_missing: bool,
+    /// The dashboard that comes with the product; none where one is declared with the first service.
+    dashboard: Option<String>,
+    /// What to prepare, and what one gets: Markdown.
+    manual: String,
+    /// What is monitored by it, as far as it may be seen.
+    services: Vec<PackService>,
+}
+
+/// One thing to fill in.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct PackField {
+    /// As it is sent.
+    name: String,
+    /// `text`, `secret`, `list`, `words`, `hosts` or `project`.
+    #[serde(rename = "type")]
+    kind: String,
+    /// For people.
+    title: String,
+    /// More than the title says; may be empty.
+    help: String,
+    /// All that it takes; empty = anything.
+    choices: Vec<String>,
+    /// What most take; may be empty.
+    default: String,
+    /// It may stay empty.
+    optional: bool,
+}
+
+/// One thing that is monitored.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct PackService {
+    /// Unique in its pack.
+    name: String,
+    /// What was declared for it alone: `exporter/mysqld-db-1`.
+    objects: Vec<String>,
+}
+
+/// The packs, and what is monitored by each.
+#[utoipa::path(get, path = "/api/v1/packs", tag = "packs", params(PackQuery),
+    responses((status = 200, description = "In the order in which they are shown", body = Vec<PackLine>)))]
+async fn list_packs(
+    Opened(deps): Opened,
+    identity: Identity,
+    headers: HeaderMap,
+    Query(query): Query<PackQuery>,
+) -> Result<axum::Json<Vec<PackLine>>, Problem> {
+    let language = preferences::language(&deps, &identity, &headers, query.language);
+    let there: BTreeSet<String> =
+        programs::exporters(&deps.store)?.into_iter().map(|program| program.name).collect();
+    let services = services(&deps.state());
+    let line = |pack: &Pack| {
+        let services = services.get(pack.name.as_str()).into_iter().flatten();
+        let service = |(name, objects): (&String, &Vec<Key>)| PackService {
+            name: name.clone(),
+            objects: objects.iter().map(ToString::to_string).collect(),
+        };
+        PackLine {
+            services: services.map(service).collect(),
+            program_missing: pack.program().is_some_and(|program| !there.contains(program)),
+            ..PackLine::new(pack, language)
+        }
+    };
+    Ok(axum::Json(pack::all().iter().map(line).collect()))
+}
+
+impl PackLine {
+    fn new(pack: &Pack, language: Language) -> Self {
+        let say = |text: &Text| text.of(language).to_owned();
+        let field = |field: &Field| PackField {
+            name: field.name.clone(),
+            kind: field.kind.as_str().to_owned(),
+            title: say(&field.title),
+            help: field.help.as_ref().map(say).unwrap_or_default(),
+            default: field.default.clone(),
+            choices: field.choices.clone(),
+            optional: field.optional,
+        };
+        Self {
+            name: pack.name.to_string(),
+            title: say(&pack.title),
+            about: say(&pack.about),
+            fields: pack.fields.iter().map(field).collect(),
+            program: pack.program().map(str::to_owned),
+            program_missing: false,
+            dashboard: pack.dashboard.clone(),
+            manual: say(&pack.manual),
+            services: Vec::new(),
+        }
+    }
+}
+
+pub(super) fn objects(state: &DeclaredState) -> impl Iterator<Item = &Resource> {
+    Kind::ALL.iter().flat_map(move |kind| state.of(*kind))
+}
+
+/// Pack → service → its own objects.
+pub(super) type Services = BTreeMap<String, BTreeMap<String, Vec<Key>>>;
+
+pub(super) fn services(state: &DeclaredState) -> Services {
+    let mut found = Services::new();
+    for object in objects(state) {
+        if let (Some(pack), Some(service)) = (object.labels.get(PACK), object.labels.get(SERVICE)) {
+            let of_pack = found.entry(pack.clone()).or_default();
+            of_pack.entry(service.clone()).or_default().push(object.key());
+        }
+    }
+    found
+}

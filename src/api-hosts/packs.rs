@@ -1,0 +1,287 @@
+//! `/api/v1/packs/{pack}/services`: monitors something, and stops that. A service of a pack is the objects that
+//! were declared together for one thing; they are removed together, too.
+
+use super::pack_list::{objects, services};
+use axum::{
+    extract::{FromRequest as _, State},
+    http::StatusCode,
+    response::{IntoResponse as _, Response},
+};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_access::{Identity, Policy};
+use watchkeep_admission::{Delete, Expect, Put, Request, authorize::may_touch};
+use watchkeep_base::redact::Secret;
+use watchkeep_model::{
+    Kind, Name, Resource, UnixMs,
+    audit::Verb,
+    cluster::DeclaredState,
+    language::Language,
+    reference::references,
+    resource::{Declared, Key},
+};
+use watchkeep_notify::secret::SecretError;
+use watchkeep_pack::{self as pack, Declaration, Given, PACK, Pack, SERVICE};
+use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_store::command::Change;
+use watchkeep_web::{
+    Front,
+    apply::{self, Applied},
+    change::{self, Author},
+    context::INDEX,
+    deps::Deps,
+    error::Problem,
+    extract::{Hushed, Opened, Path, Query, flag},
+    preferences,
+    router::GuardedRouter,
+    routes,
+};
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add(Policy::WriteSome, routes!(monitor)).add(Policy::WriteSome, routes!(stop_monitoring))
+}
+
+#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct MonitorQuery {
+    /// `true`: says what would happen, writes nothing.
+    dry_run: Option<String>,
+    /// `en` or `zh`, for texts of alerts and graphs; else the account's, else the browser's.
+    #[param(value_type = Option<String>)]
+    language: Option<Language>,
+}
+
+/// A form that is filled in. Never printed.
+#[derive(Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Monitored {
+    /// What it is to be called; else it is named after the pack and the place.
+    #[serde(default)]
+    name: Option<String>,
+    /// What was filled in, by field: a text, or a list of texts.
+    #[serde(default)]
+    #[schema(value_type = Object)]
+    values: BTreeMap<String, Given>,
+    /// Passwords, by field. They become values of secrets and are never shown again.
+    #[serde(default)]
+    secrets: BTreeMap<String, String>,
+}
+
+/// What monitoring something does, or would do.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct MonitorOutcome {
+    /// What it is called.
+    service: String,
+    /// The objects and what notices them.
+    #[serde(flatten)]
+    applied: Applied,
+}
+
+/// Monitor something: its exporter or target, rules and dashboard are declared together.
+#[utoipa::path(post, path = "/api/v1/packs/{pack}/services", tag = "packs",
+    params(("pack" = String, Path, description = "Name of the pack"), MonitorQuery),
+    request_body = Monitored,
+    responses((status = 200, description = "Done, or what would be done", body = MonitorOutcome)))]
+async fn monitor(
+    State(front): State<Front>,
+    Opened(deps): Opened,
+    identity: Identity,
+    Path(pack): Path<String>,
+    Query(query): Query<MonitorQuery>,
+    request: axum::extract::Request,
+) -> Result<Response, Problem> {
+    let pack = find(&pack)?;
+    let dry_run = flag("dry_run", query.dry_run.as_deref())?;
+    let (parts, body) = request.into_parts();
+    let author = Author::of(identity, &parts)?;
+    let identity = &author.identity;
+    let language = preferences::language(&deps, identity, &parts.headers, query.language);
+    let request = axum::extract::Request::from_parts(parts, body);
+    let Hushed(form) = Hushed::<Monitored>::from_request(request, &front).await?;
+    let (service, declaration) = declared(pack, form, language)?;
+    let mut batch = author.request(&format!("monitors {service}"));
+    if !dry_run {
+        let rows = values(&deps, &declaration, batch.at, identity)?;
+        batch.rows.extend(rows);
+    }
+    let shared = shared(&deps.whole(), pack, declaration.shared, identity)?;
+    let own = declaration.own.into_iter().map(Put::new);
+    let own = own.map(|put| Put { expect: Expect::Absent, ..put });
+    batch.puts = own.chain(shared).collect();
+    let outcome = match dry_run {
+        true => change::foresee(&deps, &author, batch).await?,
+        false => change::submit(&deps, &author, batch).await?,
+    };
+    let index = outcome.written.as_ref().map(|written| written.index.to_string());
+    let applied = apply::applied(&deps, dry_run, index.clone(), outcome).await?;
+    let answer = axum::Json(MonitorOutcome { service: service.to_string(), applied });
+    Ok(match index {
+        Some(index) => ([(INDEX, index)], answer).into_response(),
+        None => answer.into_response(),
+    })
+}
+
+fn find(name: &str) -> Result<&'static Pack, Problem> {
+    pack::get(name).ok_or_else(|| {
+        let shown: String = name.chars().take(80).collect();
+        Problem::missing(format!("pack `{shown}`"))
+    })
+}
+
+/// What a form stands for, and what it is called.
+fn declared(
+    pack: &Pack,
+    form: Monitored,
+    language: Language,
+) -> Result<(Name, Declaration), Problem> {
+    let secrets = form.secrets.into_iter().map(|(field, value)| (field, Secret::new(value)));
+    let answers = pack.answers(form.values, secrets.collect()).map_err(|wrong| {
+        let item = |it: pack::Wrong| {
+            ProblemItem::new(format!("values/{}", it.field), "WK-1005", it.message)
+        };
+        Problem::invalid(wrong.into_iter().map(item).collect())
+    })?;
+    let named = form.name.filter(|name| !name.is_empty());
+    let named = named.unwrap_or_else(|| pack.usual_name(&answers));
+    let bad_name = |error: watchkeep_model::name::NameError| {
+        Problem::invalid(vec![ProblemItem::new("name", "WK-1004", error.to_string())])
+    };
+    let service: Name = named.parse().map_err(bad_name)?;
+    let declaration = pack.declare(&service, answers, language).map_err(bad_name)?;
+    Ok((service, declaration))
+}
+
+/// The rows with the values of the secrets that are declared at the time `at`, and notes that they were set.
+fn values(
+    deps: &Deps,
+    declaration: &Declaration,
+    at: UnixMs,
+    identity: &Identity,
+) -> Result<Vec<Change>, Problem> {
+    let mut rows = Vec::new();
+    for (name, value) in &declaration.values {
+        let is_it = |it: &&Declared| it.kind == Kind::Secret && it.name == *name;
+        let Some(secret) = declaration.own.iter().find(is_it) else { continue };
+        let row = deps.notify.first_secret(secret, at, value, &identity.actor);
+        rows.push(row.map_err(|error| match error {
+            SecretError::Length => {
+                let path = format!("secret/{name}/value");
+                Problem::invalid(vec![ProblemItem::new(path, "WK-1005", error.to_string())])
+            }
+            other => Problem::internal(other.to_string()),
+        })?);
+        let note = identity.note(Verb::SecretSet).about(format!("secret/{name}"));
+        rows.push((&note).into());
+    }
+    Ok(rows)
+}
+
+/// What all services of a pack share. What is there stays as people have made it; named all the same by
+/// those who may change it, so that it does not go in the same moment.
+fn shared(
+    state: &DeclaredState,
+    pack: &Pack,
+    shared: Vec<Declared>,
+    identity: &Identity,
+) -> Result<Vec<Put>, Problem> {
+    let mut puts = Vec::new();
+    for declared in shared {
+        let key = Key { kind: declared.kind, name: declared.name.clone() };
+        let Some(there) = state.get(key.kind, key.name.as_str()) else {
+            puts.push(Put { expect: Expect::Absent, ..Put::new(declared) });
+            continue;
+        };
+        if there.labels.get(PACK).map(String::as_str) != Some(pack.name.as_str()) {
+            let detail = format!(
+                "{key} is there already and is not the pack's: delete it or, to use it as it is, give it \
+                 the label {PACK}={}",
+                pack.name
+            );
+            return Err(Problem::new(StatusCode::CONFLICT, "WK-2008", detail));
+        }
+        if may_touch(state, &key, identity).is_ok() {
+            let Resource { kind, name, labels, spec, revision, .. } = there.clone();
+            let same = Declared { kind, name, labels, spec: (*spec).clone() };
+            puts.push(Put { expect: Expect::Revision(revision), ..Put::new(same) });
+        }
+    }
+    Ok(puts)
+}
+
+#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct StopQuery {
+    /// `true`: says what would go, removes nothing.
+    dry_run: Option<String>,
+}
+
+/// Stop monitoring something: all that was declared for it goes, and with the last one of a pack what they
+/// shared.
+#[utoipa::path(delete, path = "/api/v1/packs/{pack}/services/{service}", tag = "packs",
+    params(("pack" = String, Path, description = "Name of the pack"),
+        ("service" = String, Path, description = "What it is called"), StopQuery),
+    responses((status = 200, description = "What would go", body = Applied),
+        (status = 204, description = "Nothing of it is left")))]
+async fn stop_monitoring(
+    Opened(deps): Opened,
+    identity: Identity,
+    Path((pack, service)): Path<(String, String)>,
+    Query(query): Query<StopQuery>,
+    request: axum::extract::Request,
+) -> Result<Response, Problem> {
+    let pack = find(&pack)?;
+    let dry_run = flag("dry_run", query.dry_run.as_deref())?;
+    let (parts, _) = request.into_parts();
+    let author = Author::of(identity, &parts)?;
+    // Whoever has just declared it may have done so on another node.
+    deps.store.barrier(watchkeep_web::deps::WRITE_DEADLINE).await?;
+    let seen = services(&deps.state());
+    let own = seen.get(pack.name.as_str()).and_then(|services| services.get(&service));
+    let Some(own) = own else {
+        let shown: String = service.chars().take(80).collect();
+        return Err(Problem::missing(format!("service `{shown}` of {}", pack.name)));
+    };
+    let state = deps.whole();
+    let mut going: BTreeSet<Key> = own.iter().cloned().collect();
+    let of_pack = services(&state).remove(pack.name.as_str()).unwrap_or_default();
+    if of_pack.len() == 1 {
+        let left = unused(&state, pack, &going);
+        going.extend(
+            left.into_iter().filter(|key| may_touch(&state, key, &author.identity).is_ok()),
+        );
+    }
+    let deletes = going.into_iter().map(|key| Delete { key, expect: Expect::Any }).collect();
+    let why = format!("no longer monitors {service}");
+    let request = Request { deletes, ..author.request(&why) };
+    if dry_run {
+        let outcome = change::foresee(&deps, &author, request).await?;
+        let applied = apply::applied(&deps, true, None, outcome).await?;
+        return Ok(axum::Json(applied).into_response());
+    }
+    let outcome = change::submit(&deps, &author, request).await?;
+    Ok(match outcome.written {
+        Some(written) => {
+            (StatusCode::NO_CONTENT, [(INDEX, written.index.to_string())]).into_response()
+        }
+        None => StatusCode::NO_CONTENT.into_response(),
+    })
+}
+
+/// What the services of a pack shared and nobody refers to once `going` are gone.
+fn unused(state: &DeclaredState, pack: &Pack, going: &BTreeSet<Key>) -> BTreeSet<Key> {
+    let of_pack = |object: &&Resource| {
+        object.labels.get(PACK).is_some_and(|it| it == pack.name.as_str())
+            && !object.labels.contains_key(SERVICE)
+    };
+    let mut left: BTreeSet<Key> = objects(state).filter(of_pack).map(Resource::key).collect();
+    let stays = objects(state).filter(|object| !going.contains(&object.key()));
+    let used: BTreeSet<Key> = stays
+        .filter(|object| !left.contains(&object.key()))
+        .flat_map(|object| references(object.kind, &object.spec))
+        .filter_map(|reference| reference.key())
+        .collect();
+    left.retain(|key| !used.contains(key));
+    left
+}

@@ -1,0 +1,137 @@
+//! `/api/v1/observed/sources`: how asking other systems for targets goes.
+//! `POST /api/v1/sources/NAME/pull`: ask now, also if much would go.
+
+use axum::http::StatusCode;
+use serde::{Deserialize, Serialize};
+use watchkeep_access::{Identity, Policy};
+use watchkeep_discovery::rows::{self, Ask, Pull};
+use watchkeep_model::Kind;
+use watchkeep_web::{
+    error::Problem,
+    extract::{Opened, Path, Query, flag},
+    router::GuardedRouter,
+    routes,
+};
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router
+        .add(Policy::Read(Kind::Source), routes!(observed_sources))
+        .add(Policy::Write(Kind::Source), routes!(pull_source))
+}
+
+/// How the last pull of a source went.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum SourceState {
+    /// Targets are what it says.
+    Current,
+    /// It was not asked yet.
+    Unknown,
+    /// A part of its list was not taken.
+    Partial,
+    /// Nothing was changed, because too much would go.
+    Held,
+    /// It gave no list.
+    Failed,
+}
+
+/// A source as the leader sees it.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct ObservedSource {
+    /// Name of the `source`.
+    name: String,
+    /// How it goes.
+    state: SourceState,
+    /// When it was asked last, RFC 3339.
+    at: Option<String>,
+    /// When targets last changed because of it, RFC 3339.
+    changed_at: Option<String>,
+    /// Targets that it speaks of.
+    found: usize,
+    /// Targets that the last change made.
+    added: usize,
+    /// Targets that the last change changed.
+    changed: usize,
+    /// Targets that the last change removed.
+    removed: usize,
+    /// Fields that people have changed and that stay.
+    stays: usize,
+    /// So many targets would go; none where nothing is held.
+    would_remove: Option<usize>,
+    /// What is wrong.
+    errors: Vec<String>,
+    /// How its list was understood, where that had to be guessed.
+    notes: Vec<String>,
+}
+
+impl ObservedSource {
+    fn new(name: &str, pull: Option<Pull>) -> Self {
+        let state = match &pull {
+            None => SourceState::Unknown,
+            Some(pull) if !pull.is_read => SourceState::Failed,
+            Some(pull) if pull.held.is_some() => SourceState::Held,
+            Some(pull) if !pull.errors.is_empty() => SourceState::Partial,
+            Some(_) => SourceState::Current,
+        };
+        let at = pull.as_ref().map(|pull| pull.at.to_string());
+        let pull = pull.unwrap_or_default();
+        Self {
+            name: name.to_owned(),
+            state,
+            at,
+            changed_at: pull.changed_at.map(|at| at.to_string()),
+            found: pull.found,
+            added: pull.added,
+            changed: pull.changed,
+            removed: pull.removed,
+            stays: pull.stays,
+            would_remove: pull.held.map(|held| held.gone),
+            errors: pull.errors,
+            notes: pull.notes,
+        }
+    }
+}
+
+/// Sources, and how asking them goes.
+#[utoipa::path(get, path = "/api/v1/observed/sources", tag = "sources",
+    responses((status = 200, description = "By name", body = Vec<ObservedSource>)))]
+async fn observed_sources(
+    Opened(deps): Opened,
+) -> Result<axum::Json<Vec<ObservedSource>>, Problem> {
+    let state = deps.state();
+    let sources = state.of(Kind::Source).map(|source| {
+        let name = source.name.as_str();
+        Ok(ObservedSource::new(name, rows::pulled(&deps.store, name)?))
+    });
+    Ok(axum::Json(sources.collect::<Result<_, Problem>>()?))
+}
+
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct PullQuery {
+    /// `true`: take over its list, however many targets go.
+    #[serde(default)]
+    let_pass: Option<String>,
+}
+
+/// Have the leader ask a source now.
+#[utoipa::path(post, path = "/api/v1/sources/{name}/pull", tag = "sources",
+    params(("name" = String, Path, description = "Name of the source"), PullQuery),
+    responses((status = 202, description = "It is asked within seconds")))]
+async fn pull_source(
+    Opened(deps): Opened,
+    identity: Identity,
+    Path(name): Path<String>,
+    Query(query): Query<PullQuery>,
+) -> Result<StatusCode, Problem> {
+    let let_pass = flag("let_pass", query.let_pass.as_deref())?;
+    if deps.state().get(Kind::Source, &name).is_none() {
+        return Err(Problem::missing(format!("{}/{name}", Kind::Source)));
+    }
+    let ask = Ask { by: identity.actor.clone(), let_pass };
+    let ask = ask.put(&name).map_err(|error| Problem::internal(error.to_string()))?;
+    let why = if let_pass { "a list may pass" } else { "a source is to be asked" };
+    deps.write(&identity.actor, why, Vec::new(), vec![ask]).await?;
+    Ok(StatusCode::ACCEPTED)
+}

@@ -1,0 +1,223 @@
+//! A request of somebody who came in, and how Grafana is asked in their name.
+
+use super::keys;
+use axum::{
+    extract::{FromRequest, Request},
+    http::{self, HeaderMap, HeaderName, HeaderValue, Method, Uri, header, request::Parts},
+    response::{IntoResponse as _, Response},
+};
+use bytes::Bytes;
+use std::fmt::Write as _;
+use watchkeep_access::{Identity, policy};
+use watchkeep_api_accounts::session::Session;
+use watchkeep_health::replica;
+use watchkeep_model::{Kind, spec::RoleName};
+use watchkeep_render::grafana::{NAME, PERSON_COOKIE, ROLE_HEADER, TITLE_HEADER};
+use watchkeep_scope::Access;
+use watchkeep_web::{Front, auth::handed, error::Problem, extract::Raw};
+
+/// What Grafana learns of a request besides who it is from.
+const PASS_IN: [HeaderName; 6] = [
+    header::ACCEPT,
+    header::ACCEPT_ENCODING,
+    header::ACCEPT_LANGUAGE,
+    header::CONTENT_TYPE,
+    header::IF_MODIFIED_SINCE,
+    header::IF_NONE_MATCH,
+];
+/// What of its answers goes back. It sets no cookies: there is nothing to sign in to.
+const PASS_OUT: [HeaderName; 10] = [
+    header::CACHE_CONTROL,
+    header::CONTENT_DISPOSITION,
+    header::CONTENT_ENCODING,
+    header::CONTENT_SECURITY_POLICY,
+    header::CONTENT_TYPE,
+    header::ETAG,
+    header::EXPIRES,
+    header::LAST_MODIFIED,
+    header::VARY,
+    header::X_FRAME_OPTIONS,
+];
+
+/// Somebody who came in; put there by the gate only.
+#[derive(Clone)]
+pub(super) struct Visitor {
+    pub(super) identity: Identity,
+    /// Tells Grafana who it is.
+    headers: HeaderMap,
+}
+
+impl Visitor {
+    pub(super) fn new(front: &Front, parts: &Parts, identity: Identity) -> Result<Self, Problem> {
+        let deps = front.deps()?;
+        let title = Session::of(deps, &identity).title;
+        let cookie = format!("{PERSON_COOKIE}={}", handed::seal(front, parts)?);
+        let mut headers = HeaderMap::new();
+        for (name, text) in [
+            (keys::user_header(&deps.key()?)?, quoted_printable(&identity.actor)),
+            (HeaderName::from_static(TITLE_HEADER), quoted_printable(&title)),
+            (HeaderName::from_static(ROLE_HEADER), role(&identity.access).to_owned()),
+            (header::COOKIE, cookie),
+        ] {
+            let value = HeaderValue::try_from(text);
+            let mut value = value.map_err(|error| Problem::internal(error.to_string()))?;
+            value.set_sensitive(true);
+            headers.insert(name, value);
+        }
+        Ok(Self { identity, headers })
+    }
+
+    /// Grafana's own settings, and sources of data that somebody adds by hand, are for admins.
+    pub(super) fn is_admin(&self) -> bool {
+        self.identity.access.is_everywhere(RoleName::Admin)
+    }
+}
+
+/// The one of Grafana's roles that lets somebody do what they may do here.
+fn role(access: &Access) -> &'static str {
+    if access.is_everywhere(RoleName::Admin) {
+        "Admin"
+    } else if policy::writes_somewhere(access, Kind::Dashboard) {
+        "Editor"
+    } else {
+        "Viewer"
+    }
+}
+
+/// As Grafana reads the headers that say who somebody is.
+fn quoted_printable(text: &str) -> String {
+    let mut quoted = String::new();
+    for byte in text.bytes() {
+        match byte {
+            b'=' => quoted.push_str("=3D"),
+            b' '..=b'~' => quoted.push(char::from(byte)),
+            _ => {
+                let _ = write!(quoted, "={byte:02X}");
+            }
+        }
+    }
+    quoted
+}
+
+/// A whole request.
+pub(super) struct Call {
+    pub(super) visitor: Visitor,
+    pub(super) parts: Parts,
+    pub(super) body: Bytes,
+}
+
+impl FromRequest<Front> for Call {
+    type Rejection = Problem;
+    async fn from_request(request: Request, front: &Front) -> Result<Self, Problem> {
+        let (mut parts, body) = request.into_parts();
+        if parts.uri.path().starts_with("/api") {
+            // Some of it is read here.
+            parts.headers.remove(header::ACCEPT_ENCODING);
+        }
+        let visitor = parts.extensions.get::<Visitor>().cloned();
+        let visitor = visitor.ok_or_else(|| Problem::sign_in("sign in first"))?;
+        let Raw(body) = Raw::from_request(Request::from_parts(parts.clone(), body), front).await?;
+        Ok(Self { visitor, parts, body })
+    }
+}
+
+impl Call {
+    pub(super) fn path(&self) -> &str {
+        self.parts.uri.path()
+    }
+
+    /// Path and query.
+    pub(super) fn target(&self) -> &str {
+        self.parts.uri.path_and_query().map_or("/", |target| target.as_str())
+    }
+
+    /// What Grafana says to it as it is.
+    pub(super) async fn pass(&self, front: &Front) -> Result<Response, Problem> {
+        let method = &self.parts.method;
+        let answer = self.ask(front, method, self.target(), self.body.clone()).await?;
+        Ok(outward(answer))
+    }
+
+    /// What Grafana says to something else that is asked in the same name.
+    pub(super) async fn ask(
+        &self,
+        front: &Front,
+        method: &Method,
+        target: &str,
+        body: Bytes,
+    ) -> Result<http::Response<Bytes>, Problem> {
+        let mut request = replica::get(target);
+        *request.method_mut() = method.clone();
+        *request.body_mut() = body;
+        let headers = request.headers_mut();
+        copy(&PASS_IN, &self.parts.headers, headers);
+        headers.extend(self.visitor.headers.clone());
+        let deps = front.deps()?;
+        let (_, answer) = replica::ask(&deps.replicas(), &deps.whole(), NAME, &request).await?;
+        Ok(answer)
+    }
+
+    /// What can be read there in the same name.
+    pub(super) async fn read(
+        &self,
+        front: &Front,
+        target: &str,
+    ) -> Result<http::Response<Bytes>, Problem> {
+        self.ask(front, &Method::GET, target, Bytes::new()).await
+    }
+}
+
+/// An answer of Grafana for whoever asked.
+pub(super) fn outward(answer: http::Response<Bytes>) -> Response {
+    let (parts, body) = answer.into_parts();
+    let mut out = (parts.status, body).into_response();
+    out.headers_mut().remove(header::CONTENT_TYPE);
+    copy(&PASS_OUT, &parts.headers, out.headers_mut());
+    if let Some(to) = parts.headers.get(header::LOCATION).and_then(own_page) {
+        out.headers_mut().insert(header::LOCATION, to);
+    }
+    out
+}
+
+/// Where it leads, on this port: nothing of Grafana leads anywhere else.
+fn own_page(location: &HeaderValue) -> Option<HeaderValue> {
+    let uri: Uri = location.to_str().ok()?.parse().ok()?;
+    let target = uri.path_and_query()?.as_str();
+    // Browsers take both for the beginning of a host.
+    let is_host = target.starts_with("//") || target.starts_with("/\\");
+    HeaderValue::from_str(target).ok().filter(|_| target.starts_with('/') && !is_host)
+}
+
+fn copy(names: &[HeaderName], from: &HeaderMap, into: &mut HeaderMap) {
+    for name in names {
+        if let Some(value) = from.get(name) {
+            into.insert(name.clone(), value.clone());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_in_any_script_fit_a_header() {
+        assert_eq!(quoted_printable("Ann Lee"), "Ann Lee");
+        assert_eq!(quoted_printable("a=b\n王"), "a=3Db=0A=E7=8E=8B");
+    }
+
+    #[test]
+    fn an_answer_leads_nowhere_else_and_sets_no_cookie() {
+        let to = |location: &str| {
+            let answer = http::Response::builder().status(302).header("location", location);
+            let out = outward(answer.header("set-cookie", "a=b").body(Bytes::new()).unwrap());
+            assert!(!out.headers().contains_key(header::SET_COOKIE));
+            out.headers().get(header::LOCATION).map(|to| to.to_str().unwrap().to_owned())
+        };
+        assert_eq!(to("/d/abc?orgId=1").as_deref(), Some("/d/abc?orgId=1"));
+        assert_eq!(to("https://mon1:8430/d/abc").as_deref(), Some("/d/abc"));
+        for bad in ["//evil.example", "/\\evil.example", "/\t/evil.example", "javascript:1"] {
+            assert_eq!(to(bad), None, "{bad}");
+        }
+    }
+}

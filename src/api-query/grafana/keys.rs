@@ -1,0 +1,43 @@
+//! What Grafana and all nodes know and nobody else, made from the cluster's key.
+
+use axum::http::HeaderName;
+use data_encoding::HEXLOWER;
+use watchkeep_base::redact::Secret;
+use watchkeep_peer::data_key::DataKey;
+use watchkeep_render::grafana::{KEY_FILE, USER_HEADER_FILE};
+use watchkeep_web::error::Problem;
+
+/// The files that Grafana reads it from, by name, beside the folders of the components.
+#[must_use]
+pub fn files(key: &DataKey) -> [(&'static str, Secret<String>); 2] {
+    let sealing = HEXLOWER.encode(key.derive("grafana: passwords in its database").expose());
+    [(KEY_FILE, Secret::new(sealing)), (USER_HEADER_FILE, user_header_text(key))]
+}
+
+/// The header that says who somebody is: whoever knows its name is believed.
+pub(super) fn user_header(key: &DataKey) -> Result<HeaderName, Problem> {
+    let name = HeaderName::try_from(user_header_text(key).expose().as_str());
+    name.map_err(|error| Problem::internal(error.to_string()))
+}
+
+fn user_header_text(key: &DataKey) -> Secret<String> {
+    let name = HEXLOWER.encode(key.derive("grafana: header with the person").expose());
+    Secret::new(format!("x-wk-{name}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn grafana_reads_the_header_that_is_sent() {
+        let (key, other) = (DataKey::mint().unwrap(), DataKey::mint().unwrap());
+        let [(_, sealing), (file, header)] = files(&key);
+        assert_eq!(
+            (file, header.expose().as_str()),
+            (USER_HEADER_FILE, user_header(&key).unwrap().as_str())
+        );
+        assert_ne!(user_header(&key).unwrap(), user_header(&other).unwrap());
+        assert!(!header.expose().contains(sealing.expose().as_str()));
+    }
+}

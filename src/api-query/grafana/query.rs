@@ -1,0 +1,58 @@
+//! `/query` on the loopback port: what Grafana's one source of data is. Who asks is in a cookie that the gate
+//! made and Grafana hands on, so nobody sees more there than in the portal.
+
+use crate::proxy::{self, Asked};
+use axum::{
+    Json, Router,
+    extract::{DefaultBodyLimit, FromRequest as _, Request, State},
+    response::{IntoResponse as _, Response},
+};
+use serde_json::json;
+use watchkeep_access::{Policy, policy};
+use watchkeep_model::spec::RoleName;
+use watchkeep_render::{PROMETHEUS, grafana::PERSON_COOKIE};
+use watchkeep_web::{
+    Front,
+    auth::{self, handed},
+    error::Problem,
+    extract::Raw,
+};
+
+/// Expressions are text.
+const BODY_LIMIT_BYTES: usize = 1024 * 1024;
+
+/// What stands below `/query`.
+pub fn router(front: &Front) -> Router {
+    Router::new()
+        .fallback(query)
+        .layer(DefaultBodyLimit::max(BODY_LIMIT_BYTES))
+        .with_state(front.clone())
+}
+
+async fn query(State(front): State<Front>, request: Request) -> Response {
+    answer(&front, request).await.unwrap_or_else(|problem| in_words_of_prometheus(&problem))
+}
+
+async fn answer(front: &Front, request: Request) -> Result<Response, Problem> {
+    let person = auth::cookie(request.headers(), PERSON_COOKIE)
+        .ok_or_else(|| Problem::sign_in("this source answers people who come through port 8430"))?;
+    let identity = handed::open(front, person)?;
+    identity.must_be_somewhere(RoleName::Viewer, "a query")?;
+    let seen = policy::seen(Policy::Within(RoleName::Viewer), &identity.access);
+    let deps = front.deps()?.clone().confined(seen);
+    let (uri, method) = (request.uri().clone(), request.method().clone());
+    let headers = request.headers().clone();
+    let Raw(body) = Raw::from_request(request, front).await?;
+    let asked = Asked { path: uri.path(), query: uri.query(), method, headers, body };
+    proxy::answer(&PROMETHEUS, &deps, asked).await
+}
+
+/// Grafana shows `error` beside the panel.
+fn in_words_of_prometheus(problem: &Problem) -> Response {
+    if let Some(cause) = &problem.log {
+        tracing::error!(code = problem.code, %cause, "a query of Grafana failed");
+    }
+    let error = format!("{} ({})", problem.detail, problem.code);
+    let body = json!({"status": "error", "errorType": "bad_data", "error": error});
+    (problem.status, Json(body)).into_response()
+}

@@ -1,0 +1,31 @@
+//! Routes that query the supervised programs: the proxies, Grafana, dashboards, targets, rules and the overview.
+
+mod dashboards;
+pub mod grafana;
+mod graph_link;
+mod observed_rules;
+mod overview;
+mod posted_silences;
+mod preview;
+mod proxy;
+mod rule_help;
+pub mod shard_series;
+mod targets;
+
+use watchkeep_web::router::GuardedRouter;
+
+/// Adds the routes of this crate.
+#[must_use]
+pub fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add_all(&[
+        dashboards::routes,
+        graph_link::routes,
+        observed_rules::routes,
+        overview::routes,
+        posted_silences::routes,
+        preview::routes,
+        proxy::routes,
+        rule_help::routes,
+        targets::routes,
+    ])
+}

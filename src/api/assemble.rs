@@ -1,0 +1,52 @@
+//! Puts the routes of all subjects together.
+
+use crate::assets;
+use axum::{
+    extract::Request,
+    http::{Method, Uri},
+    response::{IntoResponse as _, Response},
+};
+use watchkeep_api_query::grafana;
+use watchkeep_web::{
+    Front,
+    router::{Built, GuardedRouter, is_own, no_such_path},
+};
+
+/// Builds the server.
+#[must_use]
+pub fn build(front: &Front) -> Built {
+    let subjects = [
+        watchkeep_api_accounts::routes,
+        watchkeep_api_alerts::routes,
+        watchkeep_api_cluster::routes,
+        watchkeep_api_config::routes,
+        watchkeep_api_hosts::routes,
+        watchkeep_api_query::routes,
+        watchkeep_web::apply::routes,
+        watchkeep_web::brand::routes,
+        watchkeep_web::preferences::routes,
+        crate::document::routes,
+        crate::help::routes,
+        assets::routes,
+    ];
+    GuardedRouter::new(front).add_all(&subjects).finish(fallback)
+}
+
+async fn fallback(
+    axum::extract::State(front): axum::extract::State<Front>,
+    method: Method,
+    uri: Uri,
+    request: Request,
+) -> Response {
+    let path = uri.path();
+    // None of the portal's own addresses looks like a way around something.
+    let odd = !path.starts_with('/') || path.contains("//") || path.contains([';', '\\']);
+    if !is_own(path) && !odd && matches!(method, Method::GET | Method::HEAD) {
+        let (parts, body) = request.into_parts();
+        return match grafana::onward(&front, &parts) {
+            Some(onward) => onward,
+            None => assets::page_or_file(&front, Request::from_parts(parts, body)).await,
+        };
+    }
+    no_such_path(path).into_response()
+}

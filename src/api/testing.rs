@@ -1,0 +1,16 @@
+//! A node's server with all routes, for tests.
+
+use axum::Router;
+use watchkeep_web::{
+    Front,
+    testing::site::{Site, site_with},
+};
+
+pub fn service(front: &Front) -> Router {
+    crate::build(front).router
+}
+
+/// A formed node with the accounts `admin`, `olga` (operator) and `vera` (viewer).
+pub async fn site() -> Site {
+    site_with(service).await
+}

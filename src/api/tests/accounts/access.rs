@@ -1,0 +1,360 @@
+//! Who gets in, and what they may do.
+
+use crate::testing::site;
+use crate::tests::*;
+use serde_json::json;
+use watchkeep_access::{
+    Policy,
+    policy::{self, Belonging},
+};
+use watchkeep_web::{auth::SocketPeer, testing::site::*};
+
+#[tokio::test]
+async fn signing_in_and_out_works_and_the_cookie_is_closed_to_scripts() {
+    let site = site().await;
+    let answer = site.sign_in("vera", PASSWORD, "10.0.0.1").await;
+    assert_eq!(answer.status, StatusCode::CREATED);
+    assert_eq!(answer.json()["role"], "viewer");
+    let set = answer.header("set-cookie");
+    for part in ["wk_session=", "HttpOnly", "SameSite=Lax", "Path=/"] {
+        assert!(set.contains(part), "{set}");
+    }
+    let cookie = site.cookie("vera").await;
+    let me = site.call(&cookie, "GET", "/api/v1/session", Value::Null).await;
+    assert_eq!((me.status, me.json()["user"].as_str()), (StatusCode::OK, Some("vera")));
+    let out = site.call(&cookie, "DELETE", "/api/v1/session", Value::Null).await;
+    assert_eq!(out.status, StatusCode::NO_CONTENT);
+    let after = site.call(&cookie, "GET", "/api/v1/session", Value::Null).await;
+    assert_eq!(
+        (after.status, after.json()["code"].as_str()),
+        (StatusCode::UNAUTHORIZED, Some("WK-2020"))
+    );
+}
+
+#[tokio::test]
+async fn wrong_password_and_unknown_user_get_the_same_answer() {
+    let site = site().await;
+    let wrong = site.sign_in("vera", "not the password", "10.0.0.1").await;
+    let unknown = site.sign_in("nobody", "not the password", "10.0.0.1").await;
+    let strange = site.sign_in("token/x", "not the password", "10.0.0.1").await;
+    for answer in [&wrong, &unknown, &strange] {
+        assert_eq!(answer.status, StatusCode::UNAUTHORIZED);
+        assert_eq!(answer.json()["code"], "WK-2021");
+        assert_eq!(answer.json()["detail"], wrong.json()["detail"]);
+        assert_eq!(answer.header("set-cookie"), "");
+    }
+}
+
+#[tokio::test]
+async fn a_new_password_ends_the_sessions_but_the_one_that_set_it() {
+    let site = site().await;
+    let (one, other) = (site.cookie("vera").await, site.cookie("vera").await);
+    let path = "/api/v1/users/vera/password";
+    let wrong = json!({"password": "a new long password", "current": "wrong"});
+    let refused = site.call(&one, "POST", path, wrong).await;
+    assert_eq!(refused.status, StatusCode::FORBIDDEN);
+    let weak = json!({"password": "short", "current": PASSWORD});
+    assert_eq!(site.call(&one, "POST", path, weak).await.status, StatusCode::UNPROCESSABLE_ENTITY);
+    let right = json!({"password": "a new long password", "current": PASSWORD});
+    let set = site.call(&one, "POST", path, right).await;
+    assert_eq!(set.status, StatusCode::NO_CONTENT, "{}", String::from_utf8_lossy(&set.body));
+    let renewed = set.header("set-cookie").split(';').next().unwrap().to_owned();
+    for (cookie, status) in [
+        (&one, StatusCode::UNAUTHORIZED),
+        (&other, StatusCode::UNAUTHORIZED),
+        (&renewed, StatusCode::OK),
+    ] {
+        let answer = site.call(cookie, "GET", "/api/v1/session", Value::Null).await;
+        assert_eq!(answer.status, status);
+    }
+    assert_eq!(site.sign_in("vera", PASSWORD, "10.0.0.1").await.status, StatusCode::UNAUTHORIZED);
+}
+
+#[tokio::test]
+async fn nobody_but_an_admin_sets_another_ones_password() {
+    let site = site().await;
+    let olga = site.cookie("olga").await;
+    let path = "/api/v1/users/vera/password";
+    let refused = site.call(&olga, "POST", path, json!({"password": "a new long password"})).await;
+    assert_eq!(refused.status, StatusCode::FORBIDDEN);
+    let admin = site.cookie("admin").await;
+    let made = site.call(&admin, "POST", path, json!({})).await;
+    assert_eq!(made.status, StatusCode::OK);
+    let password = made.json()["password"].as_str().unwrap().to_owned();
+    assert_eq!(site.sign_in("vera", &password, "10.0.0.1").await.status, StatusCode::CREATED);
+    let nobody = site.call(&admin, "POST", "/api/v1/users/nobody/password", json!({})).await;
+    assert_eq!(nobody.status, StatusCode::NOT_FOUND);
+}
+
+#[tokio::test]
+async fn a_disabled_account_is_out_at_once() {
+    let site = site().await;
+    let cookie = site.cookie("olga").await;
+    site.put(watchkeep_model::Kind::User, "olga", json!({"role": "operator", "disabled": true}))
+        .await;
+    let answer = site.call(&cookie, "GET", "/api/v1/session", Value::Null).await;
+    assert_eq!(answer.status, StatusCode::UNAUTHORIZED);
+    assert_eq!(site.sign_in("olga", PASSWORD, "10.0.0.1").await.status, StatusCode::UNAUTHORIZED);
+}
+
+#[tokio::test]
+async fn a_token_works_until_it_is_revoked_and_its_secret_is_nowhere_to_be_read() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    let new = json!({"name": "ci", "role": "viewer"});
+    let made = site.call(&admin, "POST", "/api/v1/tokens", new.clone()).await;
+    assert_eq!(made.status, StatusCode::CREATED);
+    let token = made.json()["token"].as_str().unwrap().to_owned();
+    assert!(token.starts_with("wka1.cahash.ci."));
+    let again = site.call(&admin, "POST", "/api/v1/tokens", new).await;
+    assert_eq!(
+        (again.status, again.json()["code"].as_str()),
+        (StatusCode::CONFLICT, Some("WK-2008"))
+    );
+    let me = site.bearer(&token, "GET", "/api/v1/session", Value::Null).await;
+    assert_eq!(me.json()["user"], "token/ci");
+    let secret = token.rsplit('.').next().unwrap();
+    for path in ["/api/v1/tokens", "/api/v1/tokens/ci", "/api/v1/history"] {
+        let answer = site.call(&admin, "GET", path, Value::Null).await;
+        assert_eq!(answer.status, StatusCode::OK, "{path}");
+        assert!(!String::from_utf8_lossy(&answer.body).contains(secret), "{path}");
+    }
+    for bad in [&token[..token.len() - 1], "wka1.cahash.other.x", "nonsense"] {
+        let answer = site.bearer(bad, "GET", "/api/v1/status", Value::Null).await;
+        assert_eq!(answer.status, StatusCode::UNAUTHORIZED, "{bad}");
+    }
+    let gone = watchkeep_model::resource::Key {
+        kind: watchkeep_model::Kind::Token,
+        name: "ci".parse().unwrap(),
+    };
+    let delete = watchkeep_store::command::Change::Delete(gone);
+    let deps = site.front.deps().unwrap();
+    deps.write("system", "revoked", Vec::new(), vec![delete]).await.unwrap();
+    let after = site.bearer(&token, "GET", "/api/v1/status", Value::Null).await;
+    assert_eq!(after.status, StatusCode::UNAUTHORIZED);
+}
+
+#[tokio::test]
+async fn an_expired_token_says_so_and_one_that_ends_in_the_past_is_not_made() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    for (expires, status) in [
+        ("2001-01-01T00:00:00Z", StatusCode::UNPROCESSABLE_ENTITY),
+        ("tomorrow", StatusCode::UNPROCESSABLE_ENTITY),
+        ("2999-01-01T00:00:00Z", StatusCode::CREATED),
+    ] {
+        let new = json!({"name": "t", "role": "viewer", "expires": expires});
+        let made = site.call(&admin, "POST", "/api/v1/tokens", new).await;
+        assert_eq!(made.status, status, "{expires}");
+        if made.status == StatusCode::CREATED {
+            let token = made.json()["token"].as_str().unwrap().to_owned();
+            let past = json!({"role": "viewer", "expires": "2001-01-01T00:00:00Z"});
+            site.put(watchkeep_model::Kind::Token, "t", past).await;
+            let answer = site.bearer(&token, "GET", "/api/v1/status", Value::Null).await;
+            assert_eq!(answer.status, StatusCode::UNAUTHORIZED);
+            assert!(answer.json()["detail"].as_str().unwrap().contains("expired"));
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_change_with_a_cookie_from_another_site_is_refused() {
+    let site = site().await;
+    let cookie = site.cookie("vera").await;
+    for headers in [
+        vec![("origin", "http://mon1:8420")],
+        vec![("x-wk-request", "1")],
+        vec![("x-wk-request", "1"), ("origin", "http://mon1:8430")],
+        vec![("x-wk-request", "1"), ("sec-fetch-site", "cross-site")],
+    ] {
+        let mut request = Request::delete("/api/v1/session")
+            .header("host", "mon1:8420")
+            .header("cookie", &cookie);
+        for (name, value) in &headers {
+            request = request.header(*name, *value);
+        }
+        let answer = send(&site.router, request.body(Body::empty()).unwrap()).await;
+        assert_eq!(answer.status, StatusCode::FORBIDDEN, "{headers:?}");
+        assert_eq!(answer.json()["code"], "WK-2023");
+    }
+    let still = site.call(&cookie, "GET", "/api/v1/session", Value::Null).await;
+    assert_eq!(still.status, StatusCode::OK);
+}
+
+/// The whole matrix: every declared route × nobody, viewer, operator, admin.
+#[tokio::test]
+async fn every_route_refuses_those_below_its_policy() {
+    let site = site().await;
+    let declared = crate::build(&site.front).declared;
+    let cookies = [
+        ("vera", site.cookie("vera").await, watchkeep_model::spec::RoleName::Viewer),
+        ("olga", site.cookie("olga").await, watchkeep_model::spec::RoleName::Operator),
+    ];
+    let mut n_refused = 0;
+    for route in &declared {
+        let path = route.path.replace(['{', '}', '*'], "");
+        let lowest = match route.policy {
+            Policy::Open | Policy::Link => continue,
+            Policy::SignedIn => watchkeep_model::spec::RoleName::Viewer,
+            Policy::Role(role) | Policy::Within(role) | Policy::Program(role) => role,
+            Policy::Read(kind) => policy::read_role(kind, Belonging::Projects),
+            Policy::Write(kind) => policy::write_role(kind, Belonging::Projects),
+            Policy::WriteSome => watchkeep_model::spec::RoleName::Developer,
+        };
+        let nobody = Request::builder().method(route.method.as_str()).uri(&path);
+        let answer = send(&site.router, nobody.body(Body::empty()).unwrap()).await;
+        // Clients of Consul know no other word for it.
+        let refused =
+            if path.starts_with("/v1/") { StatusCode::FORBIDDEN } else { StatusCode::UNAUTHORIZED };
+        assert_eq!(answer.status, refused, "{} {path}", route.method);
+        for (name, cookie, role) in &cookies {
+            if *role < lowest || matches!(route.policy, Policy::Program(_)) {
+                let answer = site.call(cookie, &route.method, &path, Value::Null).await;
+                assert_eq!(answer.status, StatusCode::FORBIDDEN, "{name} {} {path}", route.method);
+                n_refused += 1;
+            }
+        }
+    }
+    assert!(n_refused > 5, "only {n_refused} refusals were seen");
+}
+
+#[tokio::test]
+async fn the_socket_makes_root_and_the_own_user_admin_and_nobody_else() {
+    let site = site().await;
+    let own = rustix::process::getuid().as_raw();
+    let cases = [(0, StatusCode::OK), (own, StatusCode::OK), (own + 77, StatusCode::FORBIDDEN)];
+    for (uid, status) in cases {
+        let mut request = Request::get("/api/v1/users").body(Body::empty()).unwrap();
+        request.extensions_mut().insert(SocketPeer { uid });
+        assert_eq!(send(&site.router, request).await.status, status, "uid {uid}");
+    }
+}
+
+#[test]
+fn the_strict_cookie_name_is_used_where_browsers_take_it() {
+    let name = |tls, base_path: &str| {
+        Settings { tls, base_path: base_path.into(), ..settings() }.cookie_name()
+    };
+    assert_eq!(name(true, "/"), "__Host-wk");
+    assert_eq!((name(true, "/wk/"), name(false, "/")), ("wk_session", "wk_session"));
+}
+
+#[tokio::test]
+async fn what_has_ended_is_swept_and_what_counts_stays() {
+    use watchkeep_access::housekeeping::sweep;
+    use watchkeep_store::command::Space;
+    let site = site().await;
+    let rows = |space| site.store.rows(space, b"", 100).unwrap().len();
+    let (_vera, admin) = (site.cookie("vera").await, site.cookie("admin").await);
+    let wrong = site.sign_in("olga", "not the password", "10.0.3.1").await;
+    assert_eq!(wrong.status, StatusCode::UNAUTHORIZED);
+    assert_eq!((rows(Space::Session), rows(Space::Login)), (2, 3), "two sources, one account");
+    let now = watchkeep_web::deps::now();
+    assert_eq!(sweep(&site.store, now).await.unwrap(), 0);
+
+    // A new password ends the sessions that were opened with the old one.
+    let changed = json!({"password": "another horse battery"});
+    let answer = site.call(&admin, "POST", "/api/v1/users/vera/password", changed).await;
+    assert!(answer.status.is_success(), "{}", String::from_utf8_lossy(&answer.body));
+    sweep(&site.store, now).await.unwrap();
+    assert_eq!(rows(Space::Session), 1);
+    let me = site.call(&admin, "GET", "/api/v1/session", Value::Null).await;
+    assert_eq!(me.status, StatusCode::OK);
+
+    let next_week = watchkeep_model::UnixMs(now.0 + watchkeep_access::session::LIFETIME_MS);
+    sweep(&site.store, next_week).await.unwrap();
+    assert_eq!((rows(Space::Session), rows(Space::Login)), (0, 0));
+}
+
+#[tokio::test]
+async fn an_account_that_is_enabled_again_does_not_get_its_old_sessions_back() {
+    let site = site().await;
+    let (admin, vera) = (site.cookie("admin").await, site.cookie("vera").await);
+    let path = "/api/v1/users/vera";
+    let me =
+        async |cookie: &str| site.call(cookie, "GET", "/api/v1/session", Value::Null).await.status;
+    for disabled in [true, false] {
+        let body = json!({"spec": {"role": "viewer", "disabled": disabled}});
+        let put = site.call(&admin, "PUT", path, body).await;
+        assert_eq!(put.status, StatusCode::OK, "{}", String::from_utf8_lossy(&put.body));
+        assert_eq!(me(&vera).await, StatusCode::UNAUTHORIZED, "disabled: {disabled}");
+    }
+    let again = site.cookie("vera").await;
+    // Other changes of the account end nothing.
+    let body = json!({"spec": {"role": "developer", "title": "Vera"}});
+    site.call(&admin, "PUT", path, body).await;
+    assert_eq!((me(&again).await, me(&vera).await), (StatusCode::OK, StatusCode::UNAUTHORIZED));
+}
+
+#[tokio::test]
+async fn of_two_authorization_headers_none_counts() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    let made = site.call(&admin, "POST", "/api/v1/tokens", json!({"name": "t", "role": "viewer"}));
+    let token = format!("Bearer {}", made.await.json()["token"].as_str().unwrap());
+    for others in [&[][..], &["Bearer x"], &[token.as_str()]] {
+        let mut request = Request::get("/api/v1/session").header("authorization", &token);
+        for other in others {
+            request = request.header("authorization", *other);
+        }
+        let answer = send(&site.router, request.body(Body::empty()).unwrap()).await;
+        let wanted = if others.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
+        assert_eq!(answer.status, wanted, "{others:?}");
+    }
+}
+
+async fn over_socket(site: &Site, method: &str, path: &str) -> Answer {
+    let mut request = Request::builder().method(method).uri(path).body(Body::empty()).unwrap();
+    request.extensions_mut().insert(SocketPeer { uid: 0 });
+    send(&site.router, request).await
+}
+
+async fn admin_token(site: &Site, name: &str) -> String {
+    let admin = site.cookie("admin").await;
+    let new = json!({"name": name, "role": "admin"});
+    let made = site.call(&admin, "POST", "/api/v1/tokens", new).await;
+    made.json()["token"].as_str().unwrap().to_owned()
+}
+
+#[tokio::test]
+async fn the_last_admin_who_can_sign_in_is_not_deleted_by_token_or_socket() {
+    let site = site().await;
+    let token = admin_token(&site, "t").await;
+    let path = "/api/v1/users/admin";
+    let delete = async || {
+        let by_token = site.bearer(&token, "DELETE", path, Value::Null).await;
+        let by_socket = over_socket(&site, "DELETE", path).await;
+        for answer in [by_token, by_socket] {
+            assert_eq!(answer.status, StatusCode::UNPROCESSABLE_ENTITY);
+            assert_eq!(answer.json()["errors"][0]["path"], "user/admin");
+        }
+    };
+    delete().await;
+    // Who has no password cannot set things right.
+    site.put(watchkeep_model::Kind::User, "ann", json!({"role": "admin"})).await;
+    delete().await;
+    let set = json!({"password": "a new long password"});
+    site.bearer(&token, "POST", "/api/v1/users/ann/password", set).await;
+    let disabled = json!({"role": "admin", "disabled": true});
+    site.put(watchkeep_model::Kind::User, "ann", disabled).await;
+    delete().await;
+    site.put(watchkeep_model::Kind::User, "ann", json!({"role": "admin"})).await;
+    let gone = site.bearer(&token, "DELETE", path, Value::Null).await;
+    assert_eq!(gone.status, StatusCode::NO_CONTENT, "{}", String::from_utf8_lossy(&gone.body));
+    assert_eq!(site.sign_in("admin", PASSWORD, "10.0.9.1").await.status, StatusCode::UNAUTHORIZED);
+}
+
+#[tokio::test]
+async fn two_admins_cannot_delete_each_other() {
+    let site = site().await;
+    let token = admin_token(&site, "t").await;
+    site.put(watchkeep_model::Kind::User, "vera", json!({"role": "admin"})).await;
+    let delete = async |name: &str| {
+        let path = format!("/api/v1/users/{name}");
+        site.bearer(&token, "DELETE", &path, Value::Null).await.status
+    };
+    let (one, other) = tokio::join!(delete("admin"), delete("vera"));
+    let mut both = [one, other];
+    both.sort();
+    assert_eq!(both, [StatusCode::NO_CONTENT, StatusCode::UNPROCESSABLE_ENTITY]);
+}

@@ -1,0 +1,109 @@
+//! Who is on call, and who is told for it.
+
+use crate::testing::site;
+use crate::tests::*;
+use serde_json::json;
+use watchkeep_model::Kind;
+use watchkeep_web::testing::site::*;
+
+/// Ann's week is from Monday, 5 January; Bo, who has no channel, is next.
+async fn seed(site: &Site) {
+    let hook =
+        json!({"type": "webhook", "title": "Ann's phone", "url": "https://push.example/SECRET"});
+    for (kind, name, spec) in [
+        (Kind::Channel, "ann", hook),
+        (Kind::Contact, "ann", json!({"title": "Ann Li", "channels": ["ann"]})),
+        (Kind::Contact, "bo", json!({})),
+        (
+            Kind::Rotation,
+            "night",
+            json!({"title": "Nights", "contacts": ["ann", "bo"], "starts": "2026-01-05",
+                "swaps": [{"contact": "bo", "from": "2026-01-07"}]}),
+        ),
+        (Kind::Receiver, "ops", json!({"title": "Operations", "rotation": "night"})),
+        (
+            Kind::Policy,
+            "all",
+            json!({"receiver": "ops", "lines": [{"receiver": "ops",
+                "steps": [{"after": "10m", "rotation": "night"}]}]}),
+        ),
+    ] {
+        site.put(kind, name, spec).await;
+    }
+}
+
+async fn read(site: &Site, cookie: &str, query: &str) -> Answer {
+    site.call(cookie, "GET", &format!("/api/v1/on-call?{query}"), Value::Null).await
+}
+
+#[tokio::test]
+async fn everybody_sees_who_is_on_call_and_who_takes_which_day() {
+    let site = site().await;
+    seed(&site).await;
+    let vera = site.cookie("vera").await;
+    let answer = read(&site, &vera, "at=2026-01-05T09:00:00Z&first=2026-01-06&days=2").await;
+    assert_eq!(answer.status, StatusCode::OK, "{}", String::from_utf8_lossy(&answer.body));
+    let night = &answer.json()["items"][0];
+    assert_eq!((&night["name"], &night["title"]), (&json!("night"), &json!("Nights")));
+    let now = json!({"contact": "ann", "title": "Ann Li", "until": "2026-01-07T09:00:00.000Z"});
+    assert_eq!((&night["now"], &night["unreachable"]), (&now, &json!(false)));
+    assert_eq!(night["next"]["contact"], "bo");
+    let days: Vec<Value> = night["days"].as_array().unwrap().clone();
+    let said = days
+        .iter()
+        .map(|day| (day["date"].clone(), day["title"].clone(), day["instead_of"].clone()));
+    assert_eq!(
+        said.collect::<Vec<_>>(),
+        [
+            (json!("2026-01-06"), json!("Ann Li"), Value::Null),
+            (json!("2026-01-07"), json!("bo"), json!("Ann Li")),
+        ]
+    );
+    let taken = read(&site, &vera, "at=2026-01-07T12:00:00Z&days=0").await.json();
+    assert_eq!(
+        (&taken["items"][0]["unreachable"], &taken["items"][0]["days"]),
+        (&json!(true), &json!([]))
+    );
+    for bad in ["at=noon", "first=2026-1-5", "days=93", "days=-1", "day=1"] {
+        assert_eq!(read(&site, &vera, bad).await.status, StatusCode::BAD_REQUEST, "{bad}");
+    }
+}
+
+#[tokio::test]
+async fn who_would_be_told_names_the_person_and_their_channel() {
+    let site = site().await;
+    seed(&site).await;
+    let vera = site.cookie("vera").await;
+    let ask = async |at: &str| {
+        let question = json!({"labels": {"severity": "critical"}, "at": at});
+        site.call(&vera, "POST", "/api/v1/routes/explain", question).await.json()
+    };
+    let answer = ask("2026-01-05T12:00:00Z").await;
+    let told = &answer["told"][0];
+    let ann = json!({"rotation": "night", "name": "ann", "title": "Ann Li", "until": "2026-01-07T09:00:00.000Z"});
+    assert_eq!(told["on_call"], ann, "{answer}");
+    assert_eq!(told["people"], json!([{"name": "ann", "title": "Ann Li"}]));
+    assert_eq!(told["channels"][0]["to"], json!(["https://push.example/…"]));
+    let step = &told["steps"][0];
+    let names = (&step["receiver"], &step["receiver_title"], &step["on_call"]);
+    assert_eq!(names, (&json!("rotation/night"), &json!("Nights"), &ann));
+    // Bo cannot be reached: Ann is told on his day, too.
+    let answer = ask("2026-01-07T12:00:00Z").await;
+    let told = &answer["told"][0]["on_call"];
+    assert_eq!((&told["name"], &told["until"]), (&json!("ann"), &Value::Null));
+}
+
+#[tokio::test]
+async fn whoever_is_on_call_and_cannot_be_told_is_a_fault() {
+    let site = site().await;
+    site.put(Kind::Contact, "bo", json!({"title": "Bo"})).await;
+    site.put(Kind::Rotation, "day", json!({"contacts": ["bo"], "starts": "2026-01-05"})).await;
+    let vera = site.cookie("vera").await;
+    let status = site.call(&vera, "GET", "/api/v1/status", Value::Null).await.json();
+    let faults = status["faults"].as_array().unwrap();
+    let fault = faults.iter().find(|fault| fault["code"] == "WK-5004").unwrap();
+    assert_eq!(fault["object"], "rotation/day");
+    let message = fault["message"].as_str().unwrap();
+    assert!(message.starts_with("bo is on call and has no channel"), "{message}");
+    assert!(message.contains("so nobody is notified"), "{message}");
+}

@@ -1,0 +1,54 @@
+//! The portal below a path of another web server, under another name.
+
+use super::{Answer, get, settings};
+use crate::testing::service;
+use axum::http::StatusCode;
+use tokio::sync::watch;
+use watchkeep_api_accounts::session::set_cookie;
+use watchkeep_web::{Front, Settings, brand::Brand};
+
+fn behind(brand: Brand) -> Front {
+    let (_, waiting) = watch::channel("starting".to_owned());
+    Front::new(Settings { base_path: "/a/b/".into(), brand, ..settings() }, waiting)
+}
+
+fn text(answer: &Answer) -> String {
+    String::from_utf8_lossy(&answer.body).into_owned()
+}
+
+#[tokio::test]
+async fn everything_is_there_with_the_path_and_without_it() {
+    let router = service(&behind(Brand::default()));
+    for path in ["/a/b/-/healthy", "/-/healthy", "/a/b", "/a/b/", "/a/b/alerts", "/alerts"] {
+        assert_eq!(get(&router, path).await.status, StatusCode::OK, "{path}");
+    }
+    for path in ["/a/b/api/nothing", "/api/nothing", "/a/b/brand/logo"] {
+        assert_eq!(get(&router, path).await.status, StatusCode::NOT_FOUND, "{path}");
+    }
+}
+
+#[tokio::test]
+async fn pages_name_the_product_as_the_site_does() {
+    let brand = Brand::read(Some("Acme <Watch>"), None).unwrap();
+    let router = service(&behind(brand));
+    let page = text(&get(&router, "/a/b/").await);
+    assert!(page.contains("Acme &lt;Watch&gt;") || page.contains("Acme \\u003cWatch"), "{page}");
+    assert!(!page.contains("<Watch>"), "{page}");
+    let manifest = get(&router, "/a/b/brand/manifest").await.json();
+    assert_eq!([&manifest["name"], &manifest["start_url"]], ["Acme <Watch>", "/a/b/"]);
+}
+
+#[test]
+fn a_session_replaces_one_that_an_older_release_has_opened_below_the_path() {
+    let set = |value, max_age| {
+        let cookies = set_cookie(&behind(Brand::default()), value, max_age);
+        let cookies = cookies.get_all("set-cookie").iter().map(|it| it.to_str().unwrap());
+        cookies.map(str::to_owned).collect::<Vec<_>>()
+    };
+    let opened = set("new", 9);
+    assert_eq!(opened.len(), 2, "{opened:?}");
+    assert!(opened[0].starts_with("wk_session=new; Path=/; "), "{opened:?}");
+    let is_ended =
+        |it: &str| it.starts_with("wk_session=; Path=/a/b/; ") && it.contains("Max-Age=0");
+    assert!(is_ended(&opened[1]) && is_ended(&set("", 0)[1]), "{opened:?}");
+}

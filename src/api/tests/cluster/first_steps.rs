@@ -1,0 +1,68 @@
+//! The checklist of a new cluster: what is declared crosses it off, and closed is closed for everybody.
+
+use crate::testing::site;
+use crate::tests::*;
+use serde_json::json;
+use watchkeep_model::Kind;
+use watchkeep_web::testing::site::*;
+
+const PATH: &str = "/api/v1/first-steps";
+
+async fn steps(site: &Site, cookie: &str) -> Value {
+    let answer = site.call(cookie, "GET", PATH, Value::Null).await;
+    assert_eq!(answer.status, StatusCode::OK, "{}", String::from_utf8_lossy(&answer.body));
+    answer.json()
+}
+
+#[tokio::test]
+async fn what_is_declared_is_done_and_the_last_step_closes_the_list() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    let none = json!({"open": true, "named": false, "monitored": false, "receiver": null,
+        "arrived": false, "spare": false});
+    assert_eq!(steps(&site, &admin).await, none);
+    site.put(Kind::Receiver, "ops", json!({"channels": []})).await;
+    assert_eq!(steps(&site, &admin).await["receiver"], Value::Null, "nothing leads there");
+    let settings = json!({"site": "Lab", "alertmanager": {"default_receiver": "ops"}});
+    site.put(Kind::Settings, "default", settings).await;
+    let target = json!({"job": "node", "project": "main", "targets": ["10.0.0.5:9100"]});
+    site.put(Kind::Target, "db-1", target).await;
+    site.put(Kind::User, "anna", json!({"role": "admin"})).await;
+    let left = steps(&site, &admin).await;
+    let all = json!({"open": true, "named": true, "monitored": true, "receiver": "ops",
+        "arrived": false, "spare": true});
+    assert_eq!(left, all);
+    let last = site.call(&admin, "POST", PATH, json!({"arrived": true})).await.json();
+    assert_eq!((&last["arrived"], &last["open"]), (&json!(true), &json!(false)));
+}
+
+#[tokio::test]
+async fn the_list_is_closed_for_all_admins_and_is_nobody_elses() {
+    let site = site().await;
+    site.put(Kind::User, "olga", json!({"role": "admin", "disabled": false})).await;
+    let (admin, olga) = (site.cookie("admin").await, site.cookie("olga").await);
+    assert_eq!(steps(&site, &olga).await["open"], true);
+    site.call(&admin, "POST", PATH, json!({"closed": true})).await;
+    assert_eq!(steps(&site, &olga).await["open"], false);
+    let back = site.call(&olga, "POST", PATH, json!({"closed": false})).await.json();
+    assert_eq!(back["open"], true);
+    let vera = site.cookie("vera").await;
+    for (method, body) in [("GET", Value::Null), ("POST", json!({"closed": true}))] {
+        assert_eq!(site.call(&vera, method, PATH, body).await.status, StatusCode::FORBIDDEN);
+    }
+}
+
+#[tokio::test]
+async fn a_backup_is_as_good_as_a_second_admin() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    site.put(Kind::User, "anna", json!({"role": "admin", "disabled": true})).await;
+    assert_eq!(steps(&site, &admin).await["spare"], false);
+    let request = Request::get("/api/v1/snapshot")
+        .header("host", "mon1:8420")
+        .header("cookie", &admin)
+        .header("x-wk-passphrase", data_encoding::BASE64.encode(b"correct horse battery"));
+    let saved = send(&site.router, request.body(Body::empty()).unwrap()).await;
+    assert_eq!(saved.status, StatusCode::OK);
+    assert_eq!(steps(&site, &admin).await["spare"], true);
+}

@@ -1,0 +1,9 @@
+//! The routes of `watchkeep-api-cluster`.
+
+mod first_steps;
+mod level;
+mod remote_storages;
+mod shards;
+mod storage;
+mod streams;
+mod upgrade;

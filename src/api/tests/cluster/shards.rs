@@ -1,0 +1,106 @@
+//! Several shards without Thanos: whoever asks at a node sees all of them.
+
+use crate::testing::site;
+use crate::tests::*;
+use serde_json::json;
+use watchkeep_api_query::shard_series;
+use watchkeep_model::{Kind, cluster::FEATURE_LEVEL, observed::ProcessState};
+use watchkeep_render::entry;
+use watchkeep_store::command::{Change, Space};
+use watchkeep_web::testing::site::*;
+
+#[tokio::test]
+async fn a_shard_that_cannot_be_read_is_told_by_its_nodes_and_none_is_no_answer() {
+    let site = site().await;
+    site.is_member().await;
+    site.put(Kind::Settings, "default", json!({"prometheus": {"shards": 2}})).await;
+    let vera = site.cookie("vera").await;
+    let ask =
+        async || site.call(&vera, "GET", "/prometheus/api/v1/query?query=up", Value::Null).await;
+    assert!(ask().await.status.is_server_error(), "nobody sees all shards");
+
+    site.cluster.component(1, entry::NAME, ProcessState::Ready, None);
+    let lost = |shard: u8| {
+        format!("remote_read: remote server http://127.0.0.1:8423/shards/{shard}/read returned 502")
+    };
+    for (warnings, expected) in [
+        (json!([lost(1), "PromQL info: x"]), Some(1)),
+        (json!(["PromQL info: x"]), Some(0)),
+        (json!([lost(0), lost(1)]), None),
+    ] {
+        let said = json!({"status": "success", "data": {"result": []}, "warnings": warnings});
+        site.cluster.answer(1, entry::NAME, "/api/v1/query", &said);
+        let answer = ask().await;
+        let Some(n_missing) = expected else {
+            assert!(answer.status.is_server_error(), "{}", answer.status);
+            continue;
+        };
+        let answer = answer.json();
+        assert!(!answer.to_string().contains("8423"), "{answer}");
+        assert_eq!(answer["missing"].as_array().map_or(0, Vec::len), n_missing, "{answer}");
+    }
+}
+
+#[tokio::test]
+async fn until_the_second_shard_has_settled_the_first_one_answers_for_all() {
+    let site = site().await;
+    let began = "2026-01-01T00:00:00Z";
+    let meta = json!({"cluster_id": "c", "name": "n", "formed": began, "feature_level": FEATURE_LEVEL,
+        "settled": {"shards": 1, "running": 1, "since": began}});
+    let row = serde_json::to_vec(&meta).unwrap().into();
+    let change = Change::PutRow(Space::Cluster, "meta".into(), row);
+    let deps = site.front.deps().unwrap();
+    deps.write("system", "meta", Vec::new(), vec![change]).await.unwrap();
+    site.put(Kind::Settings, "default", json!({"prometheus": {"shards": 2}})).await;
+    let series = json!({"status": "success", "data": {"result": []}}).to_string();
+    site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, series)));
+    let vera = site.cookie("vera").await;
+    let answer = site.call(&vera, "GET", "/prometheus/api/v1/query?query=up", Value::Null).await;
+    assert_eq!(answer.json()["status"], "success");
+}
+
+#[tokio::test]
+async fn series_of_a_shard_are_those_of_one_prometheus_that_answers() {
+    let site = site().await;
+    site.cluster.component(1, "prometheus_1", ProcessState::Ready, None);
+    let series = Some((200, "series".to_owned()));
+    site.cluster.component(2, "prometheus_1", ProcessState::Ready, series);
+    let deps = site.front.deps().unwrap();
+    let router = shard_series::router(deps.replicas(), deps.store.clone());
+    let ask = async |path: &str, body: &'static [u8]| {
+        send(&router, Request::post(path).body(Body::from(body)).unwrap()).await
+    };
+    // Protobuf's `ReadRequest` with an empty query, as Snappy writes it.
+    let all = b"\x02\x04\x0a\x00";
+    let answer = ask("/1/read", all).await;
+    assert_eq!((answer.status, &answer.body[..]), (StatusCode::OK, &b"series"[..]));
+    assert_eq!(answer.header("set-cookie"), "");
+    let asked = site.cluster.asked.lock().unwrap().clone();
+    assert_eq!(asked, [1, 2].map(|node| (node, "/api/v1/read".to_owned())));
+    assert_eq!(ask("/0/read", all).await.status, StatusCode::BAD_GATEWAY);
+    assert_eq!(ask("/9/read", all).await.status, StatusCode::NOT_FOUND);
+    assert_eq!(ask("/1/read", b"hello").await.status, StatusCode::BAD_REQUEST);
+}
+
+#[tokio::test]
+async fn a_centre_gets_totals_over_all_shards_or_none() {
+    let site = site().await;
+    site.is_member().await;
+    site.put(Kind::Settings, "default", json!({"prometheus": {"shards": 2}})).await;
+    site.cluster.component(1, entry::NAME, ProcessState::Ready, None);
+    let vera = site.cookie("vera").await;
+    let total = json!({"result": [{"metric": {"project": "shop"}, "value": [1, "12"]}]});
+    let lost = "remote_read: http://127.0.0.1:8423/shards/1/read returned 502";
+    for (warnings, expected) in
+        [(json!([]), Some("region:targets:count{project=\"shop\"} 12\n")), (json!([lost]), None)]
+    {
+        let said = json!({"status": "success", "data": total, "warnings": warnings});
+        site.cluster.answer(1, entry::NAME, "/api/v1/query", &said);
+        let path = "/prometheus/federate?match%5B%5D=region:targets:count";
+        let answer = site.call(&vera, "GET", path, Value::Null).await;
+        match expected {
+            Some(text) => assert_eq!(answer.body, text.as_bytes()),
+            None => assert!(answer.status.is_server_error(), "{}", answer.status),
+        }
+    }
+}

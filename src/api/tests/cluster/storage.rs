@@ -1,0 +1,92 @@
+//! Long-term storage: what is said of it, and who may try a place.
+
+use crate::testing::site;
+use crate::tests::*;
+use serde_json::json;
+use watchkeep_model::{Kind, observed::ProcessState};
+use watchkeep_web::testing::site::*;
+
+const PATH: &str = "/api/v1/storage";
+const CHECK: &str = "/api/v1/storage/check";
+
+async fn declared(folder: &str) -> Site {
+    let site = site().await;
+    site.is_member().await;
+    let place = json!({"type": "directory", "directory": folder});
+    site.put(Kind::Settings, "default", json!({"storage": {"place": place}})).await;
+    site
+}
+
+#[tokio::test]
+async fn what_the_programs_say_is_shown() {
+    let site = declared("/srv/blocks").await;
+    let says = |text: &str| Some((200, text.to_owned()));
+    let ready = ProcessState::Ready;
+    site.cluster.component(1, "thanos_sidecar", ready, says("thanos_shipper_uploads_total 3\n"));
+    let loaded = "thanos_bucket_store_blocks_loaded 7\n\
+        thanos_blocks_meta_synced{state=\"label-excluded\"} 2\n";
+    site.cluster.component(1, "thanos_store", ready, says(loaded));
+    let hours = |name: &str, from: u64, to: u64| json!({"ulid": name, "minTime": from * 3_600_000, "maxTime": to * 3_600_000, "thanos": {"labels": {"watchkeep_origin": "another/1"}}});
+    let known = json!({"status": "success", "data": {"refreshedAt": "2026-11-21T12:00:00Z",
+        "blocks": [hours("01A", 0, 2), hours("01B", 4, 8), hours("01C", 6, 8)]}});
+    site.cluster.answer(1, "thanos_store", "/api/v1/blocks", &known);
+    site.cluster.component(1, "thanos_compact", ready, says("thanos_compact_halted 1\n"));
+    let vera = site.cookie("vera").await;
+    let answer = site.call(&vera, "GET", PATH, Value::Null).await;
+    assert_eq!(answer.status, StatusCode::OK);
+    let shown = answer.json();
+    assert_eq!((&shown["type"], &shown["place"]), (&json!("directory"), &json!("/srv/blocks")));
+    assert_eq!(shown["uploads"][0]["blocks"], 3, "{shown}");
+    assert_eq!(shown["uploads"][0]["program"], "prometheus");
+    assert_eq!(
+        (&shown["stores"][0]["blocks"], &shown["stores"][0]["left_out"]),
+        (&json!(7), &json!(2))
+    );
+    assert_eq!(shown["blocks"]["foreign"], 3, "{shown}");
+    assert_eq!(shown["compact"]["halted"], true);
+    let (gap, overlap) = (&shown["blocks"]["gaps"][0], &shown["blocks"]["overlaps"][0]);
+    assert_eq!(gap["from"], "1970-01-01T02:00:00.000Z", "{shown}");
+    assert_eq!(overlap["blocks"], json!(["01B", "01C"]));
+}
+
+#[tokio::test]
+async fn that_a_program_fails_is_for_everybody_and_why_for_operators() {
+    let site = declared("/srv/blocks").await;
+    let retried = Some((200, "thanos_compact_retries_total 1\n".to_owned()));
+    site.cluster.component(1, "thanos_compact", ProcessState::Ready, retried);
+    for (user, said) in [("vera", "it fails; operators see why"), ("olga", "Access Denied.")] {
+        let cookie = site.cookie(user).await;
+        let shown = site.call(&cookie, "GET", PATH, Value::Null).await.json();
+        assert_eq!(shown["compact"]["error"], said, "{shown}");
+    }
+}
+
+#[tokio::test]
+async fn nobody_is_asked_where_no_place_is_declared() {
+    let site = site().await;
+    site.cluster.component(1, "thanos_sidecar", ProcessState::Ready, None);
+    let vera = site.cookie("vera").await;
+    let shown = site.call(&vera, "GET", PATH, Value::Null).await.json();
+    assert_eq!((&shown["type"], &shown["uploads"]), (&Value::Null, &json!([])));
+    assert!(site.cluster.asked.lock().unwrap().is_empty());
+}
+
+#[tokio::test]
+async fn an_admin_tries_the_declared_place_or_another_one() {
+    let dir = tempfile::tempdir().unwrap();
+    let site = declared(dir.path().to_str().unwrap()).await;
+    let admin = site.cookie("admin").await;
+    let answer = site.call(&admin, "POST", CHECK, json!({})).await;
+    let steps = answer.json()["steps"].as_array().unwrap().clone();
+    assert_eq!(steps.len(), 4);
+    assert!(steps.iter().all(|step| step["went"] == "good"), "{steps:?}");
+
+    let place = json!({"place": {"type": "directory", "directory": "blocks"}});
+    let answer = site.call(&admin, "POST", CHECK, place).await;
+    assert_eq!(answer.status, StatusCode::UNPROCESSABLE_ENTITY);
+    assert_eq!(answer.json()["errors"][0]["path"], "storage/place/directory");
+
+    let olga = site.cookie("olga").await;
+    let answer = site.call(&olga, "POST", CHECK, json!({})).await;
+    assert_eq!(answer.status, StatusCode::FORBIDDEN);
+}

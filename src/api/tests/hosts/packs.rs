@@ -1,0 +1,162 @@
+//! Packs through the API: one call monitors something, one call stops it.
+
+use crate::testing::site;
+use crate::tests::{tenants::*, *};
+use serde_json::json;
+use watchkeep_model::{Kind, spec::RoleName};
+use watchkeep_store::command::Space;
+use watchkeep_web::testing::site::*;
+
+const SERVICES: &str = "/api/v1/packs/mysqld/services";
+const PASSWORD_OF_DB: &str = "hunter-2-of-db";
+
+fn form(host: &str) -> Value {
+    json!({"values": {"hosts": host}, "secrets": {"password": PASSWORD_OF_DB}})
+}
+
+/// The objects that packs have declared, each with the labels that say so.
+fn declared(site: &Site) -> Vec<String> {
+    let state = site.store.state();
+    let all = Kind::ALL.iter().flat_map(|kind| state.of(*kind));
+    let ours = all.filter_map(|it| {
+        let service = it.labels.get("service").map_or("", String::as_str);
+        Some(format!("{} {} {service}", it.key(), it.labels.get("pack")?))
+    });
+    let mut ours: Vec<String> = ours.collect();
+    ours.sort();
+    ours
+}
+
+fn text(answer: &Answer) -> String {
+    String::from_utf8_lossy(&answer.body).into_owned()
+}
+
+#[tokio::test]
+async fn one_call_declares_everything_together_and_another_takes_it_back() {
+    let site = site().await;
+    let olga = site.cookie("olga").await;
+    let foreseen =
+        site.call(&olga, "POST", &format!("{SERVICES}?dry_run=true"), form("db-1")).await;
+    assert_eq!(foreseen.status, StatusCode::OK, "{}", text(&foreseen));
+    assert_eq!(foreseen.json()["changes"].as_array().unwrap().len(), 4);
+    assert_eq!(declared(&site), [""; 0], "a dry run writes nothing");
+
+    let made = site.call(&olga, "POST", SERVICES, form("db-1")).await;
+    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+    assert_eq!(made.json()["service"], "mysqld-db-1");
+    assert!(!text(&made).contains(PASSWORD_OF_DB));
+    let first =
+        ["exporter/mysqld-db-1 mysqld mysqld-db-1", "secret/mysqld-db-1 mysqld mysqld-db-1"];
+    let shared = ["dashboard/mysqld mysqld ", "rule-group/mysqld mysqld "];
+    assert_eq!(declared(&site), [shared[0], first[0], shared[1], first[1]]);
+    let value = site.store.row(Space::Secret, b"mysqld-db-1").unwrap();
+    assert!(value.is_some(), "the password came with it");
+
+    let again = site.call(&olga, "POST", SERVICES, form("db-1")).await;
+    assert_eq!(again.status, StatusCode::CONFLICT, "{}", text(&again));
+    let second = site.call(&olga, "POST", SERVICES, form("db-2")).await;
+    assert_eq!(second.status, StatusCode::OK, "{}", text(&second));
+    assert_eq!(declared(&site).len(), 6, "what they share is there once");
+
+    let vera = site.cookie("vera").await;
+    let list = site.call(&vera, "GET", "/api/v1/packs?language=zh", Value::Null).await;
+    assert!(!text(&list).contains(PASSWORD_OF_DB));
+    let list = list.json();
+    let mysql = list.as_array().unwrap().iter().find(|pack| pack["name"] == "mysqld").unwrap();
+    let service =
+        json!({"name": "mysqld-db-1", "objects": ["exporter/mysqld-db-1", "secret/mysqld-db-1"]});
+    assert_eq!(
+        (&mysql["title"], &mysql["program"]),
+        (&json!("MySQL 和 MariaDB"), &json!("mysqld_exporter"))
+    );
+    let mut first_service = mysql["services"][0].clone();
+    first_service["objects"].as_array_mut().unwrap().sort_by_key(Value::to_string);
+    assert_eq!(first_service, service);
+
+    for (name, going, left) in [("mysqld-db-1", 2, 4), ("mysqld-db-2", 4, 0)] {
+        let path = format!("{SERVICES}/{name}");
+        let dry = format!("{path}?dry_run=true");
+        let foreseen = site.call(&olga, "DELETE", &dry, Value::Null).await;
+        assert_eq!(foreseen.status, StatusCode::OK, "{}", text(&foreseen));
+        assert_eq!(foreseen.json()["changes"].as_array().unwrap().len(), going, "{name}");
+        let gone = site.call(&olga, "DELETE", &path, Value::Null).await;
+        assert_eq!(gone.status, StatusCode::NO_CONTENT, "{}", text(&gone));
+        assert_eq!(declared(&site).len(), left, "{name}");
+        let none = site.call(&olga, "DELETE", &path, Value::Null).await;
+        assert_eq!(none.status, StatusCode::NOT_FOUND);
+    }
+}
+
+#[tokio::test]
+async fn what_services_share_stays_as_people_made_it_and_where_it_is_used() {
+    let site = site().await;
+    let olga = site.cookie("olga").await;
+    assert_eq!(site.call(&olga, "POST", SERVICES, form("db-1")).await.status, StatusCode::OK);
+    let path = "/api/v1/rule-groups/mysqld";
+    let mut group = site.call(&olga, "GET", path, Value::Null).await.json();
+    group["spec"]["rules"].as_array_mut().unwrap().truncate(1);
+    let body = json!({"labels": group["labels"], "spec": group["spec"]});
+    assert!(site.call(&olga, "PUT", path, body).await.status.is_success());
+    let test = json!({"rule_groups": ["mysqld"], "tests": [{}]});
+    site.put(Kind::RuleTest, "own", test).await;
+
+    assert_eq!(site.call(&olga, "POST", SERVICES, form("db-2")).await.status, StatusCode::OK);
+    let rules = |site: &Site| {
+        let state = site.store.state();
+        state.get(Kind::RuleGroup, "mysqld").map(|it| it.spec["rules"].as_array().unwrap().len())
+    };
+    assert_eq!(rules(&site), Some(1));
+    for name in ["mysqld-db-1", "mysqld-db-2"] {
+        let gone = site.call(&olga, "DELETE", &format!("{SERVICES}/{name}"), Value::Null).await;
+        assert_eq!(gone.status, StatusCode::NO_CONTENT, "{}", text(&gone));
+    }
+    assert_eq!(declared(&site), ["rule-group/mysqld mysqld "], "a test refers to it");
+}
+
+#[tokio::test]
+async fn an_unfit_form_is_refused_field_by_field() {
+    let site = site().await;
+    let olga = site.cookie("olga").await;
+    let odd = json!({"values": {"hosts": "db-1", "password": PASSWORD_OF_DB, "x": "y"}});
+    let refused = site.call(&olga, "POST", SERVICES, odd).await;
+    assert_eq!(refused.status, StatusCode::UNPROCESSABLE_ENTITY);
+    let problem = refused.json();
+    let paths = problem["errors"].as_array().unwrap().iter().map(|it| it["path"].clone());
+    assert_eq!(paths.collect::<Vec<_>>(), ["values/password", "values/x"]);
+    let malformed = json!({"values": {"hosts": 7}, "secrets": {"password": PASSWORD_OF_DB}});
+    let named = json!({"name": "NO NAME", "values": {"hosts": "a"}, "secrets": {"password": "x"}});
+    let none = "/api/v1/packs/none/services";
+    for (path, body, status) in
+        [(SERVICES, malformed, 400), (SERVICES, named, 422), (none, form("a"), 404)]
+    {
+        let answer = site.call(&olga, "POST", path, body).await;
+        assert_eq!(answer.status, status, "{}", text(&answer));
+        assert!(!text(&answer).contains(PASSWORD_OF_DB));
+    }
+    assert!(!text(&refused).contains(PASSWORD_OF_DB));
+    assert_eq!(declared(&site), [""; 0]);
+}
+
+#[tokio::test]
+async fn it_takes_the_role_and_another_may_take_over_a_name_that_is_free() {
+    let tenants = Tenants::new().await;
+    let site = &tenants.site;
+    let vera = site.cookie("vera").await;
+    assert_eq!(
+        site.call(&vera, "POST", SERVICES, form("db-1")).await.status,
+        StatusCode::FORBIDDEN
+    );
+    let confined = site.bearer(&tenants.developer, "POST", SERVICES, form("db-1")).await;
+    assert_eq!(confined.status, StatusCode::FORBIDDEN, "{}", text(&confined));
+
+    let olga = site.cookie("olga").await;
+    let other = made_token(site, "op", RoleName::Operator, &[]).await;
+    assert_eq!(site.call(&olga, "POST", SERVICES, form("db-1")).await.status, StatusCode::OK);
+    let path = format!("{SERVICES}/mysqld-db-1");
+    let foreign = site.bearer(&tenants.developer, "DELETE", &path, Value::Null).await;
+    assert!([403, 404].contains(&foreign.status.as_u16()), "{}", text(&foreign));
+    assert_eq!(site.call(&olga, "DELETE", &path, Value::Null).await.status, StatusCode::NO_CONTENT);
+    // The value of the deleted secret may still be there.
+    let taken = site.bearer(&other, "POST", SERVICES, form("db-1")).await;
+    assert_eq!(taken.status, StatusCode::OK, "{}", text(&taken));
+}

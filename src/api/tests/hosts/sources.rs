@@ -1,0 +1,251 @@
+//! What another system keeps, said anew as a whole.
+
+use crate::testing::site;
+use crate::tests::{tenants::made_token, *};
+use rustls_pki_types::PrivateKeyDer;
+use serde_json::json;
+use std::{
+    collections::BTreeSet,
+    io,
+    net::SocketAddr,
+    sync::{Arc, Mutex},
+};
+use tokio::net::{TcpListener, TcpStream};
+use tokio_rustls::{TlsAcceptor, server::TlsStream};
+use watchkeep_base::{redact::Secret, shutdown::Shutdown};
+use watchkeep_discovery::Puller;
+use watchkeep_model::{HostId, Kind, spec::RoleName};
+use watchkeep_store::testing::PATIENCE;
+use watchkeep_web::testing::site::*;
+
+const TARGETS: &str = "/api/v1/targets?source=cmdb&prune=true";
+
+fn target(name: &str, address: &str) -> Value {
+    json!({"name": name, "labels": {"rack": "7"},
+        "spec": {"job": "node", "project": "shop", "targets": [address]}})
+}
+
+async fn shop() -> (Site, String) {
+    let site = site().await;
+    site.put(Kind::Project, "shop", json!({"environment": "production"})).await;
+    site.put(Kind::ScrapeJob, "node", json!({})).await;
+    let olga = site.cookie("olga").await;
+    (site, olga)
+}
+
+fn text(answer: &Answer) -> String {
+    String::from_utf8_lossy(&answer.body).into_owned()
+}
+
+fn addresses(site: &Site) -> Vec<String> {
+    let state = site.store.state();
+    state.of(Kind::Target).map(|it| format!("{} {}", it.name, it.spec["targets"][0])).collect()
+}
+
+#[tokio::test]
+async fn a_list_is_taken_over_and_the_same_list_changes_nothing() {
+    let (site, olga) = shop().await;
+    let own = json!({"job": "node", "project": "shop", "targets": ["own:1"]});
+    site.put(Kind::Target, "own", own).await;
+    let list = |n: u8| -> Value {
+        let items = (1..=n).map(|n| target(&format!("t{n}"), "a:1"));
+        json!({"items": items.collect::<Vec<_>>()})
+    };
+    let made = site.call(&olga, "PUT", TARGETS, list(10)).await;
+    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+    assert_eq!(made.json()["changes"].as_array().unwrap().len(), 10);
+    let again = site.call(&olga, "PUT", TARGETS, list(10)).await.json();
+    assert_eq!((&again["changes"], &again["index"]), (&json!([]), &Value::Null));
+
+    let fewer = site.call(&olga, "PUT", TARGETS, list(9)).await;
+    assert_eq!(fewer.status, StatusCode::OK, "{}", text(&fewer));
+    assert_eq!(addresses(&site).len(), 10, "nine, and the one that a person declared");
+    // Half a list, or none, is a fault of theirs.
+    for half in [list(4), list(0)] {
+        let held = site.call(&olga, "PUT", TARGETS, half).await;
+        assert_eq!((held.status, &held.json()["code"]), (StatusCode::CONFLICT, &json!("WK-3033")));
+    }
+    assert_eq!(addresses(&site).len(), 10);
+    let faults = async || {
+        let status = site.call(&olga, "GET", "/api/v1/status", Value::Null).await.json();
+        let faults = status["faults"].as_array().unwrap().clone();
+        faults.iter().filter(|fault| fault["code"] == "WK-3033").count()
+    };
+    assert_eq!(faults().await, 1);
+    let meant = site.call(&olga, "PUT", &format!("{TARGETS}&max_removed=100"), list(0)).await;
+    assert_eq!(meant.status, StatusCode::OK, "{}", text(&meant));
+    assert_eq!((addresses(&site), faults().await), (vec!["own \"own:1\"".to_owned()], 0));
+}
+
+#[tokio::test]
+async fn a_project_keeps_a_list_of_its_own_and_touches_no_other() {
+    let (site, olga) = shop().await;
+    site.put(Kind::Project, "bank", json!({})).await;
+    let item = |name: &str, job: &str, project: &str| {
+        let spec = json!({"job": job, "project": project, "targets": [format!("{name}:1")]});
+        json!({"name": name, "spec": spec})
+    };
+    let theirs = json!({"items": [item("vault", "vault", "bank")]});
+    let made = site.call(&olga, "PUT", TARGETS, theirs.clone()).await;
+    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+
+    let token = made_token(&site, "ci", RoleName::Operator, &["project=\"shop\""]).await;
+    let put =
+        async |items: Value| site.bearer(&token, "PUT", TARGETS, json!({ "items": items })).await;
+    let made = put(json!([item("till", "till", "shop"), item("cart", "vault", "shop")])).await;
+    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+    assert_eq!(addresses(&site), ["cart \"cart:1\"", "till \"till:1\"", "vault \"vault:1\""]);
+    assert_eq!(*site.store.state().get(Kind::ScrapeJob, "till").unwrap().spec, json!({}));
+    for (wrong, status) in
+        [(item("vault", "till", "shop"), 422), (item("new", "till", "bank"), 403)]
+    {
+        let refused =
+            put(json!([item("till", "till", "shop"), item("cart", "vault", "shop"), wrong])).await;
+        assert_eq!(refused.status, status, "{}", text(&refused));
+    }
+    // Neither list knows of the other, although they have the same name.
+    let fewer = put(json!([item("till", "till", "shop")])).await;
+    assert_eq!(fewer.status, StatusCode::OK, "{}", text(&fewer));
+    assert_eq!(addresses(&site), ["till \"till:1\"", "vault \"vault:1\""]);
+    let again = site.call(&olga, "PUT", TARGETS, theirs).await.json();
+    assert_eq!(again["changes"], json!([]), "{again}");
+}
+
+#[tokio::test]
+async fn what_a_person_changed_stays() {
+    let (site, olga) = shop().await;
+    let list = |address: &str| json!({"items": [target("web", address), target("db", address)]});
+    assert_eq!(site.call(&olga, "PUT", TARGETS, list("a:1")).await.status, StatusCode::OK);
+    let body = json!({"spec": {"job": "node", "project": "shop", "targets": ["mine:1"]}});
+    assert!(site.call(&olga, "PUT", "/api/v1/targets/web", body).await.status.is_success());
+    let next = site.call(&olga, "PUT", TARGETS, list("a:2")).await;
+    let stays = json!(["target/web/labels/rack", "target/web/spec/targets"]);
+    assert_eq!(next.json()["stays"], stays, "{}", text(&next));
+    assert_eq!(addresses(&site), ["db \"a:2\"", "web \"mine:1\""]);
+}
+
+#[tokio::test]
+async fn hosts_get_labels_and_are_made_by_their_agents() {
+    let (site, olga) = shop().await;
+    let spec = json!({"agent": HostId(1).to_string(), "address": "10.0.0.7"});
+    site.put(Kind::Host, "db-1", spec).await;
+    let path = "/api/v1/hosts?source=cmdb&prune=true";
+    let host = |name: &str, spec: Value| json!({"name": name, "labels": {"project": "shop"}, "spec": spec});
+    let list = [host("db-1", json!({"title": "Orders"})), host("db-2", json!({}))];
+    let list = json!({ "items": list });
+    let answer = site.call(&olga, "PUT", path, list).await;
+    assert_eq!(answer.json()["missing"], json!(["db-2"]), "{}", text(&answer));
+    let state = site.store.state();
+    let db = state.get(Kind::Host, "db-1").unwrap();
+    assert_eq!((db.labels["project"].as_str(), &db.spec["title"]), ("shop", &json!("Orders")));
+
+    for (odd, status) in [
+        (json!({"items": [host("db-1", json!({"address": "10.0.0.9"}))]}), 422),
+        (json!({"items": [host("db-1", json!({})), host("db-1", json!({}))]}), 422),
+        (json!({"items": [{"name": "db-1", "labels": {"project": "shpo"}}]}), 422),
+        (json!({"hosts": []}), 400),
+    ] {
+        let answer = site.call(&olga, "PUT", path, odd).await;
+        assert_eq!(answer.status, status, "{}", text(&answer));
+    }
+    let nameless =
+        site.call(&olga, "PUT", "/api/v1/hosts?source=NO%20NAME", json!({"items": []})).await;
+    assert_eq!(nameless.status, StatusCode::BAD_REQUEST);
+    let vera = site.cookie("vera").await;
+    assert_eq!(
+        site.call(&vera, "PUT", path, json!({"items": []})).await.status,
+        StatusCode::FORBIDDEN
+    );
+}
+
+/// Speaks TLS with whoever comes.
+struct Protected(TcpListener, TlsAcceptor);
+
+impl axum::serve::Listener for Protected {
+    type Io = TlsStream<TcpStream>;
+    type Addr = SocketAddr;
+
+    async fn accept(&mut self) -> (Self::Io, Self::Addr) {
+        loop {
+            let (stream, from) = self.0.accept().await.unwrap();
+            if let Ok(stream) = self.1.accept(stream).await {
+                return (stream, from);
+            }
+        }
+    }
+
+    fn local_addr(&self) -> io::Result<Self::Addr> {
+        self.0.local_addr()
+    }
+}
+
+/// With the certificate that it shows, which stands for itself.
+async fn protected() -> (Protected, String) {
+    let params = rcgen::CertificateParams::new(vec!["127.0.0.1".to_owned()]).unwrap();
+    let key = rcgen::KeyPair::generate().unwrap();
+    let certificate = params.self_signed(&key).unwrap();
+    let key = PrivateKeyDer::try_from(key.serialize_der()).unwrap();
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let config = rustls::ServerConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_no_client_auth()
+        .with_single_cert(vec![certificate.der().clone()], key)
+        .unwrap();
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    (Protected(listener, TlsAcceptor::from(Arc::new(config))), certificate.pem())
+}
+
+#[tokio::test]
+async fn a_consul_is_asked_for_what_a_source_wants_and_under_its_token() {
+    let (site, _) = shop().await;
+    let asked: Arc<Mutex<BTreeSet<String>>> = Arc::default();
+    let seen = Arc::clone(&asked);
+    let consul = move |request: Request<Body>| {
+        let token = request.headers().get("x-consul-token").and_then(|it| it.to_str().ok());
+        let question = format!("{} {}", token.unwrap_or_default(), request.uri());
+        // A question that waits for a change comes later, or never.
+        if !question.contains("index=") {
+            seen.lock().unwrap().insert(question);
+        }
+        let service = json!({"Service": "web", "Port": 80});
+        let answer = match request.uri().path() {
+            "/v1/catalog/services" => json!({"consul": [], "db": [], "web": []}),
+            _ => json!([{"Node": {"Address": "10.0.0.1"}, "Service": service}]),
+        };
+        async move { axum::Json(answer) }
+    };
+    let (listener, ca) = protected().await;
+    let address = listener.0.local_addr().unwrap().to_string();
+    let router = axum::Router::new().fallback(consul);
+    tokio::spawn(async move { axum::serve(listener, router).await });
+
+    site.put(Kind::Settings, "default", json!({"outgoing": {"allow": [address]}})).await;
+    let source = json!({"type": "consul", "url": format!("https://{address}"), "ca": ca, "project": "shop",
+        "token_secret": "consul", "datacenter": "lab", "services": ["web"], "tags": ["a", "b"],
+        "filter": "Service.Meta.env == \"prod\""});
+    site.put(Kind::Source, "consul", source).await;
+    let deps = site.front.deps().unwrap();
+    let puller = Puller {
+        store: site.store.clone(),
+        admission: deps.admission.clone(),
+        secrets: Arc::new(|name| Ok(Secret::new(format!("token-of-{name}\n")))),
+        lookup: deps.lookup.clone(),
+    };
+    let (shutdown, mut events) = (Shutdown::new(), site.store.subscribe(site.store.state().index));
+    tokio::spawn(puller.run(shutdown.clone()));
+    let found = async {
+        while addresses(&site).is_empty() {
+            events.recv().await.unwrap();
+        }
+    };
+    tokio::time::timeout(PATIENCE, found).await.expect("its service as a target");
+    shutdown.cancel();
+    let found = addresses(&site).concat();
+    assert!(found.ends_with(" \"10.0.0.1:80\""), "{found}");
+    let wanted = [
+        "token-of-consul /v1/catalog/services?dc=lab",
+        "token-of-consul /v1/health/service/web?dc=lab&tag=a&tag=b&filter=Service.Meta.env+%3D%3D+%22prod%22",
+    ];
+    assert_eq!(*asked.lock().unwrap(), BTreeSet::from(wanted.map(str::to_owned)));
+}

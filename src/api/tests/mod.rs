@@ -1,0 +1,30 @@
+//! The API driven through its router, as a client sees it.
+
+mod accounts;
+mod alerts;
+mod before_formation;
+mod behind;
+mod cluster;
+mod codes;
+mod config;
+mod contract;
+mod hosts;
+mod listener;
+mod proxied;
+mod query;
+mod scope;
+mod tenants;
+
+use crate::testing::service;
+use axum::{
+    Router,
+    body::{Body, to_bytes},
+    http::{HeaderMap, Request, StatusCode},
+};
+use serde_json::Value;
+use tokio::sync::watch;
+use tower::ServiceExt as _;
+use watchkeep_web::{
+    Front, Settings, router,
+    testing::{Answer, closed, get, send, settings},
+};

@@ -1,0 +1,350 @@
+//! The port for people of Grafana: as whom they come through, to what, and what becomes of what they save.
+
+use crate::testing::site;
+use crate::tests::{tenants::*, *};
+use serde_json::json;
+use watchkeep_api_query::grafana;
+use watchkeep_model::{Kind, cluster::FEATURE_LEVEL, observed::ProcessState};
+use watchkeep_store::command::{Change, Space};
+use watchkeep_web::testing::site::*;
+
+/// Somebody at the port, with a header that shows who they are.
+struct People<'s> {
+    site: &'s Site,
+    gate: Router,
+    shown: (&'static str, String),
+}
+
+impl<'s> People<'s> {
+    fn new(site: &'s Site, header: &'static str, value: String) -> Self {
+        site.cluster.component(1, "grafana", ProcessState::Ready, Some((200, "{}".into())));
+        Self { site, gate: grafana::router(&site.front), shown: (header, value) }
+    }
+
+    async fn ask(&self, method: &str, path: &str, body: Value) -> Answer {
+        let request = Request::builder()
+            .method(method)
+            .uri(path)
+            .header("host", "mon1:8430")
+            .header("origin", "http://mon1:8430")
+            .header("content-type", "application/json")
+            .header(self.shown.0, &self.shown.1);
+        send(&self.gate, request.body(Body::from(body.to_string())).unwrap()).await
+    }
+
+    /// What Grafana was asked last.
+    fn last(&self) -> http::Request<bytes::Bytes> {
+        self.site.cluster.last.lock().unwrap().take().expect("a question")
+    }
+}
+
+#[tokio::test]
+async fn grafana_learns_who_somebody_is_and_nothing_that_opens_more() {
+    let site = site().await;
+    let cookie = site.cookie("olga").await;
+    let olga = People::new(&site, "cookie", format!("{cookie}; other=1"));
+    assert_eq!(olga.ask("GET", "/api/user?a=b", Value::Null).await.status, StatusCode::OK);
+    let asked = olga.last();
+    assert_eq!(asked.uri(), "/api/user?a=b");
+    let headers = asked.headers();
+    let key = site.front.deps().unwrap().key().unwrap();
+    let [_, (_, header)] = grafana::files(&key);
+    assert_eq!(headers[header.expose().as_str()], "olga");
+    assert_eq!(headers["x-wk-role"], "Editor");
+    let person = headers["cookie"].to_str().unwrap();
+    assert!(person.starts_with("wk_person=") && !person.contains(';'), "{person}");
+    assert!(!person.contains(cookie.split('=').nth(1).unwrap()), "{person}");
+
+    // Grafana asks for data in their name.
+    let prometheus = Some((200, json!({"status": "success"}).to_string()));
+    site.cluster.component(1, "prometheus", ProcessState::Ready, prometheus);
+    let queries = grafana::query_router(&site.front);
+    let query = |cookie: &str| {
+        let request = Request::get("/api/v1/query?query=up").header("cookie", cookie);
+        request.body(Body::empty()).unwrap()
+    };
+    assert_eq!(send(&queries, query(person)).await.json()["status"], "success");
+    for bad in ["wk_person=x", &cookie, ""] {
+        assert_eq!(send(&queries, query(bad)).await.status, StatusCode::UNAUTHORIZED, "{bad}");
+    }
+}
+
+#[tokio::test]
+async fn who_is_not_signed_in_signs_in_at_the_portal_and_goes_on() {
+    let site = site().await;
+    site.is_member().await;
+    let stranger = People::new(&site, "accept", "text/html".to_owned());
+    let page = stranger.ask("GET", "/d/web?from=now-1h", Value::Null).await;
+    assert_eq!(page.status, StatusCode::SEE_OTHER);
+    let portal = page.header("location").strip_prefix("http://mon1:8420").unwrap();
+    assert_eq!(portal, "/grafana/d/web?from=now-1h");
+    let call = People::new(&site, "accept", "*/*".to_owned());
+    let refused = call.ask("GET", "/api/search", Value::Null).await;
+    assert_eq!(refused.status, StatusCode::UNAUTHORIZED);
+    assert!(refused.json()["message"].as_str().unwrap().contains("sign in"));
+
+    let page = get(&site.router, portal).await;
+    assert_eq!(page.header("location"), "", "the portal's own page");
+    let vera = site.cookie("vera").await;
+    let back = site.call(&vera, "GET", portal, Value::Null).await;
+    assert_eq!(back.header("location"), "http://mon1:8430/d/web?from=now-1h");
+    site.put(Kind::Dashboard, "night", json!({"title": "Night", "uid": "n1"})).await;
+    let named = site.call(&vera, "GET", "/grafana/by-name/night", Value::Null).await;
+    assert_eq!(named.header("location"), "http://mon1:8430/d/n1");
+
+    let vera = People::new(&site, "cookie", vera);
+    let alerts = vera.ask("GET", "/watchkeep/alerts?project=shop", Value::Null).await;
+    assert_eq!(alerts.header("location"), "http://mon1:8420/alerts?project=shop");
+}
+
+#[tokio::test]
+async fn stars_and_preferences_outlive_the_node_that_grafana_ran_on() {
+    let site = site().await;
+    site.put(Kind::Dashboard, "night", json!({"title": "Night", "uid": "n1"})).await;
+    let cookie = site.cookie("olga").await;
+    let olga = People::new(&site, "cookie", cookie.clone());
+    let star = "/api/user/stars/dashboard/uid/n1";
+    let (stars, chosen) = ("/api/search", "/api/user/preferences");
+    let has = |path: &str, answer: Value| site.cluster.answer(1, "grafana", path, &answer);
+    has(stars, json!([{"uid": "n1", "type": "dash-db"}]));
+    has(chosen, json!({"theme": "dark"}));
+    assert_eq!(olga.ask("POST", star, Value::Null).await.status, StatusCode::OK);
+
+    // As a new database has it.
+    has(stars, json!([]));
+    has(chosen, json!({"theme": ""}));
+    site.cluster.asked.lock().unwrap().clear();
+    let page = Request::get("/d/n1").header("host", "mon1:8430").header("accept", "text/html");
+    let page = page.header("cookie", cookie).body(Body::empty()).unwrap();
+    assert_eq!(send(&olga.gate, page).await.status, StatusCode::OK);
+    let asked = site.cluster.asked.lock().unwrap().clone();
+    let asked: Vec<&str> = asked.iter().map(|(_, target)| target.as_str()).collect();
+    assert_eq!(asked[2..], [star, chosen, "/d/n1"], "{asked:?}");
+}
+
+#[tokio::test]
+async fn what_was_starred_through_an_older_node_stays() {
+    let site = site().await;
+    for (name, uid) in [("night", "n1"), ("day", "n2")] {
+        site.put(Kind::Dashboard, name, json!({"title": name, "uid": uid})).await;
+    }
+    let cookie = site.cookie("olga").await;
+    let olga = People::new(&site, "cookie", cookie.clone());
+    let has = |uids: &[&str]| {
+        let stars: Vec<Value> = uids.iter().map(|uid| json!({"uid": uid})).collect();
+        site.cluster.answer(1, "grafana", "/api/search", &json!(stars));
+    };
+    site.cluster.answer(1, "grafana", "/api/user/preferences", &json!({}));
+    let star = |uid: &str| format!("/api/user/stars/dashboard/uid/{uid}");
+    has(&["n1"]);
+    assert_eq!(olga.ask("POST", &star("n1"), Value::Null).await.status, StatusCode::OK);
+    let asked_for_a_page = async || {
+        site.cluster.asked.lock().unwrap().clear();
+        let page = Request::get("/d/n1").header("host", "mon1:8430").header("accept", "text/html");
+        let page = page.header("cookie", &cookie).body(Body::empty()).unwrap();
+        assert_eq!(send(&olga.gate, page).await.status, StatusCode::OK);
+        let asked = site.cluster.asked.lock().unwrap().clone();
+        asked.into_iter().skip(2).map(|(_, target)| target).collect::<Vec<String>>()
+    };
+    // Then the last node is exchanged.
+    has(&["n1", "n2"]);
+    let meta = json!({"cluster_id": "c", "name": "n", "formed": "2026-01-01T00:00:00Z",
+        "feature_level": FEATURE_LEVEL});
+    let row = serde_json::to_vec(&meta).unwrap().into();
+    let change = Change::PutRow(Space::Cluster, "meta".into(), row);
+    let deps = site.front.deps().unwrap();
+    deps.write("system", "meta", Vec::new(), vec![change]).await.unwrap();
+    assert_eq!(asked_for_a_page().await, ["/d/n1"], "nothing is taken away");
+    has(&["n1"]);
+    assert_eq!(asked_for_a_page().await, [star("n2"), "/d/n1".to_owned()], "it was copied");
+    has(&["n1", "n2", "n3"]);
+    assert_eq!(asked_for_a_page().await, [star("n3"), "/d/n1".to_owned()], "from now on all is");
+}
+
+#[tokio::test]
+async fn somebody_with_a_scope_finds_nothing_of_the_other_tenant() {
+    let tenants = Tenants::new().await;
+    let site = &tenants.site;
+    let dev = People::new(site, "authorization", format!("Bearer {}", tenants.developer));
+    let (mine, theirs) = (named(Kind::Dashboard, "of-shop"), named(Kind::Dashboard, CANARY));
+    let item = |uid: &str| json!({"type": "dash-db", "uid": uid, "title": uid, "tags": [uid]});
+    let folder = |title: &str| json!({"uid": format!("f-{title}"), "title": title});
+    for (path, all) in [
+        ("/api/search", json!([item(&theirs), item(&mine)])),
+        ("/api/folders", json!([folder("shop"), folder("bank")])),
+    ] {
+        site.cluster.answer(1, "grafana", path, &all);
+        let part = dev.ask("GET", &format!("{path}?limit=1"), Value::Null).await.json();
+        assert_eq!(part.as_array().unwrap().len(), 1, "{path}: {part}");
+        assert!(!part.to_string().contains(CANARY) && !part.to_string().contains("bank"));
+    }
+    let tags = dev.ask("GET", "/api/dashboards/tags", Value::Null).await.json();
+    assert_eq!(tags, json!([{"term": mine, "count": 1}]));
+    site.cluster.answer(1, "grafana", "/api/folders/f-bank", &folder("bank"));
+    let of = |uid: &str| json!({"queries": [{"datasource": {"uid": uid}, "expr": "up"}]});
+    for (method, path, body, status) in [
+        ("GET", format!("/api/dashboards/uid/{mine}"), Value::Null, 200),
+        ("GET", format!("/api/dashboards/uid/{theirs}"), Value::Null, 404),
+        ("GET", format!("/api/dashboards/uid/{theirs}/versions"), Value::Null, 404),
+        ("GET", "/api/folders/f-bank".into(), Value::Null, 404),
+        ("GET", "/api/library-elements".into(), Value::Null, 403),
+        ("GET", format!("/api/annotations?dashboardUID={mine}"), Value::Null, 200),
+        ("GET", "/api/annotations".into(), Value::Null, 403),
+        ("GET", "/api/anything/else".into(), Value::Null, 403),
+        ("GET", "/api/user/../search".into(), Value::Null, 400),
+        ("GET", "/api/user/%2e%2e/search".into(), Value::Null, 400),
+        ("GET", "/public/build/app.js".into(), Value::Null, 200),
+        ("POST", "/api/ds/query".into(), of("prometheus"), 200),
+        ("POST", "/api/ds/query".into(), of("by-hand"), 403),
+        ("POST", "/api/folders".into(), json!({"title": "new"}), 403),
+        ("DELETE", format!("/api/dashboards/uid/{mine}"), Value::Null, 403),
+    ] {
+        let answer = dev.ask(method, &path, body).await;
+        let said = String::from_utf8_lossy(&answer.body);
+        assert_eq!(answer.status.as_u16(), status, "{method} {path}: {said}");
+    }
+}
+
+/// By a token and by a session, over every path that Grafana is known to have.
+#[tokio::test]
+async fn no_path_of_grafana_shows_a_tenant_anything_of_the_other_one() {
+    let tenants = Tenants::new().await;
+    let site = &tenants.site;
+    let scoped = json!({"role": "developer", "scope": [MATCHER]});
+    site.put(Kind::User, "vera", scoped).await;
+    let session = site.cookie("vera").await;
+    let theirs = named(Kind::Dashboard, CANARY);
+    // Whatever is asked, Grafana knows of the other tenant alone.
+    let item = json!({"type": "dash-db", "uid": theirs, "title": CANARY, "folderTitle": "bank"});
+    let mut asked = 0;
+    for (header, value) in
+        [("authorization", format!("Bearer {}", tenants.developer)), ("cookie", session)]
+    {
+        let tenant = People::new(site, header, value);
+        for (template, is_passed) in grafana::ruled() {
+            let path = template
+                .replace("{uid}", &theirs)
+                .replace("{version}", "v1")
+                .replace("{ns}", "default")
+                .replace("{*rest}", "all")
+                .replace(['{', '}'], "");
+            for body in [json!([item]), json!({"items": [item]}), item.clone()] {
+                let says = Some((200, body.to_string()));
+                site.cluster.says.lock().unwrap().insert((1, "grafana".into()), says);
+                site.cluster.last.lock().unwrap().take();
+                for method in ["GET", "POST", "PUT", "PATCH", "DELETE"] {
+                    let answer = tenant.ask(method, &path, json!({})).await;
+                    let text = String::from_utf8_lossy(&answer.body).replace(&theirs, "");
+                    asked += 1;
+                    if is_passed {
+                        // As this person, whom Grafana tells nothing else.
+                        let passed = site.cluster.last.lock().unwrap().take();
+                        let role = passed.map(|passed| passed.headers()["x-wk-role"].clone());
+                        assert!(role.is_none_or(|role| role != "Admin"), "{method} {path}");
+                    } else {
+                        let is_clean = !text.contains(CANARY) && !text.contains("bank");
+                        assert!(is_clean, "{method} {path}: {} {text}", answer.status);
+                    }
+                }
+            }
+        }
+    }
+    assert!(asked > 1000, "{asked}");
+}
+
+#[tokio::test]
+async fn grafana_is_asked_no_other_queries_than_those_that_were_looked_at() {
+    let site = site().await;
+    let vera = People::new(&site, "cookie", site.cookie("vera").await);
+    let body = json!({"queries": [], "Queries": [{"datasource": {"uid": "by-hand"}}], "to": "now"});
+    assert_eq!(vera.ask("POST", "/api/ds/query", body).await.status, StatusCode::OK);
+    let asked: Value = serde_json::from_slice(vera.last().body()).unwrap();
+    assert_eq!(asked, json!({"queries": [], "to": "now"}));
+}
+
+#[tokio::test]
+async fn what_is_saved_is_declared_before_grafana_has_it() {
+    let site = site().await;
+    site.put(Kind::Project, "shop", json!({"title": "Shop"})).await;
+    let olga = People::new(&site, "cookie", site.cookie("olga").await);
+    site.cluster.answer(1, "grafana", "/api/folders/f1", &json!({"uid": "f1", "title": "shop"}));
+    let declared = |name: &str| {
+        let state = site.store.state();
+        state.get(Kind::Dashboard, name).cloned().unwrap_or_else(|| panic!("no {name}"))
+    };
+
+    let new = json!({"dashboard": {"title": "Night shift", "panels": [], "id": null, "version": 1},
+        "folderUid": "f1", "message": "for the night"});
+    assert_eq!(olga.ask("POST", "/api/dashboards/db", new).await.status, StatusCode::OK);
+    let first = declared("night-shift");
+    let uid = first.spec["uid"].as_str().unwrap().to_owned();
+    assert_eq!((first.by.as_str(), &first.spec["project"]), ("olga", &json!("shop")));
+    assert!(first.spec.get("version").is_none() && first.spec.get("id").is_none());
+    let sent: Value = serde_json::from_slice(olga.last().body()).unwrap();
+    assert_eq!((&sent["dashboard"]["uid"], &sent["overwrite"]), (&json!(uid), &json!(true)));
+
+    // The same one by Grafana's newer API, moved out of its folder.
+    let path = "/apis/dashboard.grafana.app/v1/namespaces/default/dashboards";
+    let again = json!({"metadata": {"name": uid, "resourceVersion": "7"},
+        "spec": {"title": "Night", "panels": []}});
+    let saved = olga.ask("PUT", &format!("{path}/{uid}"), again).await;
+    assert_eq!(saved.status, StatusCode::OK, "{}", String::from_utf8_lossy(&saved.body));
+    let second = declared("night-shift");
+    assert!(second.revision > first.revision && second.spec["title"] == "Night");
+    assert!(second.spec.get("project").is_none());
+    let sent: Value = serde_json::from_slice(olga.last().body()).unwrap();
+    assert_eq!(sent["metadata"], json!({"name": uid}));
+
+    // Somebody else had it open since before that: theirs counts now, and nothing is lost.
+    let admin = site.cookie("admin").await;
+    let ada = People::new(&site, "cookie", admin.clone());
+    let stale =
+        json!({"dashboard": {"title": "Night watch", "uid": uid, "panels": [], "version": 1}});
+    assert_eq!(ada.ask("POST", "/api/dashboards/db", stale).await.status, StatusCode::OK);
+    let kept = "/api/v1/history?kind=dashboard&name=night-shift";
+    let kept = site.call(&admin, "GET", kept, Value::Null).await.json();
+    let by: Vec<_> =
+        kept["items"].as_array().unwrap().iter().map(|it| it["actor"].clone()).collect();
+    assert_eq!(by, ["admin", "olga", "olga"], "{kept}");
+    assert!(kept["items"][0]["diff"].as_str().unwrap().contains("-  title: Night\n"), "{kept}");
+    let second = declared("night-shift");
+    site.cluster.last.lock().unwrap().take();
+
+    // Whoever may not save asks Grafana for nothing.
+    let vera = People::new(&site, "cookie", site.cookie("vera").await);
+    let theirs = json!({"dashboard": {"title": "Mine", "uid": uid, "panels": []}});
+    let refused = vera.ask("POST", "/api/dashboards/db", theirs).await;
+    assert_eq!(refused.status, StatusCode::FORBIDDEN);
+    assert!(site.cluster.last.lock().unwrap().is_none());
+    assert_eq!(declared("night-shift").revision, second.revision);
+}
+
+#[tokio::test]
+async fn who_saves_and_names_no_folder_moves_nothing() {
+    let site = site().await;
+    site.put(Kind::Project, "shop", json!({})).await;
+    site.put(Kind::Dashboard, "web", json!({"title": "Web", "project": "shop"})).await;
+    let olga = People::new(&site, "cookie", site.cookie("olga").await);
+    for (form, project) in [
+        (json!({"dashboard": {"title": "Shop", "uid": "web"}}), json!("shop")),
+        (json!({"dashboard": {"title": "All", "uid": "web"}, "folderUid": ""}), Value::Null),
+    ] {
+        let title = form["dashboard"]["title"].clone();
+        assert_eq!(olga.ask("POST", "/api/dashboards/db", form).await.status, StatusCode::OK);
+        let saved = site.store.state().get(Kind::Dashboard, "web").unwrap().clone();
+        assert_eq!((&saved.spec["title"], &saved.spec["project"]), (&title, &project));
+    }
+}
+
+#[tokio::test]
+async fn a_change_from_another_port_of_this_host_is_refused() {
+    let site = site().await;
+    let olga = People::new(&site, "cookie", site.cookie("olga").await);
+    let request = Request::post("/api/dashboards/db")
+        .header("host", "mon1:8430")
+        .header("origin", "http://mon1:8420")
+        .header("cookie", &olga.shown.1)
+        .body(Body::from("{}"));
+    let refused = send(&olga.gate, request.unwrap()).await;
+    assert_eq!(refused.status, StatusCode::FORBIDDEN);
+}

@@ -1,0 +1,169 @@
+//! What the programs of all nodes say, as one answer.
+
+use crate::testing::site;
+use crate::tests::{config::reads::seed, *};
+use serde_json::json;
+use watchkeep_model::observed::ProcessState;
+use watchkeep_web::testing::site::*;
+
+#[tokio::test]
+async fn queries_fail_over_to_a_healthy_replica_and_pass_no_cookie_back() {
+    let site = site().await;
+    let vera = site.cookie("vera").await;
+    let none = site.call(&vera, "GET", "/prometheus/api/v1/query?query=up", Value::Null).await;
+    assert_eq!(
+        (none.status, none.json()["code"].as_str()),
+        (StatusCode::SERVICE_UNAVAILABLE, Some("WK-2033"))
+    );
+    site.cluster.component(1, "prometheus", ProcessState::Ready, None);
+    site.cluster.component(2, "prometheus", ProcessState::Ready, Some((503, "starting".into())));
+    site.cluster.component(3, "prometheus", ProcessState::Ready, Some((200, "{\"ok\":1}".into())));
+    let answer = site.call(&vera, "GET", "/prometheus/api/v1/query?query=up", Value::Null).await;
+    assert_eq!((answer.status, answer.json()["ok"].as_u64()), (StatusCode::OK, Some(1)));
+    assert_eq!((answer.header("x-wk-replica"), answer.header("set-cookie")), ("3", ""));
+    let asked = site.cluster.asked.lock().unwrap().clone();
+    assert_eq!(asked.iter().map(|(node, _)| *node).collect::<Vec<_>>(), [1, 2, 3]);
+    assert_eq!(asked[0].1, "/api/v1/query?query=up");
+    for bad in
+        ["/prometheus/-/quit", "/prometheus/api/v1/query/../admin", "/prometheus//api/v1/query"]
+    {
+        let answer = site.call(&vera, "GET", bad, Value::Null).await;
+        assert_eq!(
+            (answer.status, answer.json()["code"].as_str()),
+            (StatusCode::FORBIDDEN, Some("WK-2034")),
+            "{bad}"
+        );
+    }
+    assert_eq!(site.cluster.asked.lock().unwrap().len(), 3);
+}
+
+#[tokio::test]
+async fn declared_targets_are_joined_with_what_prometheus_sees() {
+    let site = site().await;
+    seed(&site).await;
+    let vera = site.cookie("vera").await;
+    let path = "/api/v1/observed/targets?project=shop";
+    let blind = site.call(&vera, "GET", path, Value::Null).await.json();
+    assert_eq!(
+        (blind["facets"]["state"]["unknown"].as_u64(), blind["as_of"].is_null()),
+        (Some(3), true)
+    );
+    let seen = json!({"data": {"activeTargets": [
+        {"scrapePool": "node", "discoveredLabels": {"__address__": "10.0.0.1:9100"},
+         "labels": {"job": "node", "project": "shop"}, "health": "down", "lastError": "refused",
+         "lastScrape": "2026-01-01T00:00:00Z", "lastScrapeDuration": 0.1},
+        {"scrapePool": "other", "discoveredLabels": {"__address__": "10.0.0.2:9100"},
+         "labels": {}, "health": "up"}]}});
+    site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, seen.to_string())));
+    let until = std::time::Instant::now() + watchkeep_store::testing::PATIENCE;
+    let answer = loop {
+        let answer = site.call(&vera, "GET", path, Value::Null).await.json();
+        if !answer["as_of"].is_null() {
+            break answer;
+        }
+        assert!(std::time::Instant::now() < until, "the cache never refreshed");
+        tokio::task::yield_now().await;
+    };
+    assert_eq!(answer["facets"]["state"], json!({"down": 1, "unknown": 2}));
+    assert_eq!(answer["replica"], "1");
+    let asked = site.cluster.last.lock().unwrap().take().unwrap();
+    assert_eq!(asked.headers()["accept-encoding"], "gzip", "a long list is not passed on else");
+    let down = format!("{path}&state=down");
+    let item = site.call(&vera, "GET", &down, Value::Null).await.json()["items"][0].clone();
+    assert_eq!((item["name"].as_str(), item["error"].as_str()), (Some("shop-1"), Some("refused")));
+}
+
+#[tokio::test]
+async fn alerts_are_merged_filtered_by_scope_and_name_who_is_missing() {
+    let site = site().await;
+    let vera = site.cookie("vera").await;
+    let alert = |fingerprint: &str, project: &str, severity: &str| {
+        json!({"fingerprint": fingerprint, "annotations": {}, "receivers": [{"name": "web"}],
+               "labels": {"alertname": "A", "project": project, "severity": severity},
+               "startsAt": "2026-01-01T00:00:00Z", "updatedAt": "2026-01-01T00:00:00Z",
+               "status": {"state": "active", "silencedBy": [], "inhibitedBy": []}})
+    };
+    let one = json!([
+        alert("00000000000000f1", "shop", "warning"),
+        alert("00000000000000f2", "lab", "critical")
+    ]);
+    let two = json!([
+        alert("00000000000000f1", "shop", "warning"),
+        alert("00000000000000f3", "shop", "critical")
+    ]);
+    site.cluster.component(1, "alertmanager", ProcessState::Ready, Some((200, one.to_string())));
+    site.cluster.component(2, "alertmanager", ProcessState::Ready, Some((200, two.to_string())));
+    site.cluster.component(3, "alertmanager", ProcessState::Ready, None);
+    let all = site.call(&vera, "GET", "/api/v1/alerts", Value::Null).await.json();
+    assert_eq!((all["total"].as_u64(), all["missing"].clone()), (Some(3), json!(["3"])));
+    let shop = site
+        .call(&vera, "GET", "/api/v1/alerts?project=shop&severity=critical", Value::Null)
+        .await
+        .json();
+    assert_eq!((shop["total"].as_u64(), shop["outside"].as_u64()), (Some(1), Some(1)));
+    assert_eq!(shop["facets"]["severity"], json!({"critical": 1, "warning": 1}));
+    let single =
+        site.call(&vera, "GET", "/api/v1/alerts/00000000000000f3", Value::Null).await.json();
+    assert_eq!(single["receipts"][0]["alerts"][0]["fingerprint"], "00000000000000f3");
+    for missing in ["00000000000000f8", "f9"] {
+        let path = format!("/api/v1/alerts/{missing}");
+        let answer = site.call(&vera, "GET", &path, Value::Null).await;
+        assert_eq!(answer.status, StatusCode::NOT_FOUND, "{missing}");
+    }
+}
+
+#[tokio::test]
+async fn logs_and_receipts_and_intake_reach_their_owners() {
+    let site = site().await;
+    let (olga, admin) = (site.cookie("olga").await, site.cookie("admin").await);
+    let missing = site.call(&olga, "GET", "/api/v1/logs/9/prometheus", Value::Null).await;
+    assert_eq!(missing.status, StatusCode::NOT_FOUND);
+    let made = site
+        .call(&admin, "POST", "/api/v1/tokens", json!({"name": "am", "role": "operator"}))
+        .await;
+    let token = made.json()["token"].as_str().unwrap().to_owned();
+    let kept = site.bearer(&token, "POST", "/api/v1/notify/web", json!({"version": "4"})).await;
+    assert_eq!(
+        (kept.status, String::from_utf8_lossy(&kept.body).as_ref()),
+        (StatusCode::OK, "web from token/am: 15 bytes")
+    );
+    let request = Request::post("/api/v1/notify/web")
+        .header("authorization", format!("Bearer {token}"))
+        .body(Body::from("nonsense"))
+        .unwrap();
+    let refused = send(&site.router, request).await;
+    assert_eq!(
+        (refused.status, refused.json()["code"].as_str()),
+        (StatusCode::BAD_REQUEST, Some("WK-2040"))
+    );
+    // As large as the intake takes it, whatever other paths take; and its refusals come through.
+    let large = format!("{{{}", " ".repeat(2 << 20));
+    let post = |encoding: &'static str, body: String| {
+        let request = Request::post("/api/v1/notify/web")
+            .header("authorization", format!("Bearer {token}"))
+            .header(if encoding.is_empty() { "x-none" } else { "content-encoding" }, encoding);
+        send(&site.router, request.body(Body::from(body)).unwrap())
+    };
+    for (encoding, body, status, code) in
+        [("", large, 413, "WK-2004"), ("br", "{}".into(), 415, "WK-2003")]
+    {
+        let refused = post(encoding, body).await;
+        assert_eq!(
+            (refused.status.as_u16(), refused.json()["code"].as_str()),
+            (status, Some(code))
+        );
+    }
+    let receipts =
+        site.call(&olga, "GET", "/api/v1/receipts?fingerprint=00000000000000f1", Value::Null).await;
+    let receipt = receipts.json()["items"][0].clone();
+    assert_eq!(receipt["alerts"][0]["fingerprint"], "00000000000000f1");
+    assert_eq!((&receipt["type"], &receipt["to"]), (&json!("mail"), &json!("ops@example.org")));
+    assert_eq!(receipt["attempts"][0]["outcome"], "accepted");
+    let others = site.call(&olga, "GET", "/api/v1/receipts?department=other", Value::Null).await;
+    assert_eq!(others.json()["items"], json!([]));
+    for bad in ["fingerprint=x", "state=lost", "cursor=x", "before=x", "limit=0"] {
+        let path = format!("/api/v1/receipts?{bad}");
+        let answer = site.call(&olga, "GET", &path, Value::Null).await;
+        assert_eq!(answer.status, StatusCode::BAD_REQUEST, "{bad}");
+    }
+}

@@ -1,0 +1,30 @@
+//! Leaf tools with no knowledge of Watchkeep.
+
+pub mod atomic_file;
+pub mod backoff;
+pub mod basic_auth;
+pub mod clock;
+pub mod code_pages;
+pub mod diff;
+pub mod disk;
+pub mod error_chain;
+#[cfg(any(test, feature = "test-util"))]
+pub mod eventually;
+pub mod heap;
+pub mod html;
+pub mod http_client;
+pub mod mailbox;
+pub mod md5;
+pub mod open_files;
+mod own_certificate;
+pub mod places;
+pub mod private_file;
+pub mod random;
+pub mod redact;
+pub mod sealed;
+pub mod selinux;
+pub mod shutdown;
+#[cfg(any(test, feature = "test-util"))]
+pub mod testing;
+pub mod text_file;
+pub mod unguessable;

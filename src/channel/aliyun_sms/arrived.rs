@@ -1,0 +1,62 @@
+//! Whether a text message has arrived, as the operator tells Aliyun.
+
+use super::{
+    super::{aliyun::Key, caller::Call, http::Reply, reply::outcome},
+    ON_ITS_WAY,
+};
+use crate::{
+    cause::Cause,
+    outcome::{Class, Outcome},
+};
+use serde::Deserialize;
+use serde_json::Value;
+use watchkeep_model::UnixMs;
+
+/// Days are those of China.
+const AHEAD_MS: u64 = 8 * 3_600_000;
+
+#[derive(Deserialize)]
+struct Detail {
+    #[serde(rename = "SendStatus")]
+    status: i64,
+    #[serde(default, rename = "ErrCode")]
+    code: String,
+}
+
+/// Asks for the message to `number` that `queued` names, on the day that it is there.
+pub(super) fn ask(key: &Key<'_>, number: &str, queued: &Reply, now: UnixMs) -> Option<Call> {
+    let id = id(queued)?;
+    let day = UnixMs(now.0 + AHEAD_MS).to_string();
+    let day = day.get(..10)?.replace('-', "");
+    let query = [
+        ("BizId", id.as_str()),
+        ("CurrentPage", "1"),
+        ("PageSize", "1"),
+        ("PhoneNumber", number.trim_start_matches('+')),
+        ("SendDate", day.as_str()),
+    ];
+    key.call("QuerySendDetails", &query).ok()
+}
+
+/// What Aliyun calls the message that it has queued.
+pub(super) fn id(queued: &Reply) -> Option<String> {
+    let queued: Value = serde_json::from_slice(&queued.body).ok()?;
+    queued["BizId"].as_str().map(str::to_owned)
+}
+
+/// `None` while the operator has said nothing.
+pub(super) fn read(reply: &Reply) -> Option<Outcome> {
+    let answer: Value = serde_json::from_slice(&reply.body).ok()?;
+    if answer["Code"] != "OK" {
+        // The key may send, but not ask: nothing more will be known.
+        return Some(outcome(Class::Accepted, ON_ITS_WAY));
+    }
+    let detail = answer["SmsSendDetailDTOs"]["SmsSendDetailDTO"].get(0)?;
+    let Detail { status, code } = serde_json::from_value(detail.clone()).ok()?;
+    let cause = if code.contains("CONTENT") { Cause::Content } else { Cause::Recipient };
+    match status {
+        2 => Some(Outcome::told(Class::Rejected, cause, format!("Aliyun {code}"))),
+        3 => Some(outcome(Class::Delivered, format!("delivered: {code}"))),
+        _ => None,
+    }
+}

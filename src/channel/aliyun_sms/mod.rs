@@ -1,0 +1,84 @@
+//! Text messages by Aliyun (阿里云短信服务): a template with short variables, to one number each time, so that
+//! each has its own answer. A good one means that the message is on its way to the operator; whether it has
+//! arrived is asked for a few seconds.
+
+mod arrived;
+
+use super::{
+    aliyun::{self, Key},
+    caller::{Call, Opened},
+    dialect::{Dialect, Manner, Verdict},
+    http::Reply,
+    template::{ALERTS_AT_ONCE, fill},
+};
+use crate::{message::Message, outcome::Outcome, pace::Pace};
+use serde_json::{Map, Value};
+use std::time::Duration;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{UnixMs, spec::channel::AliyunSms};
+
+/// A telephone is not called upon more often; what had to wait is counted in the next message.
+pub(super) const PACE: Pace =
+    Pace { per_minute: 2, gap_ms: 30_000, alerts_at_once: ALERTS_AT_ONCE };
+
+/// What is known until then.
+const ON_ITS_WAY: &str = "on its way to the operator";
+
+/// Characters of a variable.
+const ROOM: usize = 35;
+/// Where that was too much.
+const LEAST_ROOM: usize = 12;
+
+impl Dialect for AliyunSms {
+    fn service(&self) -> &'static str {
+        "Aliyun"
+    }
+
+    fn tracked_for(&self) -> Duration {
+        Duration::from_secs(10)
+    }
+
+    fn secrets(&self) -> Vec<&str> {
+        vec![self.key_secret.as_str()]
+    }
+
+    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+        if message.data.to.is_empty() {
+            return Err("the channel has no recipient with a phone number".to_owned());
+        }
+        let room = if manner.short { LEAST_ROOM } else { ROOM };
+        let params = self.params.iter().map(|(name, word)| {
+            (name.clone(), Value::from(fill(*word, message, self.language, room)))
+        });
+        let params = Value::Object(params.collect::<Map<_, _>>()).to_string();
+        let query = [
+            ("OutId", message.data.id.as_str()),
+            ("PhoneNumbers", message.data.to.trim_start_matches('+')),
+            ("SignName", self.sign_name.as_str()),
+            ("TemplateCode", self.template.as_str()),
+            ("TemplateParam", params.as_str()),
+        ];
+        let secret = secrets.of(&self.key_secret);
+        Key { url: &self.url, id: &self.key_id, secret }.call("SendSms", &query)
+    }
+
+    fn judge(&self, reply: &Reply) -> Option<Verdict> {
+        aliyun::judge(reply, ON_ITS_WAY)
+    }
+
+    fn ask_status(&self, message: &Message, queued: &Reply, secrets: &Opened) -> Option<Call> {
+        let key = Key { url: &self.url, id: &self.key_id, secret: secrets.of(&self.key_secret) };
+        arrived::ask(&key, &message.data.to, queued, UnixMs(now_unix_ms()))
+    }
+
+    fn status(&self, _: &Message, _: &Reply, reply: &Reply) -> Option<Outcome> {
+        arrived::read(reply)
+    }
+
+    fn number(&self, queued: &Reply) -> Option<String> {
+        Some(format!("BizId {}", arrived::id(queued)?))
+    }
+}
+
+#[cfg(test)]
+mod tests;

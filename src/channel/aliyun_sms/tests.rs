@@ -1,0 +1,71 @@
+//! Against a stand-in that is made of Aliyun's documentation.
+
+use crate::{
+    Open,
+    cause::Cause,
+    message::Message,
+    outcome::Class,
+    testing::{
+        messages::{alert, hostile, long, message},
+        services::{
+            StandIn,
+            aliyun::{self, GONE, KEY, SECRET, SIGN_NAME, TEMPLATE},
+        },
+    },
+    tests::ready,
+};
+use serde_json::{Value, json};
+
+fn channel(service: &StandIn, secret: &str, more: Value) -> Open {
+    let mut spec = json!({"type": "aliyun-sms", "url": service.url(""), "key_id": KEY,
+        "key_secret": "key", "sign_name": SIGN_NAME, "template": TEMPLATE, "language": "zh",
+        "to": ["+8613800000000"], "params": {"host": "instance", "what": "summary"}});
+    spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+    ready(spec, service.addr, &[("key", secret)])
+}
+
+fn to(to: &str, mut message: Message) -> Message {
+    message.data.to = to.to_owned();
+    message
+}
+
+#[tokio::test]
+async fn a_message_is_signed_and_its_variables_are_short_and_no_address() {
+    let service = aliyun::start().await;
+    let open = channel(&service, SECRET, json!({}));
+    let mut linked = message(vec![alert("DiskFull", "critical")]);
+    linked.data.alerts[0].annotations.insert("summary".into(), "see https://wiki/*~ 100%".into());
+    for message in [linked, long(40), hostile()] {
+        let outcome = open.send(&to("+8613800000000", message)).await;
+        assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
+    }
+    let shown = &service.shown()[0];
+    assert_eq!(shown["to"], "8613800000000");
+    assert_eq!(shown["says"], json!({"host": "db-1:9100", "what": "see wiki/*~ 100%"}));
+}
+
+#[tokio::test]
+async fn a_refusal_says_what_to_do_and_never_the_key() {
+    let service = aliyun::start().await;
+    let message = to("13800000000", message(vec![alert("DiskFull", "critical")]));
+    for (secret, more, cause) in [
+        ("another-secret", json!({}), Cause::Credentials),
+        (SECRET, json!({"sign_name": "别人"}), Cause::Template),
+        (SECRET, json!({"params": {"host": "instance"}}), Cause::Template),
+    ] {
+        let outcome = channel(&service, secret, more).send(&message).await;
+        assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(cause)), "{outcome:?}");
+        assert!(!outcome.reason.contains(secret));
+    }
+    let nobody = channel(&service, SECRET, json!({})).send(&to("", message)).await;
+    assert_eq!((nobody.class, service.shown().len()), (Class::Rejected, 0));
+}
+
+#[tokio::test]
+async fn whom_the_operator_does_not_reach_is_known() {
+    let service = aliyun::start().await;
+    let message = to(GONE, message(vec![alert("DiskFull", "critical")]));
+    let outcome = channel(&service, SECRET, json!({})).send(&message).await;
+    assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(Cause::Recipient)));
+    assert!(outcome.reason.contains("MOBILE_NOT_ON_SERVICE, BizId 9006"), "{outcome:?}");
+}

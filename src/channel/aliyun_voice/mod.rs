@@ -1,0 +1,82 @@
+//! Calls by Aliyun (阿里云语音服务): an approved text is read out twice, with short variables. It is asked whether
+//! somebody has answered: who has not is called again a while later, a few times. Where that is not known in time, a
+//! call that has begun counts as on its way.
+
+mod answered;
+
+use super::{
+    aliyun::{self, Key},
+    caller::{Call, Opened},
+    dialect::{Dialect, Manner, Verdict},
+    http::Reply,
+    phone::{local, over},
+    template::fill,
+};
+use crate::{message::Message, outcome::Outcome};
+use serde_json::{Map, Value};
+use std::time::Duration;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{UnixMs, spec::channel::AliyunVoice};
+
+/// Characters of a variable.
+const ROOM: usize = 35;
+/// Where that was too much.
+const LEAST_ROOM: usize = 12;
+
+impl Dialect for AliyunVoice {
+    fn service(&self) -> &'static str {
+        "Aliyun"
+    }
+
+    fn tracked_for(&self) -> Duration {
+        Duration::from_secs(90)
+    }
+
+    fn secrets(&self) -> Vec<&str> {
+        vec![self.key_secret.as_str()]
+    }
+
+    fn reason_to_skip(&self, message: &Message) -> Option<&'static str> {
+        over(message, self.send_resolved)
+    }
+
+    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+        if message.data.to.is_empty() {
+            return Err("the channel has no recipient with a phone number".to_owned());
+        }
+        let room = if manner.short { LEAST_ROOM } else { ROOM };
+        let params = self.params.iter().map(|(name, word)| {
+            (name.clone(), Value::from(fill(*word, message, self.language, room)))
+        });
+        let params = Value::Object(params.collect::<Map<_, _>>()).to_string();
+        let mut query = vec![("CalledNumber", local(&message.data.to))];
+        query.extend(self.from.as_deref().map(|from| ("CalledShowNumber", from)));
+        query.extend([
+            ("PlayTimes", "2"),
+            ("TtsCode", self.template.as_str()),
+            ("TtsParam", params.as_str()),
+        ]);
+        let secret = secrets.of(&self.key_secret);
+        Key { url: &self.url, id: &self.key_id, secret }.call("SingleCallByTts", &query)
+    }
+
+    fn judge(&self, reply: &Reply) -> Option<Verdict> {
+        aliyun::judge(reply, "the telephone rings")
+    }
+
+    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &Opened) -> Option<Call> {
+        let key = Key { url: &self.url, id: &self.key_id, secret: secrets.of(&self.key_secret) };
+        answered::ask(&key, queued, UnixMs(now_unix_ms()))
+    }
+
+    fn status(&self, message: &Message, _: &Reply, reply: &Reply) -> Option<Outcome> {
+        answered::read(&message.data, reply)
+    }
+
+    fn number(&self, taken: &Reply) -> Option<String> {
+        Some(format!("CallId {}", answered::id(taken)?))
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,79 @@
+//! Against a stand-in that is made of Aliyun's documentation.
+
+use crate::{
+    Open,
+    alert::Status,
+    cause::Cause,
+    message::Message,
+    outcome::Class,
+    testing::{
+        messages::{alert, hostile, message},
+        services::{
+            StandIn,
+            aliyun::{KEY, SECRET},
+            aliyun_voice::{self, OFF, TEMPLATE},
+        },
+    },
+    tests::ready,
+};
+use serde_json::{Value, json};
+
+fn channel(service: &StandIn, more: Value) -> Open {
+    let mut spec = json!({"type": "aliyun-voice", "url": service.url(""), "key_id": KEY,
+        "key_secret": "key", "template": TEMPLATE, "params": {"what": "summary"},
+        "to": ["+8613800000000"]});
+    spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+    ready(spec, service.addr, &[("key", SECRET)])
+}
+
+fn to(to: &str, mut message: Message) -> Message {
+    message.data.to = to.to_owned();
+    message
+}
+
+#[tokio::test]
+async fn somebody_is_called_and_not_again_at_once() {
+    let service = aliyun_voice::start().await;
+    let open = channel(&service, json!({"from": "4001112222"}));
+    for (number, class) in [
+        ("+8613800000000", Class::Delivered),
+        ("13800000001", Class::Delivered),
+        ("13800000000", Class::Limited),
+        ("+4930123456", Class::Rejected),
+    ] {
+        let outcome = open.send(&to(number, hostile())).await;
+        assert_eq!(outcome.class, class, "{number}: {outcome:?}");
+        let is_answered = outcome.reason.starts_with("answered (CallId 1380000000");
+        assert_eq!(is_answered, class == Class::Delivered, "{outcome:?}");
+    }
+    assert_eq!(service.shown().len(), 2);
+    let another = channel(&service, json!({"template": "TTS_7"}));
+    let outcome = another.send(&to("13800000002", hostile())).await;
+    assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(Cause::Template)));
+}
+
+#[tokio::test]
+async fn nobody_is_woken_to_hear_that_it_is_over_unless_they_want_to() {
+    let service = aliyun_voice::start().await;
+    let mut over = alert("DiskFull", "critical");
+    over.status = Status::Resolved;
+    let over = to("13800000000", message(vec![over]));
+    let outcome = channel(&service, json!({})).send(&over).await;
+    assert_eq!((outcome.class, service.n_calls()), (Class::Delivered, 0));
+    assert!(outcome.reason.contains("nobody was called"), "{outcome:?}");
+    let outcome = channel(&service, json!({"send_resolved": true})).send(&over).await;
+    assert_eq!((outcome.class, service.shown().len()), (Class::Delivered, 1));
+}
+
+#[tokio::test]
+async fn who_does_not_answer_is_called_again_later_but_not_for_ever() {
+    for (tries, class, wait_ms) in [(0, Class::Retry, Some(120_000)), (2, Class::Rejected, None)] {
+        let service = aliyun_voice::start().await;
+        let mut message = to(OFF, message(vec![alert("DiskFull", "critical")]));
+        message.data.tries = tries;
+        let outcome = channel(&service, json!({})).send(&message).await;
+        assert_eq!((outcome.class, outcome.wait_ms), (class, wait_ms), "{outcome:?}");
+        assert_eq!(outcome.cause, Some(Cause::Recipient));
+        assert!(outcome.said.contains("200003"), "{outcome:?}");
+    }
+}

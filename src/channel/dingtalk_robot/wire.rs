@@ -1,0 +1,95 @@
+//! What goes over the wire: the signed address and the body.
+
+use super::super::{dingtalk_markdown::markdown, links::Link, text::Said};
+use crate::{alert::Status, message::Data};
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use hmac::{Hmac, KeyInit as _, Mac as _};
+use reqwest::Url;
+use serde_json::{Value, json};
+use sha2::Sha256;
+use watchkeep_model::spec::channel::DingtalkRobot;
+
+/// Longest address of a button.
+const BUTTON: usize = 500;
+/// On a card, one below the other.
+const BUTTONS: usize = 5;
+
+/// The address of one call, made of the base each time; `now_ms` must be within an hour of theirs.
+pub(super) fn url(base: &Url, token: &str, secret: Option<&str>, now_ms: u64) -> Url {
+    let mut url = base.clone();
+    let mut query = url.query_pairs_mut();
+    query.append_pair("access_token", token);
+    if let Some(secret) = secret {
+        query.append_pair("timestamp", &now_ms.to_string());
+        query.append_pair("sign", &sign(secret, now_ms));
+    }
+    drop(query);
+    url
+}
+
+/// Of the time and the secret, with the secret.
+fn sign(secret: &str, now_ms: u64) -> String {
+    let mut mac =
+        Hmac::<Sha256>::new_from_slice(secret.as_bytes()).expect("HMAC takes keys of any length");
+    mac.update(format!("{now_ms}\n{secret}").as_bytes());
+    STANDARD.encode(mac.finalize().into_bytes())
+}
+
+/// People are mentioned when something fires, not when it is over.
+pub(super) fn body(robot: &DingtalkRobot, mut said: Said, data: &Data) -> Value {
+    let mention = if data.status == Status::Firing { robot.mention.as_slice() } else { &[] };
+    let is_card = mention.is_empty() && said.alerts.len() == 1;
+    let most = if is_card { BUTTONS } else { 0 };
+    let buttons = said.take_buttons(most, |link| link.fits_button(BUTTON));
+    let (mut title, mut text) = (said.title.clone(), markdown(&said));
+    let keyword = &robot.keyword;
+    if !keyword.is_empty() && !title.contains(keyword) && !text.contains(keyword) {
+        title = format!("{keyword} {title}");
+        text = format!("{keyword}\n\n{text}");
+    }
+    // The same on every attempt: what was taken is not shown twice.
+    let id = &data.id;
+    if !buttons.is_empty() {
+        let button = |link: &Link| json!({"title": link.label, "actionURL": link.url});
+        let buttons: Vec<Value> = buttons.iter().map(button).collect();
+        let card = json!({"title": title, "text": text, "btnOrientation": "0", "btns": buttons});
+        return json!({"msgtype": "actionCard", "actionCard": card, "msgUuid": id});
+    }
+    let everybody = mention.iter().any(|who| who == "all");
+    let people: Vec<&String> = mention.iter().filter(|who| *who != "all").collect();
+    for who in &people {
+        text.push_str(&format!(" @{who}"));
+    }
+    let is_phone =
+        |who: &str| who.trim_start_matches('+').bytes().all(|b| b.is_ascii_digit() || b == b'-');
+    let (phones, users): (Vec<&String>, Vec<&String>) =
+        people.into_iter().partition(|who| is_phone(who));
+    json!({
+        "msgtype": "markdown",
+        "markdown": {"title": title, "text": text},
+        "at": {"atMobiles": phones, "atUserIds": users, "isAtAll": everybody},
+        "msgUuid": id,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn signatures_are_those_of_the_documentation() {
+        let base = Url::parse("https://oapi.dingtalk.com/robot/send").unwrap();
+        for (secret, signature) in [
+            ("SEC0123456789abcdef", "TSZbRFUuvaSQaRKUpF970OPCb2%2FLcQAP3wOvwZIzBZk%3D"),
+            ("SECtest1", "k%2BhlUJDe0NLnhx%2FP72ygXWD7U8Ait3TbR1i18gIg4Ww%3D"),
+        ] {
+            let url = url(&base, "t", Some(secret), 1_700_000_000_000);
+            let query = format!("access_token=t&timestamp=1700000000000&sign={signature}");
+            assert_eq!(url.query(), Some(query.as_str()));
+        }
+        // What DingTalk signs its own requests with.
+        let theirs = "Nv4l2rlNTSd81Mm/fBcLC5x0ntm/qb/xcaHp0kqmnI8=";
+        assert_eq!(sign("appsecret1", 1_700_000_000_000), theirs);
+        assert_eq!(url(&base, "a b&c", None, 1).query(), Some("access_token=a+b%26c"));
+    }
+}

@@ -1,0 +1,133 @@
+//! Buttons of cards in Feishu and Lark. Their application calls the address that it is given for card events, and
+//! shows its verification token. If it has an `Encrypt Key`, too, that follows the token here after a blank: then
+//! what it says is encrypted, and signed but for the question whether this is the right address.
+
+use crate::{
+    callback::{Answer, Back, Call, Deaf, Heard, Named, Taken, is_same, text},
+    crypt::{BLOCK, decrypt},
+};
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use data_encoding::HEXLOWER;
+use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
+
+/// Of what a button holds.
+const TICKET: &str = "acknowledge";
+
+/// What a button holds that takes the alert of `ticket`.
+pub(crate) fn value(ticket: &str) -> Value {
+    json!({TICKET: ticket})
+}
+
+/// Shown to whoever pressed it for a moment.
+pub(crate) fn answer(said: &str) -> Value {
+    json!({"toast": {"type": "info", "content": said}})
+}
+
+pub(crate) fn hear(secret: &str, call: &Call<'_>) -> Result<Heard, Deaf> {
+    let (secret, key) = secret.split_once(char::is_whitespace).unwrap_or((secret, ""));
+    let mut said = call.json()?;
+    if let Some(sealed) = said["encrypt"].as_str() {
+        let key = Some(key.trim()).filter(|key| !key.is_empty()).ok_or(Deaf::Closed)?;
+        let opened = open(key, sealed).ok_or(Deaf::Forged)?;
+        if opened["type"] != "url_verification" && !is_signed(key, call) {
+            return Err(Deaf::Forged);
+        }
+        said = opened;
+    }
+    let shown = said["header"]["token"].as_str().or_else(|| said["token"].as_str());
+    if !is_same(shown.unwrap_or_default(), secret) {
+        return Err(Deaf::Forged);
+    }
+    if said["type"] == "url_verification" {
+        return Ok(Heard::Asked(Answer::json(&json!({"challenge": said["challenge"]}))));
+    }
+    let event = &said["event"];
+    let ticket = event["action"]["value"][TICKET].as_str();
+    let Some(ticket) = ticket.filter(|_| said["header"]["event_type"] == "card.action.trigger")
+    else {
+        return Ok(Heard::Other);
+    };
+    // Feishu names people by ids alone.
+    let id = text(&event["operator"]["open_id"]);
+    Ok(Heard::Taken(Taken {
+        what: Named::Ticket(ticket.to_owned()),
+        by: Some((id, text(&event["operator"]["user_id"]))),
+        back: Back::Feishu,
+    }))
+}
+
+fn is_signed(key: &str, call: &Call<'_>) -> bool {
+    let header = |name| call.header(name).as_bytes();
+    let signed = Sha256::new()
+        .chain_update(header("x-lark-request-timestamp"))
+        .chain_update(header("x-lark-request-nonce"))
+        .chain_update(key)
+        .chain_update(call.body)
+        .finalize();
+    is_same(call.header("x-lark-signature"), &HEXLOWER.encode(&signed))
+}
+
+fn open(key: &str, sealed: &str) -> Option<Value> {
+    let sealed = STANDARD.decode(sealed).ok()?;
+    let (begin, sealed) = sealed.split_at_checked(BLOCK)?;
+    serde_json::from_slice(&decrypt(&Sha256::digest(key), begin, sealed, BLOCK)?).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::crypt::encrypt;
+    use reqwest::header::HeaderMap;
+    use watchkeep_model::UnixMs;
+
+    fn headers(signature: &str) -> HeaderMap {
+        let mut headers = HeaderMap::new();
+        headers.insert("x-lark-request-timestamp", "1700000000".parse().unwrap());
+        headers.insert("x-lark-request-nonce", "nonce123".parse().unwrap());
+        headers.insert("x-lark-signature", signature.parse().unwrap());
+        headers
+    }
+
+    fn heard(secret: &str, signature: &str, body: &str) -> Result<Heard, Deaf> {
+        let (url, headers) = ("https://wk.example/callback/app", headers(signature));
+        hear(secret, &Call { url, headers: &headers, body: body.as_bytes(), now: UnixMs(0) })
+    }
+
+    #[test]
+    fn what_feishu_has_encrypted_and_signed_is_read() {
+        let sealed = "AAECAwQFBgcICQoLDA0ODzKYjguYy4A9t/bd7yIVThOmEf43wBUBCEJSko7I/aJY";
+        assert_eq!(open("ekey", sealed), Some(json!({"challenge": "c1"})));
+        let right = "f12c726b8c992c9da1544cec59440e07d5adbc2eef06b09e6ee222e1ab764c64";
+        let headers = headers(right);
+        let is_right = |key: &str, body: &str| {
+            let call = Call { url: "", headers: &headers, body: body.as_bytes(), now: UnixMs(0) };
+            is_signed(key, &call)
+        };
+        let body = r#"{"encrypt":"abc"}"#;
+        assert!(is_right("ekey", body) && !is_right("other", body) && !is_right("ekey", "{}"));
+    }
+
+    #[test]
+    fn an_encrypted_press_needs_its_signature_and_the_token() {
+        let sealed = |said: Value| {
+            let (begin, key) = ([3; BLOCK], Sha256::digest("ekey"));
+            let text = encrypt(&key, &begin, said.to_string().as_bytes()).unwrap();
+            json!({"encrypt": STANDARD.encode([&begin[..], &text].concat())}).to_string()
+        };
+        let press = sealed(json!({
+            "header": {"event_type": "card.action.trigger", "token": "v"},
+            "event": {"operator": {"open_id": "ou_1"}, "action": {"value": value("AAAA")}},
+        }));
+        let signed =
+            |body: &str| HEXLOWER.encode(&Sha256::digest(format!("1700000000nonce123ekey{body}")));
+        let right = signed(&press);
+        assert!(matches!(heard("v ekey", &right, &press), Ok(Heard::Taken(_))));
+        assert_eq!(heard("v ekey", "", &press), Err(Deaf::Forged));
+        assert_eq!(heard("other ekey", &right, &press), Err(Deaf::Forged));
+        assert_eq!(heard("v other", &right, &press), Err(Deaf::Forged));
+        assert_eq!(heard("v", &right, &press), Err(Deaf::Closed));
+        let asked = sealed(json!({"type": "url_verification", "token": "v", "challenge": "c1"}));
+        assert!(matches!(heard("v ekey", "", &asked), Ok(Heard::Asked(_))));
+    }
+}

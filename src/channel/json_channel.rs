@@ -1,0 +1,257 @@
+//! Services that take a message as JSON in one call, and say in the answer what became of it; some want a
+//! token for it, which is had first. What differs between them is a [`Dialect`].
+
+use super::{
+    Channel,
+    caller::{Call, Caller, Opened, unusable},
+    dialect::{Dialect, Manner, Verdict},
+    http::Reply,
+    reply::{judge, outcome},
+    token::{Granted, Tokens},
+};
+use crate::{
+    cause::Cause,
+    message::Message,
+    outcome::{Class, Outcome},
+};
+use futures_util::future::BoxFuture;
+use std::time::Duration;
+use tokio::time::timeout;
+use watchkeep_base::redact::Secret;
+
+/// A message waits no longer for its picture, nor its receipt. Tests are about what is sent.
+const PICTURE: Duration = Duration::from_secs(if cfg!(test) { 60 } else { 2 });
+/// The first wait before it is asked what became of a message; each further one is twice as long.
+const SOON: Duration = Duration::from_millis(500);
+/// But none longer than this.
+const LATER: Duration = Duration::from_secs(4);
+
+/// A channel over a service that is spoken to so.
+pub(super) struct JsonChannel {
+    dialect: Box<dyn Dialect>,
+    caller: Caller,
+    tokens: Tokens,
+}
+
+impl JsonChannel {
+    pub(super) fn new(dialect: impl Dialect, caller: Caller) -> Self {
+        Self { dialect: Box::new(dialect), caller, tokens: Tokens::default() }
+    }
+
+    async fn deliver(&self, message: &Message, secrets: &mut Opened) -> Outcome {
+        let manner = Manner { product: self.caller.product(), ..Manner::default() };
+        let (mut manner, mut to_do) = (manner, None);
+        let mut pass = match self.sign_in(secrets, None).await {
+            Ok(pass) => pass,
+            Err(ended) => return ended,
+        };
+        manner.picture = self.upload(message, secrets).await;
+        loop {
+            let call = match &message.data.changes {
+                Some(named) => self.dialect.change(named, message, &manner, secrets),
+                None => self.dialect.call(message, &manner, secrets),
+            };
+            let call = match call {
+                Ok(call) => call,
+                Err(why) => return unusable(why),
+            };
+            let reply = match self.caller.call(call).await {
+                Ok(reply) => reply,
+                Err(broken) => return broken,
+            };
+            let next = match self.dialect.judge(&reply) {
+                None => return foreign(self.dialect.service(), &reply),
+                Some(Verdict::Ended(ended)) => {
+                    let named =
+                        self.dialect.message_id(&reply).filter(|_| ended.class.is_success());
+                    let ended = answered(&reply, with(ended, to_do));
+                    let ended = Outcome { message: named, ..ended };
+                    return self.track(message, &reply, ended, secrets).await;
+                }
+                Some(Verdict::TooLong(ended)) => (Manner { short: true, ..manner.clone() }, ended),
+                Some(Verdict::Garbled(ended)) => {
+                    if ended.cause == Some(Cause::Content) {
+                        to_do = Some(format!("by name alone: {}", ended.reason));
+                    }
+                    (Manner { plain: true, ..manner.clone() }, ended)
+                }
+                // Once: two chats that name each other would have no end.
+                Some(Verdict::Moved(to, ended)) => {
+                    let to = manner.to.clone().or(Some(to));
+                    to_do = Some(ended.reason.clone());
+                    (Manner { to, ..manner.clone() }, ended)
+                }
+                // Once, too: what is refused with a new one is refused for something else.
+                Some(Verdict::Expired(ended)) => match pass.take() {
+                    None => return answered(&reply, ended),
+                    refused => match self.sign_in(secrets, refused).await {
+                        Ok(_) => continue,
+                        Err(ended) => return ended,
+                    },
+                },
+            };
+            if next.0 == manner {
+                return answered(&reply, next.1);
+            }
+            manner = next.0;
+        }
+    }
+
+    /// Leaves the picture with the service, if it has to be there before the message.
+    async fn upload(&self, message: &Message, secrets: &Opened) -> Option<String> {
+        let call = self.dialect.upload(message.picture()?, secrets)?;
+        let reply = timeout(PICTURE, self.caller.call(call)).await.ok()?.ok()?;
+        self.dialect.picture_id(&reply)
+    }
+
+    /// Sends the picture after the message, which is there whatever becomes of that.
+    async fn add_picture(&self, message: &Message, named: &str, secrets: &Opened) {
+        let Some(picture) = message.picture() else { return };
+        let shown = async {
+            let mut so_far = Vec::new();
+            while let Some(call) = self.dialect.add_picture(picture, named, &so_far, secrets) {
+                let Ok(reply) = self.caller.call(call).await else { return };
+                so_far.push(reply);
+            }
+        };
+        let _ = timeout(PICTURE, shown).await;
+    }
+
+    /// What became of a message, with its number there. If it was only queued, and more cannot be known in time,
+    /// it counts as on its way: sending it again would tell people twice.
+    async fn track(
+        &self,
+        message: &Message,
+        queued: &Reply,
+        ended: Outcome,
+        secrets: &Opened,
+    ) -> Outcome {
+        if !ended.class.is_success() {
+            return ended;
+        }
+        let tracked_for = self.dialect.tracked_for();
+        let known = match ended.class == Class::Accepted && !tracked_for.is_zero() {
+            true => timeout(tracked_for, self.final_status(message, queued, secrets)).await,
+            false => Ok(None),
+        };
+        let ended = known.ok().flatten().unwrap_or(ended);
+        match self.dialect.number(queued) {
+            Some(number) => numbered(ended, &number),
+            None => ended,
+        }
+    }
+
+    /// Asks until it is known; `None` where nobody can be asked.
+    async fn final_status(
+        &self,
+        message: &Message,
+        queued: &Reply,
+        secrets: &Opened,
+    ) -> Option<Outcome> {
+        let mut wait = SOON;
+        loop {
+            let call = self.dialect.ask_status(message, queued, secrets)?;
+            tokio::time::sleep(wait).await;
+            wait = (wait * 2).min(LATER);
+            let Ok(reply) = self.caller.call(call).await else { continue };
+            if let Some(known) = self.dialect.status(message, queued, &reply) {
+                return Some(answered(&reply, known));
+            }
+        }
+    }
+
+    /// Has a token among the secrets, where the service gives any, and says which one it is. The one
+    /// that was `refused` is not taken again.
+    async fn sign_in(
+        &self,
+        secrets: &mut Opened,
+        refused: Option<u64>,
+    ) -> Result<Option<u64>, Outcome> {
+        let Some(usual) = self.dialect.sign_in(secrets, false).map_err(unusable)? else {
+            return Ok(None);
+        };
+        let asked = Secret::new(format!("{} {}", usual.url, usual.body));
+        let call = match refused {
+            Some(_) => self.dialect.sign_in(secrets, true).map_err(unusable)?.unwrap_or(usual),
+            None => usual,
+        };
+        let pass = self.tokens.get(asked, refused, self.ask(call)).await?;
+        secrets.set_token(pass.token);
+        Ok(Some(pass.n))
+    }
+
+    async fn ask(&self, call: Call) -> Result<Granted, Outcome> {
+        let reply = self.caller.call(call).await.map_err(nothing_sent)?;
+        match self.dialect.granted(&reply) {
+            Some(given) => given.map_err(|refused| answered(&reply, refused)),
+            None => Err(nothing_sent(foreign(self.dialect.service(), &reply))),
+        }
+    }
+}
+
+/// Signing in went wrong: what is uncertain of a message is not here.
+fn nothing_sent(broken: Outcome) -> Outcome {
+    match (broken.class, broken.cause) {
+        (Class::Unknown, Some(Cause::NoAnswer)) => {
+            Outcome::told(Class::Retry, Cause::Busy, "no response when signing in")
+        }
+        (Class::Unknown, _) => Outcome { class: Class::Retry, ..broken },
+        _ => broken,
+    }
+}
+
+/// A success with what is to be set right all the same.
+fn with(ended: Outcome, to_do: Option<String>) -> Outcome {
+    match to_do.filter(|_| ended.class.is_success()) {
+        Some(to_do) => Outcome { reason: format!("{}; {to_do}", ended.reason), ..ended },
+        None => ended,
+    }
+}
+
+fn answered(reply: &Reply, ended: Outcome) -> Outcome {
+    Outcome { status: Some(reply.status.as_u16()), ..ended }
+}
+
+/// With what the service calls the message.
+fn numbered(ended: Outcome, number: &str) -> Outcome {
+    match ended.cause {
+        Some(_) if !ended.class.is_success() => {
+            let said = format!("{}, {number}", ended.said);
+            ended.in_words(said)
+        }
+        _ => Outcome { reason: format!("{} ({number})", ended.reason), ..ended },
+    }
+}
+
+/// An answer that is not the service's.
+fn foreign(service: &str, reply: &Reply) -> Outcome {
+    if !reply.status.is_success() {
+        return judge(reply.status, &reply.headers, &reply.body);
+    }
+    let what = format!(
+        "the response is not from {service}: a proxy or sign-in page may have intercepted the message"
+    );
+    let status = format!("HTTP {}", reply.status.as_u16());
+    answered(reply, outcome(Class::Unknown, what).because(Cause::Foreign, status))
+}
+
+impl Channel for JsonChannel {
+    fn send<'a>(&'a self, message: &'a Message) -> BoxFuture<'a, Outcome> {
+        Box::pin(async move {
+            if let Some(why) = self.dialect.reason_to_skip(message) {
+                return outcome(Class::Delivered, why);
+            }
+            match self.caller.open(&self.dialect.secrets()) {
+                Ok(mut secrets) => {
+                    let told = self.deliver(message, &mut secrets).await;
+                    if told.class.is_success() {
+                        let named = told.message.as_deref().unwrap_or_default();
+                        self.add_picture(message, named, &secrets).await;
+                    }
+                    secrets.scrub(told)
+                }
+                Err(why) => unusable(why),
+            }
+        })
+    }
+}

@@ -1,0 +1,124 @@
+//! What a channel has by its kind alone: the compiler asks here for whatever kind is new.
+
+use super::{
+    Channel, Means, aliyun_sms, bark, caller::Caller, dingtalk_app, dingtalk_robot, discord, exec,
+    feishu_app, feishu_robot, json_channel::JsonChannel, mail, ntfy, pagerduty, phone, slack,
+    syslog, teams, telegram, tencent_sms, twilio_sms, webhook, wechat, wecom_app, wecom_robot,
+};
+use crate::pace::Pace;
+use std::sync::Arc;
+use watchkeep_egress::outgoing::Outside;
+use watchkeep_model::spec::{self, ChannelKind};
+
+/// How fast the service of a `spec.type` may be sent messages; `None` = as fast as it answers, and
+/// as much at once as there is.
+#[must_use]
+pub fn pace(kind: &str) -> Option<Pace> {
+    match ChannelKind::of(kind)? {
+        ChannelKind::Webhook
+        | ChannelKind::Mail
+        | ChannelKind::Gotify
+        | ChannelKind::Syslog
+        | ChannelKind::Exec => None,
+        ChannelKind::DingtalkRobot => Some(dingtalk_robot::PACE),
+        ChannelKind::WecomRobot => Some(wecom_robot::PACE),
+        ChannelKind::FeishuRobot => Some(feishu_robot::PACE),
+        ChannelKind::Slack => Some(slack::PACE),
+        ChannelKind::Telegram => Some(telegram::PACE),
+        ChannelKind::Teams => Some(teams::PACE),
+        ChannelKind::Discord => Some(discord::PACE),
+        ChannelKind::Ntfy => Some(ntfy::PACE),
+        ChannelKind::Bark => Some(bark::PACE),
+        ChannelKind::Pagerduty => Some(pagerduty::PACE),
+        ChannelKind::WecomApp => Some(wecom_app::PACE),
+        ChannelKind::DingtalkApp => Some(dingtalk_app::PACE),
+        ChannelKind::FeishuApp => Some(feishu_app::PACE),
+        ChannelKind::Wechat => Some(wechat::PACE),
+        ChannelKind::AliyunSms => Some(aliyun_sms::PACE),
+        ChannelKind::TencentSms => Some(tencent_sms::PACE),
+        ChannelKind::TwilioSms => Some(twilio_sms::PACE),
+        ChannelKind::AliyunVoice | ChannelKind::TencentVoice | ChannelKind::TwilioVoice => {
+            Some(phone::CALLS)
+        }
+    }
+}
+
+/// Whether people are sent a line over the channels of a `spec.type` when somebody takes an alert that they
+/// were told of.
+#[must_use]
+pub fn takes_news(kind: &str) -> bool {
+    let Some(kind) = ChannelKind::of(kind) else { return false };
+    match kind {
+        ChannelKind::Mail
+        | ChannelKind::DingtalkRobot
+        | ChannelKind::WecomRobot
+        | ChannelKind::FeishuRobot
+        | ChannelKind::WecomApp
+        | ChannelKind::Slack
+        | ChannelKind::Teams
+        | ChannelKind::Ntfy
+        | ChannelKind::Gotify
+        | ChannelKind::Bark => true,
+        // There the message itself says it.
+        ChannelKind::Telegram
+        | ChannelKind::Discord
+        | ChannelKind::FeishuApp
+        | ChannelKind::Pagerduty => false,
+        // Programs ask the API.
+        ChannelKind::Webhook | ChannelKind::Syslog | ChannelKind::Exec => false,
+        // Each message costs money, or one of the few that somebody is sent in a day.
+        ChannelKind::DingtalkApp
+        | ChannelKind::Wechat
+        | ChannelKind::AliyunSms
+        | ChannelKind::TencentSms
+        | ChannelKind::TwilioSms
+        | ChannelKind::AliyunVoice
+        | ChannelKind::TencentVoice
+        | ChannelKind::TwilioVoice => false,
+    }
+}
+
+/// The channel that these settings describe. The error is for people.
+pub(super) fn open(
+    settings: spec::Channel,
+    means: Means<'_>,
+    outside: &Outside,
+) -> Result<Arc<dyn Channel>, String> {
+    let Outside { programs, product, .. } = outside;
+    let caller = Caller::new(means, settings.common().timeout_seconds).called(product.clone());
+    Ok(match settings {
+        spec::Channel::Webhook(webhook) => {
+            let opened = webhook::Webhook::new(&webhook, means);
+            Arc::new(opened.map_err(|error| error.to_string())?)
+        }
+        spec::Channel::Mail(mail) => {
+            let opened = mail::Mail::new(mail, means).map_err(|error| error.to_string())?;
+            Arc::new(opened.called(product.as_deref()))
+        }
+        spec::Channel::Syslog(syslog) => Arc::new(syslog::Syslog::new(&syslog, means)?),
+        spec::Channel::Exec(exec) => Arc::new(exec::Exec::new(exec, programs.clone())),
+        spec::Channel::DingtalkRobot(robot) => Arc::new(JsonChannel::new(robot, caller)),
+        spec::Channel::WecomRobot(robot) => Arc::new(JsonChannel::new(robot, caller)),
+        spec::Channel::FeishuRobot(robot) => Arc::new(JsonChannel::new(robot, caller)),
+        spec::Channel::Slack(slack) => Arc::new(JsonChannel::new(slack, caller)),
+        spec::Channel::Telegram(bot) => Arc::new(JsonChannel::new(bot, caller)),
+        spec::Channel::Teams(workflow) => Arc::new(JsonChannel::new(workflow, caller)),
+        spec::Channel::Discord(discord) => Arc::new(JsonChannel::new(discord, caller)),
+        spec::Channel::Ntfy(topic) => Arc::new(JsonChannel::new(topic, caller)),
+        spec::Channel::Gotify(gotify) => Arc::new(JsonChannel::new(gotify, caller)),
+        spec::Channel::Bark(bark) => Arc::new(JsonChannel::new(bark, caller)),
+        spec::Channel::Pagerduty(service) => Arc::new(JsonChannel::new(service, caller)),
+        spec::Channel::WecomApp(app) => Arc::new(JsonChannel::new(app, caller)),
+        spec::Channel::DingtalkApp(app) => {
+            Arc::new(JsonChannel::new(dingtalk_app::App::new(app), caller))
+        }
+        spec::Channel::FeishuApp(app) => Arc::new(JsonChannel::new(app, caller)),
+        spec::Channel::Wechat(account) => Arc::new(JsonChannel::new(account, caller)),
+        spec::Channel::AliyunSms(sms) => Arc::new(JsonChannel::new(sms, caller)),
+        spec::Channel::TencentSms(sms) => Arc::new(JsonChannel::new(sms, caller)),
+        spec::Channel::TwilioSms(sms) => Arc::new(JsonChannel::new(sms, caller)),
+        spec::Channel::AliyunVoice(voice) => Arc::new(JsonChannel::new(voice, caller)),
+        spec::Channel::TencentVoice(voice) => Arc::new(JsonChannel::new(voice, caller)),
+        spec::Channel::TwilioVoice(voice) => Arc::new(JsonChannel::new(voice, caller)),
+    })
+}

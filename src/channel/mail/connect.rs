@@ -1,0 +1,136 @@
+//! A connection to a mail server, protected as declared. The caller bounds the time.
+
+use super::{MailError, own_certificate::OwnCertificate, verdict::Failure};
+use lettre::transport::smtp::{
+    client::{
+        AsyncSmtpConnection, Certificate, CertificateStore, TlsParameters, TlsParametersBuilder,
+    },
+    extension::ClientId,
+};
+use std::{
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket},
+    time::Duration,
+};
+use watchkeep_base::{error_chain::ErrorChain, http_client};
+use watchkeep_egress::outgoing::{Guard, Lookup, Unresolved};
+use watchkeep_model::spec::MailTls;
+
+/// Longest wait for one address.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// What is spoken on this port is TLS from the first byte (RFC 8314): nobody would answer a plain
+/// greeting.
+const TLS_AT_ONCE: u16 = 465;
+
+/// Where mail is handed in.
+pub(super) struct Server {
+    host: String,
+    port: u16,
+    pub(super) tls: MailTls,
+    /// `None` where nothing is protected: then no certificate authority is needed either.
+    parameters: Option<TlsParameters>,
+    /// Where the declared CA may be the server's own certificate.
+    own: Option<OwnCertificate>,
+    guard: Guard,
+    lookup: Lookup,
+}
+
+impl Server {
+    /// `ca` is PEM: certificates to trust beside the usual ones.
+    pub(super) fn new(
+        host: String,
+        port: u16,
+        tls: MailTls,
+        guard: &Guard,
+        lookup: &Lookup,
+        ca: Option<&str>,
+    ) -> Result<Self, MailError> {
+        // Set once per process; the application has done it before.
+        let _ = rustls::crypto::ring::default_provider().install_default();
+        let tls = if tls == MailTls::Starttls && port == TLS_AT_ONCE { MailTls::Tls } else { tls };
+        let own = ca.filter(|_| tls != MailTls::None).map(|pem| OwnCertificate::of(pem, &host));
+        let own = own.transpose().map_err(MailError::Tls)?.flatten();
+        let root = ca.map(|pem| Certificate::from_pem(pem.as_bytes())).transpose();
+        let root = root.map_err(MailError::Tls)?;
+        let protect = || {
+            let mut parameters = TlsParametersBuilder::new(host.clone());
+            if http_client::has_no_authorities() {
+                parameters = parameters.certificate_store(CertificateStore::WebpkiRoots);
+            }
+            if let Some(root) = root {
+                parameters = parameters.add_root_certificate(root);
+            }
+            parameters.build_rustls()
+        };
+        let parameters =
+            (tls != MailTls::None).then(protect).transpose().map_err(MailError::Tls)?;
+        Ok(Self { host, port, tls, parameters, own, guard: guard.clone(), lookup: lookup.clone() })
+    }
+
+    /// Connected, greeted, and protected.
+    pub(super) async fn connect(&self) -> Result<AsyncSmtpConnection, Failure> {
+        let mut last = Failure::NoWay(Unresolved("it has no address".to_owned()).into());
+        let addresses = self.guard.addresses(&self.lookup, &self.host, self.port).await;
+        for address in addresses.map_err(Failure::NoWay)? {
+            match self.connect_to(address).await {
+                Ok(connection) => return Ok(connection),
+                Err(failure) => last = failure,
+            }
+        }
+        Err(last)
+    }
+
+    async fn connect_to(&self, address: SocketAddr) -> Result<AsyncSmtpConnection, Failure> {
+        let first = self.connect_with(address, self.parameters.as_ref()).await;
+        let (Err(Failure::Smtp(error)), Some(own)) = (&first, &self.own) else { return first };
+        if !ErrorChain(error).to_string().contains("certificate") {
+            return first;
+        }
+        match self.connect_with(address, Some(&own.parameters)).await {
+            Ok(connection) if own.is_shown_by(&connection) => Ok(connection),
+            Ok(mut connection) => {
+                connection.abort().await;
+                first
+            }
+            Err(_) => first,
+        }
+    }
+
+    async fn connect_with(
+        &self,
+        address: SocketAddr,
+        parameters: Option<&TlsParameters>,
+    ) -> Result<AsyncSmtpConnection, Failure> {
+        let hello = hello(address);
+        let at_once = parameters.filter(|_| self.tls == MailTls::Tls).cloned();
+        // From a numeric address nothing is resolved.
+        let timeout = Some(CONNECT_TIMEOUT);
+        let mut connection =
+            AsyncSmtpConnection::connect_tokio1(address, timeout, &hello, at_once, None).await?;
+        let Some(parameters) = parameters.filter(|_| self.tls == MailTls::Starttls) else {
+            return Ok(connection);
+        };
+        if !connection.can_starttls() {
+            connection.abort().await;
+            return Err(Failure::NoStarttls);
+        }
+        connection.starttls(parameters.clone(), &hello).await?;
+        Ok(connection)
+    }
+}
+
+/// Who we say we are: the address we speak from, as RFC 5321 asks of hosts without a name.
+fn hello(to: SocketAddr) -> ClientId {
+    let any: IpAddr = match to {
+        SocketAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
+        SocketAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),
+    };
+    // Connecting a datagram socket sends nothing; it only picks the way.
+    let own = UdpSocket::bind((any, 0))
+        .and_then(|socket| socket.connect(to).and_then(|()| socket.local_addr()));
+    match own.map(|own| own.ip()) {
+        Ok(IpAddr::V4(ip)) => ClientId::Ipv4(ip),
+        Ok(IpAddr::V6(ip)) => ClientId::Ipv6(ip),
+        Err(_) => ClientId::Ipv4(Ipv4Addr::LOCALHOST),
+    }
+}

@@ -1,0 +1,58 @@
+//! Signing in by CRAM-MD5 (RFC 2195), for old servers that offer neither PLAIN nor LOGIN. The password itself does
+//! not cross the network.
+
+use super::verdict::Failure;
+use data_encoding::BASE64;
+use lettre::transport::smtp::client::AsyncSmtpConnection;
+use watchkeep_base::md5;
+
+/// HMAC works on blocks of the hash.
+const BLOCK: usize = 64;
+
+pub(super) async fn sign_in(
+    server: &mut AsyncSmtpConnection,
+    user: &str,
+    password: &str,
+) -> Result<(), Failure> {
+    let unsupported = || Failure::Unsupported("signing in with a password");
+    let asked = server.command("AUTH CRAM-MD5\r\n").await;
+    let asked = asked.map_err(|error| match error.is_permanent() {
+        true => unsupported(),
+        false => error.into(),
+    })?;
+    let challenge = asked.first_word().and_then(|text| BASE64.decode(text.as_bytes()).ok());
+    let answer = answer(user, password, &challenge.ok_or_else(unsupported)?);
+    server.command(format!("{answer}\r\n")).await?;
+    Ok(())
+}
+
+fn answer(user: &str, password: &str, challenge: &[u8]) -> String {
+    BASE64.encode(format!("{user} {}", hmac(password.as_bytes(), challenge)).as_bytes())
+}
+
+/// RFC 2104 over MD5, in hexadecimal digits.
+fn hmac(key: &[u8], text: &[u8]) -> String {
+    let mut block = if key.len() > BLOCK { md5::sum(key) } else { key.to_vec() };
+    block.resize(BLOCK, 0);
+    let padded = |with: u8| block.iter().map(move |byte| byte ^ with);
+    let inner: Vec<u8> = padded(0x36).chain(text.iter().copied()).collect();
+    let outer: Vec<u8> = padded(0x5c).chain(md5::sum(&inner)).collect();
+    md5::hex(&outer)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hmacs_are_those_of_the_standard() {
+        // RFC 2202, with a key of more than a block in the second one.
+        let long = [0xaa; 80];
+        let text = b"Test Using Larger Than Block-Size Key - Hash Key First";
+        assert_eq!(
+            hmac(b"Jefe", b"what do ya want for nothing?"),
+            "750c783e6ab0b503eaa86e310a5db738"
+        );
+        assert_eq!(hmac(&long, text), "6b1ab7fe4bd7bf8f0b62e6ce61b9d0cd");
+    }
+}

@@ -1,0 +1,179 @@
+//! Mail against servers that say what they are told to, and against a real one.
+
+mod application;
+mod content;
+mod cram_md5;
+mod exim;
+mod scripted;
+mod starttls;
+
+use super::*;
+use lettre::transport::smtp::commands::Auth;
+use scripted::{Scripted, channel, message};
+use serde_json::json;
+use std::{net::SocketAddr, sync::Arc};
+use watchkeep_base::eventually::out_of_time;
+
+/// What becomes of one mail at a server that answers so.
+async fn sent_to(rules: &'static [(&'static str, &'static str)]) -> (Outcome, Scripted) {
+    let server = Scripted::start(rules).await;
+    let mail = channel("localhost", server.address, json!({}));
+    let message = message("ops@example.org");
+    let sending = mail.send(&message);
+    let hangs = rules.iter().any(|(_, say)| *say == "hang");
+    let outcome = if hangs {
+        out_of_time(mail.timeout, server.hangs(), sending).await
+    } else {
+        sending.await
+    };
+    (outcome, server)
+}
+
+#[tokio::test]
+async fn a_mail_that_was_taken_is_accepted_with_the_servers_words() {
+    let (outcome, server) = sent_to(&[(".", "250 queued as 4711")]).await;
+    assert_eq!((outcome.class, outcome.status), (Class::Accepted, Some(250)));
+    assert_eq!(outcome.reason, "the mail server accepted it: queued as 4711");
+    let said = server.said();
+    assert!(said[0].starts_with("EHLO [127.0.0.1]"), "{said:?}");
+    assert_eq!(said[1..3], ["MAIL FROM:<alerts@example.org>", "RCPT TO:<ops@example.org>"]);
+    assert!(said.contains(&"Message-ID: <msg_1@example.org>".to_owned()), "{said:?}");
+    assert_eq!(said.last().map(String::as_str), Some("QUIT"));
+}
+
+#[tokio::test]
+async fn four_is_tried_again_and_five_is_final() {
+    for (rules, class, status, words) in [
+        (&[("GREETING", "421 too busy")], Class::Retry, 421, "the mail server is closing"),
+        (&[("MAIL", "451 greylisted")], Class::Retry, 451, "rejected the mail"),
+        (&[("RCPT", "450 mailbox busy")], Class::Retry, 450, "rejected the recipient"),
+        (&[("RCPT", "550-no such\r\n550 user")], Class::Rejected, 550, "rejected the recipient"),
+        (&[("MAIL", "552 too large")], Class::Rejected, 552, "rejected the mail"),
+        (&[(".", "554 looks like spam")], Class::Rejected, 554, "rejected the mail"),
+        (&[(".", "452 disk full")], Class::Retry, 452, "rejected the mail"),
+        (&[("MAIL", "530 sign in first")], Class::Rejected, 530, "rejected the account"),
+    ] {
+        let (outcome, _server) = sent_to(rules).await;
+        assert_eq!(
+            (outcome.class, outcome.status),
+            (class, Some(status)),
+            "{rules:?}: {outcome:?}"
+        );
+        assert!(outcome.reason.contains(words), "{rules:?}: {}", outcome.reason);
+    }
+}
+
+#[tokio::test]
+async fn a_break_before_the_content_is_tried_again_and_one_after_it_is_uncertain() {
+    for (rules, class) in [
+        (&[("GREETING", "")], Class::Retry),
+        (&[("RCPT", "")], Class::Retry),
+        (&[("RCPT", "hang")], Class::Retry),
+        (&[("GREETING", "hang")], Class::Retry),
+        (&[(".", "")], Class::Unknown),
+        (&[(".", "hang")], Class::Unknown),
+    ] {
+        let (outcome, _server) = sent_to(rules).await;
+        assert_eq!(outcome.class, class, "{rules:?}: {}", outcome.reason);
+    }
+}
+
+#[tokio::test]
+async fn without_the_starttls_that_was_asked_for_nothing_is_sent() {
+    let server = Scripted::start(&[]).await;
+    let more = json!({"tls": "starttls", "username": "w", "password_secret": "smtp"});
+    let mail = channel("localhost", server.address, more);
+    let outcome = mail.send(&message("ops@example.org")).await;
+    assert_eq!(outcome.class, Class::Retry);
+    assert!(outcome.reason.contains("does not offer STARTTLS"), "{}", outcome.reason);
+    let said = server.said();
+    assert!(!said.iter().any(|line| line.starts_with("MAIL") || line.contains("AUTH")), "{said:?}");
+}
+
+#[tokio::test]
+async fn port_465_is_tls_from_the_first_byte_unless_nothing_is_to_be_protected() {
+    let address = SocketAddr::from(([127, 0, 0, 1], 465));
+    for (asked, spoken) in
+        [("starttls", MailTls::Tls), ("tls", MailTls::Tls), ("none", MailTls::None)]
+    {
+        let mail = channel("localhost", address, json!({ "tls": asked }));
+        assert_eq!(mail.server.tls, spoken, "{asked}");
+    }
+}
+
+#[tokio::test]
+async fn a_password_never_crosses_the_network_in_the_clear() {
+    let server = Scripted::start(&[("EHLO", "250-x\r\n250 AUTH PLAIN LOGIN")]).await;
+    let more = json!({"username": "w", "password_secret": "smtp"});
+    let mail = channel("localhost", server.address, more);
+    let outcome = mail.send(&message("ops@example.org")).await;
+    assert_eq!(outcome.class, Class::Rejected);
+    assert!(!server.said().iter().any(|line| line.contains("AUTH")), "{:?}", server.said());
+}
+
+#[tokio::test]
+async fn insides_unknown_names_and_closed_ports_are_told_apart() {
+    let server = Scripted::start(&[]).await;
+    // Nobody listens there.
+    let other = "127.0.0.1:1".parse().unwrap();
+    // Only another port is allowed.
+    let mail = channel("127.0.0.1", other, json!({"port": server.address.port()}));
+    let outcome = mail.send(&message("ops@example.org")).await;
+    assert_eq!(outcome.class, Class::Rejected);
+    assert!(outcome.reason.contains("settings.outgoing.allow"), "{}", outcome.reason);
+    assert!(server.said().is_empty());
+    let mail = channel("mail.example.org", server.address, json!({}));
+    let outcome = mail.send(&message("ops@example.org")).await;
+    assert_eq!(outcome.class, Class::Retry);
+    assert!(outcome.reason.contains("no such name"), "{}", outcome.reason);
+    let mail = channel("127.0.0.1", other, json!({}));
+    assert_eq!(mail.send(&message("ops@example.org")).await.class, Class::Retry);
+}
+
+#[tokio::test]
+async fn a_channel_without_anybody_says_so() {
+    let server = Scripted::start(&[]).await;
+    let mail = channel("localhost", server.address, json!({}));
+    let outcome = mail.send(&message("")).await;
+    assert_eq!(outcome.class, Class::Rejected);
+    assert!(outcome.reason.contains("no recipient"), "{}", outcome.reason);
+}
+
+#[tokio::test]
+async fn an_address_beyond_ascii_needs_a_server_that_takes_it() {
+    for (rules, class, words) in [
+        (&[("EHLO", "250-x\r\n250 8BITMIME")], Class::Rejected, "does not support addresses"),
+        (&[("EHLO", "250-x\r\n250-SMTPUTF8\r\n250 8BITMIME")], Class::Accepted, "accepted it"),
+    ] {
+        let server = Scripted::start(rules).await;
+        let mail = channel("localhost", server.address, json!({}));
+        let outcome = mail.send(&message("值守@example.org")).await;
+        assert_eq!(outcome.class, class, "{outcome:?}");
+        assert!(outcome.reason.contains(words), "{outcome:?}");
+        let is_sent = server.said().iter().any(|line| line.starts_with("MAIL"));
+        assert_eq!(is_sent, class == Class::Accepted);
+    }
+}
+
+#[tokio::test]
+async fn what_a_server_repeats_of_a_sign_in_is_not_told() {
+    let credentials = || Credentials::new("user@example.com".to_owned(), "p@ss".to_owned());
+    let plain = Auth::new(Mechanism::Plain, credentials(), None).unwrap().to_string();
+    assert_eq!(plain, "AUTH PLAIN AHVzZXJAZXhhbXBsZS5jb20AcEBzcw==\r\n");
+    let challenge = |text: &str| Some(text.to_owned());
+    for (asked, answer) in
+        [("Username:", "dXNlckBleGFtcGxlLmNvbQ==\r\n"), ("Password:", "cEBzcw==\r\n")]
+    {
+        let login = Auth::new(Mechanism::Login, credentials(), challenge(asked)).unwrap();
+        assert_eq!(login.to_string(), answer);
+    }
+    let more =
+        json!({"tls": "starttls", "username": "user@example.com", "password_secret": "smtp"});
+    let server = Scripted::start(&[]).await;
+    let secrets: SecretValue = Arc::new(|_| Ok(Secret::new("p@ss".to_owned())));
+    let mail = Mail { secrets, ..channel("localhost", server.address, more) };
+    for repeated in ["AHVzZXJAZXhhbXBsZS5jb20AcEBzcw==", "cEBzcw==", "p@ss"] {
+        let told = outcome(Class::Rejected, format!("535 {repeated} is wrong"));
+        assert_eq!(mail.without_password(told).reason, "535 <secret> is wrong");
+    }
+}

@@ -1,0 +1,63 @@
+//! Against a stand-in that is made of PagerDuty's documentation.
+
+use crate::{
+    alert::Status,
+    outcome::Class,
+    testing::{
+        messages::{alert, long, message},
+        services::pagerduty::{self, KEY},
+    },
+    tests::ready,
+};
+use serde_json::json;
+
+#[tokio::test]
+async fn an_alert_opens_an_incident_and_its_end_ends_the_same() {
+    let service = pagerduty::start().await;
+    let spec = json!({"type": "pagerduty", "url": service.url(""), "token_secret": "key"});
+    let open = ready(spec.clone(), service.addr, &[("key", KEY)]);
+    let mut over = alert("DiskFull", "warning");
+    over.status = Status::Resolved;
+    for told in [message(vec![alert("DiskFull", "warning")]), message(vec![over]), long(1)] {
+        let outcome = open.send(&told).await;
+        assert_eq!(outcome.class, Class::Accepted, "{outcome:?}");
+    }
+    let shown = service.shown();
+    assert_eq!(
+        (&shown[0]["event_action"], &shown[1]["event_action"]),
+        (&json!("trigger"), &json!("resolve"))
+    );
+    assert_eq!(shown[0]["dedup_key"], shown[1]["dedup_key"]);
+    assert_eq!(shown[0]["dedup_key"], "watchkeep/lab/00000000000000f1/1");
+    let payload = &shown[0]["payload"];
+    assert_eq!(
+        (&payload["severity"], &payload["source"]),
+        (&json!("warning"), &json!("db-1:9100"))
+    );
+    assert_eq!(payload["custom_details"]["summary"], "DiskFull is wrong");
+    let links = &shown[2]["links"];
+    let take = json!({"href": "https://wk.example/ack?t=AAAA", "text": "Acknowledge"});
+    assert_eq!((&links[0], &links[1]["text"]), (&take, &json!("Details")));
+    assert_eq!(shown[2]["client_url"], links[1]["href"]);
+    let wrong = ready(spec, service.addr, &[("key", "of-another-service")]);
+    let refused = wrong.send(&message(vec![alert("X", "")])).await;
+    assert_eq!((refused.class, refused.status), (Class::Rejected, Some(400)));
+    assert!(refused.reason.contains("Invalid routing key"), "{refused:?}");
+}
+
+#[tokio::test]
+async fn an_incident_is_acknowledged_with_its_alert() {
+    let service = pagerduty::start().await;
+    let spec = json!({"type": "pagerduty", "url": service.url(""), "token_secret": "key"});
+    let open = ready(spec, service.addr, &[("key", KEY)]);
+    let mut told = message(vec![alert("DiskFull", "warning")]);
+    told.data.changes = open.send(&told).await.message;
+    assert!(told.data.changes.is_some());
+    assert_eq!(open.send(&told).await.class, Class::Delivered);
+    assert_eq!(service.n_calls(), 1, "nobody has it: there is nothing to say");
+    told.data.alerts[0].ours.acknowledged_by = Some("Ann Li".to_owned());
+    assert_eq!(open.send(&told).await.class, Class::Accepted);
+    let shown = service.shown();
+    assert_eq!(shown[1]["event_action"], "acknowledge");
+    assert_eq!(shown[1]["dedup_key"], shown[0]["dedup_key"]);
+}

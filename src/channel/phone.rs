@@ -1,0 +1,75 @@
+//! Telephones: numbers as services want them (E.164), and how often somebody is called.
+
+use super::template::ALERTS_AT_ONCE;
+use crate::{
+    alert::Status,
+    cause::Cause,
+    message::{Data, Message},
+    outcome::{Class, Outcome},
+    pace::Pace,
+};
+
+/// Who was called looks at the alerts: what comes within five minutes is for the next call. Services allow five
+/// calls an hour to the same number, also such as nobody answers.
+pub(super) const CALLS: Pace =
+    Pace { per_minute: 1, gap_ms: 300_000, alerts_at_once: ALERTS_AT_ONCE };
+
+/// So often somebody is called who does not answer; who is next is told by the steps of a policy.
+const TRIES: u32 = 3;
+
+/// And no earlier than so long after the last call.
+const AGAIN_MS: u64 = 120_000;
+
+/// What follows from a call that nobody has answered, in the service's words.
+pub(super) fn unanswered(data: &Data, said: String) -> Outcome {
+    match data.tries + 1 >= TRIES {
+        true => Outcome::told(Class::Rejected, Cause::Recipient, said),
+        false => {
+            let told = Outcome::told(Class::Retry, Cause::Recipient, said);
+            Outcome { wait_ms: Some(AGAIN_MS), ..told }
+        }
+    }
+}
+
+/// Why nobody is called: an alert may be over by the time that it is somebody's turn.
+pub(super) fn over(message: &Message, send_resolved: bool) -> Option<&'static str> {
+    let is_over = message.data.status == Status::Resolved && !send_resolved;
+    is_over.then_some("nobody was called: it was over by then")
+}
+
+/// With the country; a number of China may come without.
+pub(super) fn whole(number: &str) -> String {
+    match number.strip_prefix('+') {
+        Some(_) => number.to_owned(),
+        None if is_chinese(number) => format!("+86{number}"),
+        None => format!("+{number}"),
+    }
+}
+
+/// The digits, without the country where that is China.
+pub(super) fn local(number: &str) -> &str {
+    let digits = number.trim_start_matches('+');
+    digits.strip_prefix("86").filter(|number| is_chinese(number)).unwrap_or(digits)
+}
+
+/// Without the country.
+fn is_chinese(number: &str) -> bool {
+    number.len() == 11 && number.starts_with('1')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_have_their_country_or_none() {
+        for (number, with, without) in [
+            ("13800000000", "+8613800000000", "13800000000"),
+            ("+8613800000000", "+8613800000000", "13800000000"),
+            ("+4930123456", "+4930123456", "4930123456"),
+            ("4930123456", "+4930123456", "4930123456"),
+        ] {
+            assert_eq!((whole(number).as_str(), local(number)), (with, without));
+        }
+    }
+}

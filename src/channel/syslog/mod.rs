@@ -1,0 +1,281 @@
+//! A syslog server (RFC 5424) over TCP, each message after its length (RFC 6587), over TLS (RFC 5425) or over
+//! UDP (RFC 5426). Each alert is a message of its own.
+//!
+//! Nothing is ever answered. Over a connection there is a sign all the same: whoever has read everything ends
+//! it in turn, and whoever was gone before that resets it. Then the messages are sent again, with the ids that
+//! they had. Over UDP only a machine that is there without a server says so.
+
+mod record;
+
+use super::{
+    Channel, Means,
+    reply::{no_connection, no_way, outcome},
+    words::{self, Counted},
+};
+use crate::{
+    alert::{Severity, Status},
+    cause::Cause,
+    message::{Message, Shown},
+    outcome::{Class, Outcome},
+};
+use futures_util::future::BoxFuture;
+use record::{Element, Record};
+use rustls_pki_types::ServerName;
+use std::{
+    io,
+    net::{Ipv4Addr, Ipv6Addr, SocketAddr},
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
+use tokio::{
+    io::{AsyncRead, AsyncWrite, AsyncWriteExt as _},
+    net::{TcpStream, UdpSocket},
+    time::{sleep, timeout},
+};
+use tokio_rustls::TlsConnector;
+use watchkeep_base::http_client;
+use watchkeep_egress::outgoing::{Guard, Lookup};
+use watchkeep_model::{
+    language::Language,
+    spec::channel::{self, SyslogTransport},
+};
+
+/// Longest wait for one address.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// So long the other side may take to read everything and end the connection.
+const GOODBYE: Duration = Duration::from_secs(2);
+/// So long a machine may take to say that nobody listens there.
+const REFUSAL: Duration = Duration::from_millis(200);
+/// Between two datagrams: who is behind drops them unseen.
+const GAP: Duration = Duration::from_millis(1);
+
+/// Longest datagram that gets anywhere, in bytes.
+const DATAGRAM: usize = 2_048;
+/// What every server takes over a connection.
+const FRAME: usize = 8_000;
+
+/// 32473 is the number of those who have none (RFC 5612).
+const MESSAGE: &str = "watchkeep@32473";
+const ALERT: &str = "alert@32473";
+
+/// A syslog server.
+pub(super) struct Syslog {
+    host: String,
+    port: u16,
+    transport: SyslogTransport,
+    facility: u8,
+    language: Language,
+    tls: Option<(TlsConnector, ServerName<'static>)>,
+    guard: Guard,
+    lookup: Lookup,
+    timeout: Duration,
+}
+
+impl Syslog {
+    /// # Errors
+    /// The host or the CA cannot be used; in words.
+    pub(super) fn new(settings: &channel::Syslog, means: Means<'_>) -> Result<Self, String> {
+        let tls = match settings.transport {
+            SyslogTransport::Tls => Some(protection(&settings.host, settings.ca.as_deref())?),
+            SyslogTransport::Tcp | SyslogTransport::Udp => None,
+        };
+        Ok(Self {
+            host: settings.host.clone(),
+            port: settings.port(),
+            transport: settings.transport,
+            facility: settings.facility.code(),
+            language: settings.language,
+            tls,
+            guard: means.guard.clone(),
+            lookup: means.lookup.clone(),
+            timeout: Duration::from_secs(u64::from(settings.timeout_seconds.clamp(1, 120))),
+        })
+    }
+
+    async fn deliver(&self, message: &Message) -> Outcome {
+        let begun = AtomicBool::new(false);
+        match timeout(self.timeout, self.exchange(message, &begun)).await {
+            Ok(Ok(())) => outcome(Class::Accepted, "sent; a syslog server confirms nothing"),
+            Ok(Err(broken)) => broken,
+            Err(_) if begun.load(Ordering::Relaxed) => {
+                Outcome::told(Class::Unknown, Cause::NoAnswer, "")
+            }
+            Err(_) => no_connection("no answer in time"),
+        }
+    }
+
+    /// `begun` is set before the first message is sent.
+    async fn exchange(&self, message: &Message, begun: &AtomicBool) -> Result<(), Outcome> {
+        let addresses = self.guard.addresses(&self.lookup, &self.host, self.port).await;
+        let addresses = addresses.map_err(|why| no_way(&why))?;
+        if self.transport == SyslogTransport::Udp {
+            let records = self.records(message, DATAGRAM);
+            return datagrams(&addresses, &records).await.map_err(|error| broken(&error));
+        }
+        let frames: String = self
+            .records(message, FRAME)
+            .iter()
+            .map(|record| format!("{} {record}", record.len()))
+            .collect();
+        let stream = connect(&addresses).await?;
+        let said = match &self.tls {
+            None => {
+                begun.store(true, Ordering::Relaxed);
+                say(stream, frames.as_bytes()).await
+            }
+            Some((connector, name)) => {
+                let stream = connector.connect(name.clone(), stream).await;
+                let stream = stream.map_err(|error| no_connection(&error.to_string()))?;
+                begun.store(true, Ordering::Relaxed);
+                say(stream, frames.as_bytes()).await
+            }
+        };
+        said.map_err(|error| Outcome::told(Class::Unknown, Cause::NoAnswer, error.to_string()))
+    }
+
+    /// One for each alert, and one that counts those which have no room in the message.
+    fn records(&self, message: &Message, room: usize) -> Vec<String> {
+        let data = &message.data;
+        let system = rustix::system::uname();
+        let host = system.nodename().to_string_lossy();
+        let write = |severity: u8, about: Option<&Shown>, text: &str| {
+            let mut values = vec![
+                ("id", data.id.as_str()),
+                ("receiver", data.receiver.as_str()),
+                ("cluster", data.cluster.as_str()),
+            ];
+            let mut labels = Vec::new();
+            if let Some(alert) = about {
+                let status = if alert.status == Status::Firing { "firing" } else { "resolved" };
+                values.extend([("status", status), ("fingerprint", alert.fingerprint.as_str())]);
+                labels.extend(
+                    alert.labels.iter().map(|(name, value)| (name.as_str(), value.as_str())),
+                );
+                labels.sort_by_key(|(name, _)| place(name));
+            }
+            let record = Record {
+                priority: 8 * self.facility + severity,
+                at: message.timestamp,
+                host: &host,
+                program: "watchkeep",
+                process: std::process::id(),
+                sort: if about.is_some_and(|it| it.ours.is_message) { "MESSAGE" } else { "ALERT" },
+                elements: vec![
+                    Element { id: MESSAGE, values },
+                    Element { id: ALERT, values: labels },
+                ],
+                text,
+            };
+            record.written(room)
+        };
+        let told = data.alerts.iter().map(|alert| {
+            let text = self.text(alert, data.test);
+            write(severity(alert), Some(alert), &text)
+        });
+        let counted = [(data.omitted, Counted::Hidden), (data.truncated_alerts, Counted::LeftOut)];
+        let counted = counted.into_iter().filter(|(n, _)| *n > 0);
+        let counted = counted.map(|(n, what)| write(4, None, &words::note(self.language, what, n)));
+        told.chain(counted).collect()
+    }
+
+    /// `FIRING DiskFull: db-1 is full`
+    fn text(&self, alert: &Shown, is_test: bool) -> String {
+        let test = if is_test { words::test(self.language) } else { "" };
+        let name = words::name(alert, self.language);
+        let status = match alert.ours.is_message {
+            true => String::new(),
+            false => format!("{} ", words::status(self.language, alert.status)),
+        };
+        let summary = alert.ours.text.as_ref().or_else(|| alert.annotations.get("summary"));
+        match summary.map(|text| text.trim()).filter(|text| !text.is_empty()) {
+            Some(text) => format!("{test}{status}{name}: {text}"),
+            None => format!("{test}{status}{name}"),
+        }
+    }
+}
+
+/// What tells an alert from others comes first.
+fn place(label: &str) -> usize {
+    let first = ["alertname", "severity", "instance", "job", "project"];
+    first.iter().position(|name| *name == label).unwrap_or(first.len())
+}
+
+/// As syslog counts it: critical, warning, informational, and notice for what is over.
+fn severity(alert: &Shown) -> u8 {
+    match (alert.status, Severity::of(&alert.labels)) {
+        (Status::Resolved, _) => 5,
+        (Status::Firing, Severity::Critical) => 2,
+        (Status::Firing, Severity::Warning) => 4,
+        (Status::Firing, Severity::Info) => 6,
+    }
+}
+
+/// Believes the server that `ca` stands for, or the public authorities.
+fn protection(host: &str, ca: Option<&str>) -> Result<(TlsConnector, ServerName<'static>), String> {
+    let config = match ca {
+        Some(pem) => http_client::config_for(pem)?,
+        None => http_client::config(http_client::public_roots()),
+    };
+    let name = host.trim_start_matches('[').trim_end_matches(']').to_owned();
+    let name = ServerName::try_from(name).map_err(|error| error.to_string())?;
+    Ok((TlsConnector::from(Arc::new(config)), name))
+}
+
+async fn connect(addresses: &[SocketAddr]) -> Result<TcpStream, Outcome> {
+    let mut last = "no answer in time".to_owned();
+    for address in addresses {
+        match timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await {
+            Ok(Ok(stream)) => return Ok(stream),
+            Ok(Err(error)) => last = error.to_string(),
+            Err(_) => {}
+        }
+    }
+    Err(no_connection(&last))
+}
+
+/// Says everything, and waits until the other side has read it.
+async fn say(mut stream: impl AsyncRead + AsyncWrite + Unpin, frames: &[u8]) -> io::Result<()> {
+    stream.write_all(frames).await?;
+    stream.shutdown().await?;
+    let mut nothing = tokio::io::sink();
+    match timeout(GOODBYE, tokio::io::copy(&mut stream, &mut nothing)).await {
+        // Many end TLS without a word.
+        Ok(Err(error)) if error.kind() != io::ErrorKind::UnexpectedEof => Err(error),
+        _ => Ok(()),
+    }
+}
+
+async fn datagrams(addresses: &[SocketAddr], records: &[String]) -> io::Result<()> {
+    let Some(address) = addresses.first() else { return Ok(()) };
+    let any: SocketAddr = match address {
+        SocketAddr::V4(_) => (Ipv4Addr::UNSPECIFIED, 0).into(),
+        SocketAddr::V6(_) => (Ipv6Addr::UNSPECIFIED, 0).into(),
+    };
+    let socket = UdpSocket::bind(any).await?;
+    socket.connect(address).await?;
+    for record in records {
+        socket.send(record.as_bytes()).await?;
+        sleep(GAP).await;
+    }
+    match timeout(REFUSAL, socket.recv(&mut [0; 1])).await {
+        Ok(Err(error)) => Err(error),
+        _ => Ok(()),
+    }
+}
+
+/// Nobody has taken a datagram.
+fn broken(error: &io::Error) -> Outcome {
+    no_connection(&error.to_string())
+}
+
+impl Channel for Syslog {
+    fn send<'a>(&'a self, message: &'a Message) -> BoxFuture<'a, Outcome> {
+        Box::pin(self.deliver(message))
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,156 @@
+//! A workflow of Microsoft Teams ("Post to a channel when a webhook request is received"), which is
+//! sent an Adaptive Card. Its address is its only credential and is never taken apart.
+//!
+//! Whatever alerts say stands in runs of text, which have no markup there. A good answer means that the
+//! workflow has begun, not that it posted: cards stay well below the size at which it fails unseen.
+
+use super::{
+    caller::{Call, Opened},
+    dialect::{Dialect, Manner, Verdict},
+    http::Reply,
+    links::Link,
+    markup::Markup,
+    reply::judge as judge_http,
+    script::{Script, json_bytes, plain},
+    text::{Room, Said, Told, say},
+};
+use crate::{
+    alert::{Severity, Status},
+    cause::Cause,
+    message::Message,
+    outcome::Class,
+    pace::Pace,
+};
+use serde_json::{Value, json};
+use watchkeep_model::spec::channel::Teams;
+
+/// Four a second are allowed.
+pub(super) const PACE: Pace = Pace { per_minute: 120, gap_ms: 300, alerts_at_once: ROOM.alerts };
+
+/// Of 28 KB; some senders saw failures from 21 KB on.
+const ROOM: Room = Room { all: 17_000, apart: 370, line: 4, link: 60, alerts: 80 };
+
+/// A card shows no more actions in a row.
+const ACTIONS: usize = 6;
+
+const SCRIPT: Script = Script { put: plain, size: json_bytes };
+
+impl Dialect for Teams {
+    fn service(&self) -> &'static str {
+        "Teams"
+    }
+
+    fn secrets(&self) -> Vec<&str> {
+        vec![self.address_secret.as_str()]
+    }
+
+    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+        let url = secrets.address(&self.address_secret)?;
+        let mentioned: usize = self.mention.iter().map(|who| 4 * who.len() + 80).sum();
+        let said = say(message, self.language, SCRIPT, ROOM.without(mentioned), manner.short);
+        let mention =
+            if message.data.status == Status::Firing { self.mention.as_slice() } else { &[] };
+        let card = json!({
+            "$schema": "http://adaptivecards.io/schemas/adaptive-card.json",
+            "type": "AdaptiveCard",
+            "version": "1.4",
+            "body": blocks(&said, mention),
+            "msteams": {"width": "Full", "entities": entities(mention)},
+        });
+        let body = json!({
+            "type": "message",
+            "attachments": [{
+                "contentType": "application/vnd.microsoft.card.adaptive",
+                "contentUrl": null,
+                "content": card,
+            }],
+        });
+        Ok(Call::new(url, body))
+    }
+
+    /// The workflow answers 202. What it may be told to answer, and what connectors of before did, is
+    /// 200 with a text, which can speak of a failure all the same.
+    fn judge(&self, reply: &Reply) -> Option<Verdict> {
+        let judged = judge_http(reply.status, &reply.headers, &reply.body);
+        if !judged.class.is_success() {
+            return Some(Verdict::Ended(judged));
+        }
+        let text = String::from_utf8_lossy(&reply.body);
+        if !text.contains("delivery failed") {
+            let taken =
+                "the workflow has started; its run history shows whether the message was posted";
+            return Some(Verdict::taken(Class::Accepted, taken));
+        }
+        if text.contains("429") {
+            return Some(Verdict::limited(60_000, "HTTP 429"));
+        }
+        Some(Verdict::ended(Class::Rejected, Cause::Refused, format!("Teams: {text}")))
+    }
+}
+
+fn entities(mention: &[String]) -> Vec<Value> {
+    let entity = |who: &String| {
+        json!({"type": "mention", "text": format!("<at>{who}</at>"),
+            "mentioned": {"id": who, "name": who}})
+    };
+    mention.iter().map(entity).collect()
+}
+
+fn blocks(said: &Said, mention: &[String]) -> Vec<Value> {
+    let colour = match said.severity() {
+        None => "Good",
+        Some(Severity::Info) => "Accent",
+        Some(Severity::Warning) => "Warning",
+        Some(Severity::Critical) => "Attention",
+    };
+    let headline = json!({"type": "TextRun", "text": said.headline, "weight": "Bolder",
+        "size": "Medium", "color": colour});
+    let mut blocks = vec![block(vec![headline])];
+    if said.apart {
+        blocks.extend(said.alerts.iter().flat_map(apart));
+    } else {
+        let line = |alert: &Told| Markup::none(SCRIPT).first_line(alert);
+        blocks.push(text(&said.alerts.iter().map(line).collect::<Vec<_>>().join("\n")));
+        blocks.extend(actions(&said.links));
+    }
+    if !said.notes.is_empty() {
+        blocks.push(text(&said.notes.join("\n")));
+    }
+    if !mention.is_empty() {
+        let names = mention.iter().map(|who| format!("<at>{who}</at>")).collect::<Vec<_>>();
+        blocks.push(json!({"type": "TextBlock", "wrap": true, "text": names.join(" ")}));
+    }
+    blocks
+}
+
+fn block(runs: Vec<Value>) -> Value {
+    json!({"type": "RichTextBlock", "inlines": runs})
+}
+
+fn text(text: &str) -> Value {
+    block(vec![json!({"type": "TextRun", "text": text})])
+}
+
+fn apart(alert: &Told) -> Vec<Value> {
+    let mut runs = vec![json!({"type": "TextRun", "text": alert.about})];
+    if !alert.name.is_empty() {
+        let name = format!("{} ", alert.name);
+        runs.insert(0, json!({"type": "TextRun", "text": name, "weight": "Bolder"}));
+    }
+    let mut blocks = vec![block(runs)];
+    if !alert.texts.is_empty() {
+        blocks.push(text(&alert.texts.join("\n")));
+    }
+    blocks.extend(actions(&alert.links));
+    blocks
+}
+
+fn actions(links: &[Link]) -> Option<Value> {
+    let open =
+        |link: &Link| json!({"type": "Action.OpenUrl", "title": link.label, "url": link.url});
+    let actions: Vec<Value> = links.iter().take(ACTIONS).map(open).collect();
+    (!actions.is_empty()).then(|| json!({"type": "ActionSet", "actions": actions}))
+}
+
+#[cfg(test)]
+mod tests;

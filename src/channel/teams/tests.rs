@@ -1,0 +1,67 @@
+//! Against a stand-in that is made of the documentation of Power Automate and Adaptive Cards.
+
+use super::PACE;
+use crate::{
+    Open,
+    outcome::Class,
+    testing::{
+        faulty::{Answer, Faulty},
+        messages::{alert, hostile, long, message},
+        services::{StandIn, teams},
+    },
+    tests::ready,
+};
+use serde_json::json;
+
+fn channel(workflow: &StandIn) -> Open {
+    let people = ["ann.lee@corp.example"; 20];
+    let spec = json!({"type": "teams", "address_secret": "address", "mention": people});
+    ready(spec, workflow.addr, &[("address", &teams::address(workflow))])
+}
+
+#[tokio::test]
+async fn the_longest_cards_are_posted_and_name_every_alert() {
+    let workflow = teams::start().await;
+    for n in [1, 8, PACE.alerts_at_once] {
+        let outcome = channel(&workflow).send(&long(n)).await;
+        assert_eq!(outcome.class, Class::Accepted, "{n}: {outcome:?}");
+        // What is too large is accepted, too, and never seen.
+        let shown = workflow.shown().pop().unwrap_or_else(|| panic!("{n} are not shown"));
+        for alert in 0..n {
+            assert!(shown.to_string().contains(&format!("告警{alert:03}")), "{alert} of {n}");
+        }
+    }
+    assert_eq!(workflow.shown().len(), 3);
+}
+
+#[tokio::test]
+async fn what_alerts_say_stands_in_runs_of_text() {
+    let workflow = teams::start().await;
+    channel(&workflow).send(&hostile()).await;
+    let card = workflow.shown()[0]["attachments"][0]["content"].clone();
+    let blocks = card["body"].as_array().unwrap();
+    let (mentions, texts) = blocks.split_last().unwrap();
+    assert!(texts.iter().all(|it| it["type"] == "RichTextBlock"), "{card}");
+    assert!(mentions["text"].as_str().unwrap().starts_with("<at>ann.lee@corp.example</at> "));
+    assert_eq!(card["msteams"]["entities"].as_array().unwrap().len(), 20);
+}
+
+#[tokio::test]
+async fn a_text_that_speaks_of_a_failure_is_none_of_success() {
+    let told = message(vec![alert("X", "")]);
+    for (text, class) in [
+        ("1", Class::Accepted),
+        (
+            "Webhook message delivery failed with error: Microsoft Teams endpoint returned HTTP error \
+          429",
+            Class::Limited,
+        ),
+        ("Webhook message delivery failed with error: HTTP error 403", Class::Rejected),
+    ] {
+        let server = Faulty::start(vec![Answer::status(200, text)]).await;
+        let address = format!("http://{}/webhookb2/x", server.addr);
+        let spec = json!({"type": "teams", "address_secret": "address"});
+        let outcome = ready(spec, server.addr, &[("address", &address)]).send(&told).await;
+        assert_eq!(outcome.class, class, "{outcome:?}");
+    }
+}

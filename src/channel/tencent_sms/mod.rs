@@ -1,0 +1,89 @@
+//! Text messages by Tencent Cloud (腾讯云短信): a template with short variables, to one number each time, so that
+//! each has its own answer. A good one means that the message is on its way to the operator; whether it has
+//! arrived is asked for a few seconds.
+
+mod arrived;
+
+use super::{
+    caller::{Call, Opened},
+    dialect::{Dialect, Manner, Verdict},
+    http::Reply,
+    phone::whole,
+    template::{ALERTS_AT_ONCE, fill},
+    tencent::{self, Key, Service},
+};
+use crate::{message::Message, outcome::Outcome, pace::Pace};
+use serde_json::json;
+use std::time::Duration;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{UnixMs, spec::channel::TencentSms};
+
+/// A telephone is called upon twice a minute; what had to wait is counted in the next message.
+pub(super) const PACE: Pace =
+    Pace { per_minute: 2, gap_ms: 30_000, alerts_at_once: ALERTS_AT_ONCE };
+
+/// What is known until then.
+const ON_ITS_WAY: &str = "on its way to the operator";
+
+const SMS: Service = Service { name: "sms", version: "2021-01-11" };
+
+/// Characters of a variable.
+const ROOM: usize = 35;
+/// Some accounts have no more.
+const LEAST_ROOM: usize = 12;
+
+fn key<'a>(sms: &'a TencentSms, secrets: &'a Opened) -> Key<'a> {
+    let secret = secrets.of(&sms.key_secret);
+    Key { url: &sms.url, region: &sms.region, id: &sms.key_id, secret }
+}
+
+impl Dialect for TencentSms {
+    fn service(&self) -> &'static str {
+        "Tencent Cloud"
+    }
+
+    fn tracked_for(&self) -> Duration {
+        Duration::from_secs(10)
+    }
+
+    fn secrets(&self) -> Vec<&str> {
+        vec![self.key_secret.as_str()]
+    }
+
+    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+        if message.data.to.is_empty() {
+            return Err("the channel has no recipient with a phone number".to_owned());
+        }
+        let room = if manner.short { LEAST_ROOM } else { ROOM };
+        let params = self.params.iter().map(|word| fill(*word, message, self.language, room));
+        let body = json!({
+            "PhoneNumberSet": [whole(&message.data.to)],
+            "SmsSdkAppId": self.app_id,
+            "SignName": self.sign_name,
+            "TemplateId": self.template,
+            "TemplateParamSet": params.collect::<Vec<_>>(),
+            "SessionContext": message.data.id,
+        });
+        key(self, secrets).call(&SMS, "SendSms", body)
+    }
+
+    fn judge(&self, reply: &Reply) -> Option<Verdict> {
+        tencent::judge(&reply.body, ON_ITS_WAY)
+    }
+
+    fn ask_status(&self, message: &Message, _: &Reply, secrets: &Opened) -> Option<Call> {
+        let body = arrived::question(&self.app_id, &message.data.to, UnixMs(now_unix_ms()));
+        key(self, secrets).call(&SMS, arrived::ACTION, body).ok()
+    }
+
+    fn status(&self, _: &Message, queued: &Reply, reply: &Reply) -> Option<Outcome> {
+        arrived::read(queued, reply)
+    }
+
+    fn number(&self, queued: &Reply) -> Option<String> {
+        Some(format!("SerialNo {}", arrived::id(queued)?))
+    }
+}
+
+#[cfg(test)]
+mod tests;

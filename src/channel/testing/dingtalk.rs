@@ -1,0 +1,177 @@
+//! A DingTalk robot that refuses what the real one refuses, by its documentation: it checks the
+//! signature and its time, the keyword and the size, shows a repeated `msgUuid` once, and hears
+//! nobody for ten minutes who sends more than twenty messages a minute. It shares no code with the
+//! channel, and none with the crate: `tests/it/alert_storm.rs` has it, too.
+
+use axum::{
+    Json, Router,
+    body::Bytes,
+    extract::{Query, State},
+    routing::post,
+};
+use ring::hmac;
+use serde_json::{Value, json};
+use std::{
+    collections::{BTreeSet, HashMap},
+    net::{IpAddr, Ipv4Addr, SocketAddr},
+    sync::{Arc, Mutex},
+    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
+};
+
+const MINUTE: Duration = Duration::from_secs(60);
+const PENALTY: Duration = Duration::from_secs(600);
+
+pub const TOKEN: &str = "robot-token-0123456789";
+pub const SECRET: &str = "SEC-of-the-robot";
+
+/// What it asks of each message.
+#[derive(Clone, Default)]
+pub struct Asks {
+    pub keyword: Option<String>,
+    /// What no message may have in it.
+    pub forbids: Option<String>,
+}
+
+#[derive(Default)]
+struct Group {
+    asks: Asks,
+    calls: Vec<Instant>,
+    deaf_until: Option<Instant>,
+    known: BTreeSet<String>,
+    shown: Vec<Value>,
+}
+
+/// The robot, and the group that it speaks in.
+pub struct Robot {
+    pub addr: SocketAddr,
+    group: Arc<Mutex<Group>>,
+    task: tokio::task::JoinHandle<()>,
+}
+
+impl Robot {
+    pub async fn start(asks: Asks) -> Self {
+        Self::start_at(Ipv4Addr::LOCALHOST.into(), asks).await
+    }
+
+    /// For machines that reach it at `host` alone.
+    pub async fn start_at(host: IpAddr, asks: Asks) -> Self {
+        println!("a stand-in for DingTalk's robot runs");
+        let group = Arc::new(Mutex::new(Group { asks, ..Group::default() }));
+        let listener = tokio::net::TcpListener::bind((host, 0)).await.unwrap();
+        let addr = listener.local_addr().unwrap();
+        let app = Router::new().route("/robot/send", post(send)).with_state(group.clone());
+        let task = tokio::spawn(async move { axum::serve(listener, app).await.unwrap() });
+        Self { addr, group, task }
+    }
+
+    pub fn url(&self) -> String {
+        format!("http://{}/robot/send", self.addr)
+    }
+
+    /// What people of the group have read, in order.
+    pub fn shown(&self) -> Vec<Value> {
+        self.group.lock().unwrap().shown.clone()
+    }
+
+    /// Calls, also refused ones.
+    pub fn n_calls(&self) -> usize {
+        self.group.lock().unwrap().calls.len()
+    }
+
+    /// Whether it was ever sent more than it hears.
+    pub fn was_flooded(&self) -> bool {
+        self.group.lock().unwrap().deaf_until.is_some()
+    }
+}
+
+impl Drop for Robot {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
+}
+
+async fn send(
+    State(group): State<Arc<Mutex<Group>>>,
+    Query(query): Query<HashMap<String, String>>,
+    body: Bytes,
+) -> Json<Value> {
+    let mut group = group.lock().unwrap();
+    let refuse = |code: i64, why: &str| Json(json!({"errcode": code, "errmsg": why}));
+    if query.get("access_token").map(String::as_str) != Some(TOKEN) {
+        return refuse(300_001, "token is not exist");
+    }
+    if let Err(why) = signed(&query) {
+        return refuse(310_000, why);
+    }
+    let now = Instant::now();
+    group.calls.push(now);
+    let lately = group.calls.iter().filter(|call| now.duration_since(**call) < MINUTE).count();
+    if lately > 20 {
+        group.deaf_until = Some(now + PENALTY);
+    }
+    if group.deaf_until.is_some_and(|until| now < until) {
+        return Json(json!({"errcode": 130_101, "status": 1111, "wait": 5, "source": "x5",
+            "punish": "deny", "errmsg": "send too fast, exceed 20 times per minute"}));
+    }
+    if body.len() > 20_000 {
+        return refuse(460_101, "message too long, exceed 20000 bytes");
+    }
+    let Ok(message) = serde_json::from_slice::<Value>(&body) else {
+        return refuse(43_004, "content type or body is wrong");
+    };
+    let kind = message["msgtype"].as_str().unwrap_or_default();
+    let text = |field: &str| message[kind][field].as_str().filter(|text| !text.is_empty());
+    let (Some(title), Some(markdown)) = (text("title"), text("text")) else {
+        return refuse(40_035, "missing parameter");
+    };
+    if kind == "actionCard" && !has_buttons(&message[kind]) {
+        return refuse(40_035, "missing parameter btns");
+    }
+    if let Some(keyword) = &group.asks.keyword
+        && !title.contains(keyword.as_str())
+        && !markdown.contains(keyword.as_str())
+    {
+        return refuse(310_000, "keywords not in content");
+    }
+    if let Some(word) = &group.asks.forbids
+        && message.to_string().contains(word.as_str())
+    {
+        return refuse(430_102, "message contains improper text");
+    }
+    let is_new = match message["msgUuid"].as_str() {
+        Some(id) => group.known.insert(id.to_owned()),
+        None => true,
+    };
+    if is_new {
+        group.shown.push(message);
+    }
+    refuse(0, "ok")
+}
+
+/// Whether each button of a card has a name and leads somewhere.
+fn has_buttons(card: &Value) -> bool {
+    let is_there = |text: &Value| text.as_str().is_some_and(|text| !text.is_empty());
+    let buttons = card["btns"].as_array().map_or(&[][..], Vec::as_slice);
+    !buttons.is_empty()
+        && buttons.iter().all(|it| is_there(&it["title"]) && is_there(&it["actionURL"]))
+}
+
+/// What people read of a message in Markdown, or of a card.
+pub fn text(shown: &Value) -> &str {
+    shown[shown["msgtype"].as_str().unwrap()]["text"].as_str().unwrap()
+}
+
+/// Whether the query carries a signature of now.
+fn signed(query: &HashMap<String, String>) -> Result<(), &'static str> {
+    let timestamp = query.get("timestamp").ok_or("sign not match")?;
+    let at: u64 = timestamp.parse().map_err(|_| "invalid timestamp")?;
+    #[allow(clippy::disallowed_methods, reason = "somebody else's clock")]
+    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis();
+    if now.abs_diff(u128::from(at)) > 3_600_000 {
+        return Err("invalid timestamp");
+    }
+    let key = hmac::Key::new(hmac::HMAC_SHA256, SECRET.as_bytes());
+    let tag = hmac::sign(&key, format!("{timestamp}\n{SECRET}").as_bytes());
+    let wanted = data_encoding::BASE64.encode(tag.as_ref());
+    if query.get("sign") == Some(&wanted) { Ok(()) } else { Err("sign not match") }
+}

@@ -1,0 +1,39 @@
+//! Tencent Cloud's calls: requests are signed like those of its text messages, for another service.
+
+use super::{Asked, Reply, StandIn, tencent::signed};
+use serde_json::json;
+
+pub const APP: &str = "1400006666";
+pub const TEMPLATE: &str = "4321";
+
+pub async fn start() -> StandIn {
+    StandIn::start("Tencent's calls", answer).await
+}
+
+fn answer(asked: &Asked) -> Reply {
+    let refuse = |code: &str| {
+        let error = json!({"Code": code, "Message": "no"});
+        Reply::refused(200, json!({"Response": {"Error": error, "RequestId": "r"}}))
+    };
+    let header = |name: &str| asked.headers.get(name).map_or("", |it| it.to_str().unwrap());
+    let at = header("x-tc-timestamp").parse().unwrap_or(0);
+    if header("authorization") != signed(asked, at, "vms") {
+        return refuse("AuthFailure.SignatureFailure");
+    }
+    let wanted = ("SendTtsVoice", "2020-09-02", "ap-guangzhou");
+    if (header("x-tc-action"), header("x-tc-version"), header("x-tc-region")) != wanted {
+        return refuse("InvalidAction");
+    }
+    let body = &asked.body;
+    if body["VoiceSdkAppid"] != APP {
+        return refuse("UnauthorizedOperation.VoiceSdkAppidVerifyFail");
+    }
+    if body["TemplateId"] != TEMPLATE || !body["TemplateParamSet"].is_array() {
+        return refuse("FailedOperation.TemplateIncorrectOrUnapproved");
+    }
+    if !body["CalledNumber"].as_str().is_some_and(|number| number.starts_with("+86")) {
+        return refuse("InvalidParameterValue.CalledNumberVerifyFail");
+    }
+    let status = json!({"CallId": "c", "SessionContext": body["SessionContext"]});
+    Reply::shown(200, json!({"Response": {"SendStatus": status, "RequestId": "r"}}))
+}

@@ -1,0 +1,59 @@
+//! WeCom's group robot: knows its key, counts bytes, hears twenty messages a minute, and answers 200
+//! whatever it thinks of them.
+
+use super::{Asked, Reply, StandIn};
+use data_encoding::BASE64;
+use serde_json::{Value, json};
+use watchkeep_base::md5;
+use watchkeep_picture::testing::read;
+
+pub const KEY: &str = "693axxx6-7aoc-4bc4-97a0-0ec2sifa5aaa";
+
+pub async fn start() -> StandIn {
+    StandIn::start("WeCom's robot", answer).await
+}
+
+/// As WeCom shows it.
+pub fn address(robot: &StandIn) -> String {
+    robot.url(&format!("/cgi-bin/webhook/send?key={KEY}"))
+}
+
+fn answer(asked: &Asked) -> Reply {
+    let refuse = |code: i64, why: &str| {
+        let hint =
+            "hint: [1704540159], from ip: 192.0.2.7, more info at https://open.work.weixin.qq.com";
+        let why = format!("{why}, {hint}");
+        Reply::refused(200, json!({"errcode": code, "errmsg": why}))
+    };
+    if asked.path != "/cgi-bin/webhook/send" || asked.query.get("key").is_none_or(|it| it != KEY) {
+        return refuse(93_000, "invalid webhook url");
+    }
+    if asked.lately > 20 {
+        return refuse(45_009, "api freq out of limit");
+    }
+    let (kind, most) = match asked.body["msgtype"].as_str() {
+        Some("image") if is_picture(&asked.body["image"]) => {
+            return Reply::shown(200, json!({"errcode": 0, "errmsg": "ok"}));
+        }
+        Some("image") => return refuse(40_009, "invalid image size"),
+        Some("text") => ("text", 2_048),
+        Some("markdown") => ("markdown", 4_096),
+        Some(_) => return refuse(40_008, "invalid message type"),
+        None => return refuse(47_001, "data format error"),
+    };
+    match asked.body[kind]["content"].as_str() {
+        None | Some("") => refuse(44_004, "empty content"),
+        Some(text) if text.len() > most => {
+            refuse(40_058, &format!("{kind}.content exceed max length {most}"))
+        }
+        Some(_) => Reply::shown(200, json!({"errcode": 0, "errmsg": "ok"})),
+    }
+}
+
+/// A PNG of at most 2 MB, with its own checksum.
+fn is_picture(image: &Value) -> bool {
+    let png = image["base64"].as_str().and_then(|text| BASE64.decode(text.as_bytes()).ok());
+    png.is_some_and(|png| {
+        png.len() <= 2 << 20 && read(&png).is_some() && image["md5"] == md5::hex(&png)
+    })
+}

@@ -1,0 +1,80 @@
+//! Times as people read them. A message goes to many who may be anywhere, so it names the zone.
+
+use jiff::{
+    Timestamp,
+    civil::DateTime,
+    tz::{Offset, TimeZone},
+};
+use watchkeep_model::{UnixMs, language::Language};
+use watchkeep_picture::Zone;
+
+/// China has one time.
+const CHINA: Offset = Offset::constant(8);
+
+/// `2023-11-14 22:13:20 UTC`, where clocks show that; in China's time for who reads Chinese anywhere.
+pub(super) fn second(at: UnixMs, language: Language, place: Option<&TimeZone>) -> String {
+    zoned(at, offset(at, language, place), "%Y-%m-%d %H:%M:%S")
+}
+
+/// `2023-11-14 22:13 UTC`
+pub(super) fn minute(at: UnixMs, language: Language, place: Option<&TimeZone>) -> String {
+    zoned(at, offset(at, language, place), "%Y-%m-%d %H:%M")
+}
+
+/// Where the clocks of the readers stand at a time.
+pub(super) fn clocks(at: UnixMs, language: Language, place: Option<&TimeZone>) -> Zone {
+    named(offset(at, language, place))
+}
+
+/// The same with milliseconds: tells apart messages that say the same.
+pub(super) fn millisecond(at: UnixMs, language: Language) -> String {
+    zoned(at, offset(at, language, None), "%Y-%m-%d %H:%M:%S%.3f")
+}
+
+/// `2023-11-15 06:13`, in China's time: templates that services have approved take no zone.
+pub(super) fn minute_in_china(at: UnixMs) -> String {
+    local(at, CHINA).strftime("%Y-%m-%d %H:%M").to_string()
+}
+
+fn offset(at: UnixMs, language: Language, place: Option<&TimeZone>) -> Offset {
+    match (place, language) {
+        (Some(place), _) => place.to_offset(timestamp(at)),
+        (None, Language::En) => Offset::UTC,
+        (None, Language::Zh) => CHINA,
+    }
+}
+
+fn named(offset: Offset) -> Zone {
+    Zone { ahead_min: i16::try_from(offset.seconds() / 60).unwrap_or_default() }
+}
+
+fn zoned(at: UnixMs, offset: Offset, format: &str) -> String {
+    format!("{} {}", local(at, offset).strftime(format), named(offset).name())
+}
+
+fn local(at: UnixMs, offset: Offset) -> DateTime {
+    offset.to_datetime(timestamp(at))
+}
+
+fn timestamp(at: UnixMs) -> Timestamp {
+    let at = i64::try_from(at.0).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
+    at.unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_names_its_zone() {
+        let at = UnixMs(1_700_000_000_007);
+        assert_eq!(second(at, Language::En, None), "2023-11-14 22:13:20 UTC");
+        assert_eq!(second(at, Language::Zh, None), "2023-11-15 06:13:20 UTC+8");
+        let berlin = TimeZone::get("Europe/Berlin").unwrap();
+        assert_eq!(second(at, Language::Zh, Some(&berlin)), "2023-11-14 23:13:20 UTC+1");
+        let summer = UnixMs(1_690_000_000_000);
+        assert_eq!(second(summer, Language::En, Some(&berlin)), "2023-07-22 06:26:40 UTC+2");
+        assert_eq!(millisecond(at, Language::Zh), "2023-11-15 06:13:20.007 UTC+8");
+        assert_eq!(minute_in_china(at), "2023-11-15 06:13");
+    }
+}

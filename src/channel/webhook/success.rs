@@ -1,0 +1,91 @@
+//! Answers of interfaces that say in a field of their own whether a message was taken, whatever HTTP says.
+
+use super::super::{
+    http::Reply,
+    refusal,
+    reply::{judge as judge_http, outcome},
+};
+use crate::{
+    cause::Cause,
+    outcome::{Class, Outcome},
+};
+use reqwest::StatusCode;
+use serde_json::Value;
+use watchkeep_model::spec::channel::WebhookSuccess;
+
+/// What an answer means where a good one says `wanted`.
+pub(super) fn judge(wanted: &WebhookSuccess, reply: &Reply) -> Outcome {
+    if !reply.status.is_success() {
+        return judge_http(reply.status, &reply.headers, &reply.body);
+    }
+    let WebhookSuccess { field, equals } = wanted;
+    let answer: Value = serde_json::from_slice(&reply.body).unwrap_or_default();
+    let said = field.split('.').try_fold(&answer, |within, name| within.get(name)).and_then(plain);
+    let equals = serde_json::to_value(equals).ok().as_ref().and_then(plain);
+    let judged = match said {
+        None => Outcome::told(Class::Unknown, Cause::Foreign, format!("no `{field}` in it")),
+        said if said == equals && reply.status == StatusCode::ACCEPTED => {
+            outcome(Class::Accepted, "accepted")
+        }
+        said if said == equals => outcome(Class::Delivered, "delivered"),
+        Some(said) => refusal::judge(&reply.body).unwrap_or_else(|| {
+            let words = refusal::words(&answer);
+            Outcome::told(Class::Rejected, Cause::Refused, format!("{field} {said}: {words}"))
+        }),
+    };
+    Outcome { status: Some(reply.status.as_u16()), ..judged }
+}
+
+/// `0` and `"0"` are the same to whoever writes them.
+fn plain(value: &Value) -> Option<String> {
+    match value {
+        Value::String(text) => Some(text.clone()),
+        Value::Number(_) | Value::Bool(_) => Some(value.to_string()),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use reqwest::header::HeaderMap;
+    use serde_json::json;
+
+    fn judged(wanted: Value, status: u16, body: &str) -> Outcome {
+        let status = StatusCode::from_u16(status).unwrap();
+        let reply = Reply { status, headers: HeaderMap::new(), body: body.into() };
+        judge(&serde_json::from_value(wanted).unwrap(), &reply)
+    }
+
+    #[test]
+    fn the_field_says_whether_the_message_was_taken() {
+        let errcode = json!({"field": "errcode", "equals": 0});
+        for (status, body, class) in [
+            (200, r#"{"errcode":0,"errmsg":"ok"}"#, Class::Delivered),
+            (200, r#"{"errcode":"0"}"#, Class::Delivered),
+            (202, r#"{"errcode":0}"#, Class::Accepted),
+            (200, r#"{"errcode":40001,"errmsg":"invalid token"}"#, Class::Rejected),
+            (200, r#"{"errcode":-1,"errmsg":"system busy"}"#, Class::Retry),
+            (200, r#"{"errco"#, Class::Unknown),
+            (200, "<html>sign in</html>", Class::Unknown),
+            (200, "", Class::Unknown),
+            (500, r#"{"errcode":0}"#, Class::Retry),
+            (302, r#"{"errcode":0}"#, Class::Rejected),
+        ] {
+            let outcome = judged(errcode.clone(), status, body);
+            assert_eq!((outcome.class, outcome.status), (class, Some(status)), "{body}");
+        }
+    }
+
+    #[test]
+    fn codes_that_mean_failure_elsewhere_may_mean_success_here() {
+        let code = json!({"field": "data.code", "equals": 20000});
+        assert_eq!(judged(code.clone(), 200, r#"{"data":{"code":20000}}"#).class, Class::Delivered);
+        let refused = judged(code, 200, r#"{"data":{"code":7},"message":"no such group"}"#);
+        assert_eq!((refused.class, refused.cause), (Class::Rejected, Some(Cause::Refused)));
+        assert!(refused.said.contains("data.code 7: no such group"), "{refused:?}");
+        let ok = json!({"field": "ok", "equals": true});
+        assert_eq!(judged(ok.clone(), 200, r#"{"ok":true}"#).class, Class::Delivered);
+        assert_eq!(judged(ok, 200, r#"{"ok":false}"#).class, Class::Rejected);
+    }
+}

@@ -1,0 +1,106 @@
+//! A WeChat official account (微信服务号), which sends template messages to those who follow it. What stands
+//! in a field is short: how short is in the field's name. A message that comes again within ten minutes is
+//! shown once, by its id.
+
+mod callback;
+mod verdict;
+
+pub(super) use callback::hear;
+
+use super::{
+    caller::{Call, Opened},
+    dialect::{Dialect, Manner, Verdict},
+    http::{Reply, below},
+    links,
+    template::{ALERTS_AT_ONCE, fill, worst},
+    token::Granted,
+};
+use crate::{message::Message, outcome::Outcome, pace::Pace};
+use serde_json::{Map, Value, json};
+use watchkeep_model::spec::channel::Wechat;
+
+/// One follower is not written to more often.
+pub(super) const PACE: Pace = Pace { per_minute: 6, gap_ms: 0, alerts_at_once: ALERTS_AT_ONCE };
+
+/// How receipts name a message: WeChat says later by this whether a follower got it.
+fn number(id: &str) -> String {
+    format!("msgid {id}")
+}
+
+/// How many characters a field takes, by its name without the number.
+const fn room(sort: &str) -> usize {
+    match sort.as_bytes() {
+        b"character_string" => 32,
+        b"phone_number" => 17,
+        b"car_number" => 8,
+        _ => 20,
+    }
+}
+
+impl Dialect for Wechat {
+    fn service(&self) -> &'static str {
+        "WeChat"
+    }
+
+    fn secrets(&self) -> Vec<&str> {
+        vec![self.app_secret.as_str()]
+    }
+
+    /// The same token for its whole life, unless it is refused: another one can be had a few times a day.
+    fn sign_in(&self, secrets: &Opened, refused: bool) -> Result<Option<Call>, String> {
+        let body = json!({
+            "grant_type": "client_credential",
+            "appid": self.app_id,
+            "secret": secrets.of(&self.app_secret),
+            "force_refresh": refused,
+        });
+        Ok(Some(Call::new(below(&self.url, &["cgi-bin", "stable_token"])?, body)))
+    }
+
+    fn granted(&self, reply: &Reply) -> Option<Result<Granted, Outcome>> {
+        verdict::granted(&reply.body)
+    }
+
+    fn call(&self, message: &Message, _: &Manner, secrets: &Opened) -> Result<Call, String> {
+        if message.data.to.is_empty() {
+            return Err("the channel has no recipient".to_owned());
+        }
+        let mut url = below(&self.url, &["cgi-bin", "message", "template", "send"])?;
+        url.query_pairs_mut().append_pair("access_token", secrets.token());
+        let fields = self.params.iter().map(|(field, word)| {
+            let sort = field.trim_end_matches(|c: char| c.is_ascii_digit());
+            let mut text = fill(*word, message, self.language, room(sort));
+            if sort == "character_string" {
+                text.retain(|c| c.is_ascii());
+            }
+            if text.is_empty() {
+                text.push('-');
+            }
+            (field.clone(), json!({"value": text}))
+        });
+        let mut body = json!({
+            "touser": message.data.to,
+            "template_id": self.template,
+            "client_msg_id": message.data.id,
+            "data": Value::Object(fields.collect::<Map<_, _>>()),
+        });
+        // It has room for one.
+        let of_worst = || links::of(worst(message)?, self.language).into_iter().next();
+        if let Some(link) = links::list(&message.data, self.language).or_else(of_worst) {
+            body["url"] = link.url.into();
+        }
+        Ok(Call::new(url, body))
+    }
+
+    fn judge(&self, reply: &Reply) -> Option<Verdict> {
+        verdict::judge(&reply.body)
+    }
+
+    fn number(&self, taken: &Reply) -> Option<String> {
+        let answer: Value = serde_json::from_slice(&taken.body).ok()?;
+        Some(number(&answer["msgid"].as_u64()?.to_string()))
+    }
+}
+
+#[cfg(test)]
+mod tests;

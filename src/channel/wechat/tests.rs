@@ -1,0 +1,70 @@
+//! Against a stand-in that is made of WeChat's documentation.
+
+use crate::{
+    Open,
+    cause::Cause,
+    message::Message,
+    outcome::Class,
+    testing::{
+        messages::{alert, hostile, long, message},
+        services::{
+            StandIn,
+            wechat::{self, APP, FOLLOWER, SECRET, TEMPLATE},
+        },
+    },
+    tests::ready,
+};
+use serde_json::{Value, json};
+
+fn channel(service: &StandIn, more: Value) -> Open {
+    let mut spec = json!({"type": "wechat", "url": service.url(""), "app_id": APP,
+        "app_secret": "app", "template": TEMPLATE, "to": [FOLLOWER], "language": "zh",
+        "params": {"thing1": "name", "time2": "time", "character_string3": "instance"}});
+    spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+    ready(spec, service.addr, &[("app", SECRET)])
+}
+
+fn to(to: &str, id: &str, mut message: Message) -> Message {
+    message.data.to = to.to_owned();
+    message.data.id = id.to_owned();
+    message
+}
+
+#[tokio::test]
+async fn whatever_alerts_say_the_fields_are_as_long_as_they_may_be() {
+    let (service, _) = wechat::start().await;
+    let open = channel(&service, json!({}));
+    let mut chinese = message(vec![alert("磁盘", "critical")]);
+    chinese.data.alerts[0].labels.insert("instance".into(), "数据库".into());
+    for (n, message) in [long(1), long(40), hostile(), chinese].into_iter().enumerate() {
+        let outcome = open.send(&to(FOLLOWER, &format!("msg_{n}"), message)).await;
+        assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
+    }
+    let shown = service.shown();
+    assert!(shown[1]["data"]["thing1"]["value"].as_str().unwrap().ends_with(" +39"), "{shown:?}");
+    assert_eq!(shown[3]["data"]["time2"]["value"], "2023-11-15 06:13");
+    assert_eq!(shown[3]["data"]["character_string3"]["value"], "-");
+    assert!(shown[2].get("url").is_none(), "{shown:?}");
+}
+
+#[tokio::test]
+async fn a_token_that_was_called_in_is_had_anew_and_a_message_is_shown_once() {
+    let (service, tokens) = wechat::start().await;
+    let open = channel(&service, json!({}));
+    let message = || message(vec![alert("DiskFull", "critical")]);
+    for id in ["msg_1", "msg_1", "msg_2"] {
+        let outcome = open.send(&to(FOLLOWER, id, message())).await;
+        assert_eq!(outcome.class, Class::Delivered);
+        assert_eq!(outcome.reason, "delivered (msgid 200163836)");
+        tokens.call_in();
+    }
+    assert_eq!((service.shown().len(), tokens.n_asked()), (2, 3));
+    for (open, whom, cause) in [
+        (&open, "o-another", Cause::Recipient),
+        (&channel(&service, json!({"params": {}})), FOLLOWER, Cause::Template),
+        (&channel(&service, json!({"app_id": "wx1"})), FOLLOWER, Cause::Credentials),
+    ] {
+        let outcome = open.send(&to(whom, "msg_3", message())).await;
+        assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(cause)), "{outcome:?}");
+    }
+}

@@ -1,0 +1,371 @@
+//! The command line: clap types and one file a subcommand; no logic beyond printing.
+//!
+//! Standard output is the answer, standard error is talk. The node programs themselves
+//! (`up`, `demo`) come in as [`Programs`], since they stand above this module.
+
+mod account;
+pub mod agent;
+mod alerts;
+pub mod apply;
+mod audit;
+mod bundle;
+pub mod check;
+mod client;
+mod cluster;
+mod deploy;
+pub mod exit;
+mod host;
+mod import;
+mod install;
+mod level;
+mod manual;
+mod monitor;
+mod notify;
+mod objects;
+mod on_call;
+pub mod output;
+pub mod recover;
+mod region;
+mod remote_storages;
+mod secret;
+mod self_check;
+mod session;
+pub mod snapshot;
+mod source;
+mod storage;
+pub mod terminal;
+mod token;
+mod topology;
+pub mod up;
+mod upgrade;
+
+use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
+use exit::{Exit, Outcome, Stop};
+use output::Format;
+use recover::{RecoverArgs, Recovery};
+use snapshot::{RestoreArgs, RestoredCluster, SnapshotCommand};
+use std::{net::Ipv4Addr, path::PathBuf, process::ExitCode};
+use watchkeep_supervise::{launcher, lease, successor};
+
+/// A highly available monitoring platform in one file.
+#[derive(Debug, Parser)]
+#[command(name = "watchkeep", version, max_term_width = 80, propagate_version = true)]
+#[command(after_help = "Example:
+  watchkeep up            run a node on this machine
+  watchkeep status        look at the cluster
+  watchkeep manual        how to do what, by topic
+
+Exit codes: 0 done, 1 failed, 2 usage, 3 a check found problems.")]
+struct Cli {
+    #[command(flatten)]
+    common: Common,
+    #[command(subcommand)]
+    command: Command,
+}
+
+/// Flags of every command.
+#[derive(Debug, Clone, Args)]
+pub(crate) struct Common {
+    /// How data is printed
+    #[arg(long, global = true, value_enum, default_value_t, env = "WATCHKEEP_OUTPUT")]
+    pub(crate) output: Format,
+    /// Nodes to connect to, instead of the local node's socket
+    #[arg(
+        long,
+        global = true,
+        env = "WATCHKEEP_SERVER",
+        value_name = "URLS",
+        value_delimiter = ','
+    )]
+    pub(crate) server: Vec<String>,
+    /// CA certificate of the servers (PEM)
+    #[arg(long, global = true, env = "WATCHKEEP_CA", value_name = "FILE")]
+    pub(crate) ca: Option<PathBuf>,
+    /// Data directory with the local node's socket [default: /var/lib/watchkeep]
+    #[arg(long, global = true, env = "WATCHKEEP_DATA_DIR", value_name = "DIR")]
+    pub(crate) data_dir: Option<PathBuf>,
+    /// API token for `--server`; from the environment only, so that it is in no process list
+    #[arg(skip)]
+    pub(crate) token: Option<String>,
+}
+
+#[derive(Debug, Subcommand)]
+enum Command {
+    /// Run a node
+    Up(Box<up::UpArgs>),
+    /// Run three nodes, two sample hosts and an inbox on this machine
+    Demo(DemoArgs),
+    /// Run on a monitored machine: its exporters, and the connection to them
+    Agent(agent::AgentArgs),
+    /// Add machines to monitor, and list them
+    Host(host::HostArgs),
+    /// Monitor something with one command: databases, web servers, websites, devices
+    Monitor(Box<monitor::MonitorArgs>),
+    /// Put an exporter on many hosts, wave by wave
+    Deploy(Box<deploy::DeployArgs>),
+    /// Create, list and revoke tokens
+    Token(token::TokenArgs),
+    /// Sign in to a cluster from another machine
+    Login(account::LoginArgs),
+    /// Sign out again
+    Logout(account::LogoutArgs),
+    /// Manage accounts and their passwords
+    User(account::UserArgs),
+    /// Make the cluster match the files
+    Apply(apply::ApplyArgs),
+    /// Show where targets come from, such as a CMDB, and check one now
+    Source(source::SourceArgs),
+    /// Import what you have: lists of hosts, rules, configurations
+    Import(import::ImportArgs),
+    /// Show what `apply` would change
+    Diff(apply::DiffArgs),
+    /// Print what is declared, as files for `apply`
+    Export(apply::ExportArgs),
+    /// Show declared objects
+    Get(objects::GetArgs),
+    /// Delete a declared object
+    Delete(objects::DeleteArgs),
+    /// Show who changed what
+    History(objects::HistoryArgs),
+    /// Undo a revision
+    Revert(objects::RevertArgs),
+    /// Show the audit log; export and verify it
+    Audit(audit::AuditArgs),
+    /// Show who is signed in, and end sessions
+    Session(session::SessionArgs),
+    /// Check files without a cluster
+    Check(check::CheckArgs),
+    /// Show the cluster: nodes, components, faults
+    Status(cluster::StatusArgs),
+    /// Show the cluster's members and the addresses of their portals
+    Members(cluster::MembersArgs),
+    /// Watch other clusters from this one
+    Region(region::RegionArgs),
+    /// Show where series are kept for years, and try such a place
+    Storage(storage::StorageArgs),
+    /// Show the topology of the cluster, and change it
+    Topology(topology::TopologyArgs),
+    /// Save everything the cluster keeps, and restore it anywhere
+    Snapshot(snapshot::SnapshotArgs),
+    /// Start a new cluster from this node when the majority is lost for good
+    Recover(RecoverArgs),
+    /// Show a component's log
+    Logs(cluster::LogsArgs),
+    /// Show, acknowledge and silence alerts
+    #[command(alias = "alerts")]
+    Alert(alerts::AlertArgs),
+    /// Show who is on call
+    OnCall(on_call::OnCallArgs),
+    /// Send a message to a receiver, for example from a script
+    Notify(notify::NotifyArgs),
+    /// Set values of secrets
+    Secret(secret::SecretArgs),
+    /// Show whether notifications were delivered
+    Receipts(alerts::ReceiptsArgs),
+    /// Build, check and load bundles of components
+    Bundle(bundle::BundleArgs),
+    /// Upgrade all nodes, one at a time, and go back
+    Upgrade(upgrade::UpgradeArgs),
+    /// Put this program into place as a service, or make a package of it
+    Install(install::InstallArgs),
+    /// Say what may come next on a command line: for the completion of shells
+    #[command(hide = true)]
+    Complete(install::CompleteArgs),
+    /// Say what this binary is: for the one that it may take the place of
+    #[command(hide = true)]
+    SelfCheck(self_check::SelfCheckArgs),
+    /// Print a page of the manual
+    Manual(manual::ManualArgs),
+}
+
+/// Flags of `watchkeep demo`.
+#[derive(Debug, Clone, Args)]
+#[command(after_help = "Example:
+  watchkeep demo --dir /tmp/demo --ready-file /tmp/demo.json")]
+pub struct DemoArgs {
+    /// Nodes, each on its own loopback address
+    #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=7))]
+    pub nodes: u8,
+    /// Folder for everything; removed at the end if the demo created it
+    #[arg(long, value_name = "DIR")]
+    pub dir: Option<PathBuf>,
+    /// Written as JSON once everything runs
+    #[arg(long, value_name = "FILE")]
+    pub ready_file: Option<PathBuf>,
+    /// Bundle to take components from
+    #[arg(long, env = "WATCHKEEP_BUNDLE", value_name = "FILE")]
+    pub bundle: Option<PathBuf>,
+    /// Loopback network of all its addresses, where another demo runs beside it
+    #[arg(long, hide = true, value_name = "ADDRESS", default_value = "127.0.0.0")]
+    pub network: Ipv4Addr,
+}
+
+/// The long-running programs behind the command line.
+#[derive(Clone, Copy)]
+pub struct Programs {
+    /// `watchkeep up`
+    pub up: fn(up::UpArgs) -> Outcome,
+    /// Whether `watchkeep up` would take these flags
+    pub settle: fn(up::UpArgs) -> Result<(), Stop>,
+    /// `watchkeep agent`, with these nodes and this data directory
+    pub agent: fn(agent::AgentArgs, &[String], Option<PathBuf>) -> Outcome,
+    /// `watchkeep demo`
+    pub demo: fn(DemoArgs) -> Outcome,
+    /// `watchkeep snapshot restore`, into this data directory
+    pub restore: fn(&RestoreArgs, Option<PathBuf>) -> Result<RestoredCluster, Stop>,
+    /// `watchkeep recover`, of this data directory
+    pub recover: fn(&RecoverArgs, Option<PathBuf>) -> Result<Recovery, Stop>,
+}
+
+/// Runs the program with the process' arguments.
+#[must_use]
+pub fn main(programs: Programs) -> ExitCode {
+    // Before anything else: a launcher must still be a process of one thread.
+    let helper = launcher::intercept().or_else(successor::intercept).or_else(lease::intercept);
+    if let Some(code) = helper {
+        return code;
+    }
+    let mut cli = match Cli::from_arg_matches(&command().get_matches()) {
+        Ok(cli) => cli,
+        Err(error) => error.exit(),
+    };
+    cli.common.token = std::env::var("WATCHKEEP_TOKEN").ok().filter(|token| !token.is_empty());
+    finish(run(&cli.common, cli.command, programs)).into()
+}
+
+/// The command line; help shows the names of environment variables, not what they hold.
+fn command() -> clap::Command {
+    fn quiet(command: clap::Command) -> clap::Command {
+        let command = command.mut_args(|arg| arg.hide_env_values(true));
+        command.mut_subcommands(quiet)
+    }
+    quiet(Cli::command())
+}
+
+fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
+    match command {
+        Command::Up(args) => (programs.up)(*args),
+        Command::Demo(args) => (programs.demo)(args),
+        Command::Agent(args) => (programs.agent)(args, &common.server, common.data_dir.clone()),
+        Command::Host(args) => host::run(common, args),
+        Command::Monitor(args) => monitor::run(common, &args),
+        Command::Deploy(args) => deploy::run(common, &args),
+        Command::Token(args) => token::run(common, args),
+        Command::Login(args) => account::login(common, &args),
+        Command::Logout(_) => account::logout(common),
+        Command::User(args) => account::user(common, args),
+        Command::Apply(args) => apply::apply(common, &args),
+        Command::Import(args) => import::run(common, &args),
+        Command::Diff(args) => apply::diff(common, &args),
+        Command::Export(args) => apply::export(common, &args),
+        Command::Get(args) => objects::get(common, &args),
+        Command::Delete(args) => objects::delete(common, &args),
+        Command::History(args) => objects::history(common, &args),
+        Command::Revert(args) => objects::revert(common, &args),
+        Command::Audit(args) => audit::run(common, &args),
+        Command::Session(args) => session::run(common, args),
+        Command::Check(args) => check::run(common, &args),
+        Command::Source(args) => source::run(common, &args),
+        Command::Status(_) => cluster::status(common),
+        Command::Members(args) => cluster::members(common, &args),
+        Command::Region(args) => region::run(common, &args),
+        Command::Storage(args) => storage::run(common, &args),
+        Command::Topology(args) => topology::run(common, &args),
+        Command::Snapshot(args) => match &args.command {
+            SnapshotCommand::Save(args) => snapshot::save(common, args),
+            SnapshotCommand::Restore(args) => {
+                let restored = (programs.restore)(args, common.data_dir.clone())?;
+                snapshot::say_restored(common, &restored)
+            }
+        },
+        Command::Recover(args) => {
+            recover::say(common, &args, &(programs.recover)(&args, common.data_dir.clone())?)
+        }
+        Command::Logs(args) => cluster::logs(common, &args),
+        Command::Alert(args) => alerts::alert(common, args),
+        Command::OnCall(args) => on_call::on_call(common, &args),
+        Command::Notify(args) => notify::notify(common, args),
+        Command::Secret(args) => secret::run(common, args),
+        Command::Receipts(args) => alerts::receipts(common, &args),
+        Command::Bundle(args) => bundle::run(common, args),
+        Command::Upgrade(args) => upgrade::run(common, &args),
+        Command::Install(args) => install::install(common, &args),
+        Command::Complete(args) => install::complete(&args),
+        Command::SelfCheck(args) => self_check::run(args, &programs),
+        Command::Manual(args) => manual::run(common, &args),
+    }
+}
+
+fn finish(outcome: Outcome) -> Exit {
+    match outcome {
+        Ok(exit) => exit,
+        Err(Stop::Usage(text)) => {
+            output::talk(&format!("error: {text}"));
+            Exit::Usage
+        }
+        Err(Stop::Failed(error)) if output::is_broken_pipe(&error) => Exit::Done,
+        Err(Stop::Failed(error)) => {
+            output::talk(&format!("error: {error:#}"));
+            Exit::Failed
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_command_line_is_well_formed() {
+        Cli::command().debug_assert();
+    }
+
+    /// Help of every command in one text, as people see it on 80 columns.
+    fn all_help() -> String {
+        fn walk(command: &mut clap::Command, path: &str, text: &mut String) {
+            let path = format!("{path} {}", command.get_name());
+            let help = command.clone().term_width(80).render_help();
+            text.push_str(&format!("$ {} --help\n{help}\n", path.trim_start()));
+            for sub in command.get_subcommands_mut().filter(|sub| !sub.is_hide_set()) {
+                walk(sub, &path, text);
+            }
+        }
+        let mut command = command();
+        command.build();
+        let mut text = String::new();
+        walk(&mut command, "", &mut text);
+        text
+    }
+
+    #[test]
+    fn the_committed_help_is_what_the_program_prints() {
+        let path = watchkeep_base::testing::repository_path("tests/golden/help.txt");
+        let text = all_help();
+        assert!(text.lines().all(|line| line.chars().count() <= 80 || line.contains("wkb")));
+        if std::env::var_os("BLESS").is_some() {
+            watchkeep_base::atomic_file::write(&path, text.as_bytes(), 0o644).unwrap();
+        }
+        let committed = std::fs::read_to_string(&path).unwrap_or_default();
+        assert!(committed == text, "tests/golden/help.txt differs; bless with BLESS=1");
+    }
+
+    #[test]
+    fn every_command_says_what_it_does_with_an_example() {
+        fn walk(command: &clap::Command, path: &str, missing: &mut Vec<String>) {
+            let path = format!("{path} {}", command.get_name());
+            if command.get_about().is_none() {
+                missing.push(format!("{path}: about"));
+            }
+            let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
+            if command.get_subcommands().next().is_none() && !help.contains("watchkeep ") {
+                missing.push(format!("{path}: example"));
+            }
+            for sub in command.get_subcommands().filter(|sub| !sub.is_hide_set()) {
+                walk(sub, &path, missing);
+            }
+        }
+        let mut missing = Vec::new();
+        walk(&Cli::command(), "", &mut missing);
+        assert!(missing.is_empty(), "{missing:#?}");
+    }
+}

@@ -1,0 +1,121 @@
+//! What other systems say of targets: lists that they send (`PUT /api/v1/targets?source=…`), and those that
+//! the leader fetches for each declared `source`.
+//!
+//! ```text
+//! Consul · DNS · HTTP SD · JSON · CSV ─► fetch ─► list ─┐
+//! PUT …?source=NAME ────────────────────────────────────┴─► admission::sync ─► targets, rows
+//! ```
+//!
+//! Invariant: what cannot be read whole removes nothing, and what would take too much away changes nothing.
+
+mod consul;
+mod dns;
+mod fetch;
+mod found;
+mod gone;
+mod list;
+mod pull;
+mod refused;
+pub mod rows;
+mod writes;
+
+#[cfg(test)]
+mod tests;
+
+pub use found::Finder;
+pub use list::{SOURCE_LABEL, fitting};
+pub use refused::REFUSED;
+pub use refused::Refused;
+
+use pull::Turn;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use tokio_util::task::AbortOnDropHandle;
+use watchkeep_admission::Admission;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_egress::outgoing::{Lookup, SecretValue};
+use watchkeep_model::{Kind, Name, Revision, spec::Source};
+use watchkeep_store::{Store, StoreError};
+
+/// From one look at what is declared to the next.
+const LOOK: Duration = Duration::from_secs(1);
+
+/// Fetches what declared sources say, while this node leads.
+#[derive(Clone)]
+pub struct Puller {
+    /// What is declared, and how pulls went.
+    pub store: Store,
+    /// Judges what comes of them.
+    pub admission: Admission,
+    /// Opens tokens and passwords.
+    pub secrets: SecretValue,
+    /// Finds the addresses of other sides.
+    pub lookup: Lookup,
+}
+
+/// One source that is being asked again and again.
+struct Running {
+    revision: Revision,
+    ask: Option<Revision>,
+    task: AbortOnDropHandle<()>,
+}
+
+impl Running {
+    /// Whether it does what `turn` wants. An ask that is gone was done.
+    fn does(&self, turn: &Turn) -> bool {
+        let is_asked = turn.ask.as_ref().is_none_or(|(ask, _)| self.ask == Some(*ask));
+        self.revision == turn.revision && is_asked && !self.task.is_finished()
+    }
+}
+
+impl Puller {
+    /// Runs until `shutdown`.
+    pub async fn run(self, shutdown: Shutdown) {
+        let me = Arc::new(self);
+        let mut running: BTreeMap<Name, Running> = BTreeMap::new();
+        loop {
+            tokio::select! {
+                () = shutdown.cancelled() => return,
+                () = tokio::time::sleep(LOOK) => {}
+            }
+            let wanted = match me.wanted() {
+                Ok(wanted) => wanted,
+                Err(error) => {
+                    tracing::warn!(%error, "what sources are asked for cannot be read");
+                    continue;
+                }
+            };
+            running.retain(|name, it| wanted.get(name).is_some_and(|turn| it.does(turn)));
+            let leads = me.store.raft().borrow().is_leader;
+            if leads && let Err(error) = gone::forget(&me.store).await {
+                tracing::debug!(
+                    error = error.to_string(),
+                    "what is kept of a source stays for now"
+                );
+            }
+            for (name, turn) in wanted {
+                running.entry(name).or_insert_with_key(|name| {
+                    let (revision, ask) = (turn.revision, turn.ask.as_ref().map(|it| it.0));
+                    let task = Arc::clone(&me).follow(name.clone(), turn);
+                    Running { revision, ask, task: AbortOnDropHandle::new(tokio::spawn(task)) }
+                });
+            }
+        }
+    }
+
+    /// The sources that this node has to ask: all, or none where another one leads.
+    fn wanted(&self) -> Result<BTreeMap<Name, Turn>, StoreError> {
+        if !self.store.raft().borrow().is_leader {
+            return Ok(BTreeMap::new());
+        }
+        let state = self.store.state();
+        let mut wanted = BTreeMap::new();
+        for it in state.of(Kind::Source) {
+            // Of a newer release, it is that one's to ask.
+            let Ok(source) = it.spec_as::<Source>() else { continue };
+            // One from before its last change was meant for another list, or for another source of this name.
+            let ask = rows::ask(&self.store, it.name.as_str())?.filter(|(at, _)| *at > it.revision);
+            wanted.insert(it.name.clone(), Turn { revision: it.revision, source, ask });
+        }
+        Ok(wanted)
+    }
+}

@@ -1,0 +1,160 @@
+//! Programs of a node that channels may have run.
+//!
+//! Their folder is named in the node's own conf file, so that whoever may only declare channels has nothing run
+//! but what an administrator of the machine has put there. A program gets no arguments and a fixed environment:
+//! all that alerts say comes on standard input.
+
+use futures_util::future::BoxFuture;
+use std::{
+    collections::BTreeMap,
+    fs, io,
+    os::unix::fs::MetadataExt as _,
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::Duration,
+};
+use watchkeep_model::process::{RunAs, RunOnce, RunOutput};
+
+/// Where programs find others.
+const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/// How a program ended.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Ran {
+    /// By itself, or by a signal.
+    Ended(RunOutput),
+    /// It began, and nobody knows how far it came; in words.
+    Lost(String),
+    /// It never began; in words.
+    NotStarted(String),
+}
+
+/// Runs a program to its end; supplied by whoever may start processes.
+pub type Run = Arc<dyn Fn(RunOnce) -> BoxFuture<'static, Ran> + Send + Sync>;
+
+/// The programs of this node. Cheap to clone; by default there are none.
+#[derive(Clone, Default)]
+pub struct Programs(Option<Allowed>);
+
+#[derive(Clone)]
+struct Allowed {
+    folder: PathBuf,
+    run_as: Option<RunAs>,
+    run: Run,
+}
+
+impl Programs {
+    /// Those that lie in `folder`, an absolute path, run as this user.
+    #[must_use]
+    pub fn within(folder: PathBuf, run_as: Option<RunAs>, run: Run) -> Self {
+        Self(Some(Allowed { folder, run_as, run }))
+    }
+
+    /// Runs the program `name`, which reads `stdin`. It has so much time.
+    pub async fn run(&self, name: &str, stdin: Vec<u8>, timeout: Duration) -> Ran {
+        let Some(Allowed { folder, run_as, run }) = &self.0 else {
+            let why = "this node runs no programs for channels: name their folder in its conf file, as \
+                       `programs` below `[notify]`";
+            return Ran::NotStarted(why.to_owned());
+        };
+        let exe = match find(folder, name) {
+            Ok(exe) => exe,
+            Err(why) => return Ran::NotStarted(why),
+        };
+        let env = [("PATH", PATH), ("LANG", "C.UTF-8")];
+        let env = env.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        run(RunOnce {
+            exe,
+            args: Vec::new(),
+            env: BTreeMap::from(env),
+            cwd: folder.clone(),
+            binds: Vec::new(),
+            run_as: *run_as,
+            timeout,
+            stdin,
+        })
+        .await
+    }
+}
+
+/// A file right in the folder, if nobody can have changed either but an administrator. The error is for
+/// people.
+fn find(folder: &Path, name: &str) -> Result<PathBuf, String> {
+    let path = folder.join(name);
+    if path.parent() != Some(folder) || path.file_name().is_none_or(|file| file != name) {
+        return Err(format!("`{name}` is not the name of a file"));
+    }
+    for (path, is_file) in [(folder, false), (path.as_path(), true)] {
+        let shown = path.display();
+        let about = fs::symlink_metadata(path).map_err(|error| missing(path, &error))?;
+        let is_right = if is_file { about.is_file() } else { about.is_dir() };
+        if !is_right {
+            let wanted = if is_file { "file" } else { "folder" };
+            return Err(format!("{shown} is not a {wanted}; links are not followed"));
+        }
+        let is_ours = [0, rustix::process::geteuid().as_raw()].contains(&about.uid());
+        if !is_ours || about.mode() & 0o022 != 0 {
+            return Err(format!("{shown} can be changed by other users than root"));
+        }
+    }
+    Ok(path)
+}
+
+fn missing(path: &Path, error: &io::Error) -> String {
+    match error.kind() {
+        io::ErrorKind::NotFound => format!("{} is not on this node", path.display()),
+        _ => format!("{} cannot be read: {error}", path.display()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::os::unix::fs::{PermissionsExt as _, symlink};
+
+    /// A folder with a program that only its owner can change.
+    fn folder() -> tempfile::TempDir {
+        let dir = tempfile::tempdir().unwrap();
+        set(dir.path(), 0o755);
+        let program = dir.path().join("call.sh");
+        watchkeep_base::atomic_file::write(&program, b"#!/bin/sh\n", 0o755).unwrap();
+        dir
+    }
+
+    fn set(path: &Path, mode: u32) {
+        fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
+    }
+
+    #[test]
+    fn only_a_file_of_the_folder_itself_is_found() {
+        let (dir, other) = (folder(), folder());
+        let found = find(dir.path(), "call.sh");
+        assert_eq!(found, Ok(dir.path().join("call.sh")));
+        symlink(other.path().join("call.sh"), dir.path().join("link")).unwrap();
+        fs::create_dir(dir.path().join("more")).unwrap();
+        let outside = other.path().join("call.sh").display().to_string();
+        for name in
+            ["", ".", "..", "gone", "link", "more", "more/../call.sh", "./call.sh", &outside]
+        {
+            assert!(find(dir.path(), name).is_err(), "{name}");
+        }
+    }
+
+    #[test]
+    fn what_others_can_change_is_not_run() {
+        let dir = folder();
+        for (path, mode) in [(dir.path().join("call.sh"), 0o775), (dir.path().to_owned(), 0o777)] {
+            set(&path, mode);
+            let why = find(dir.path(), "call.sh").unwrap_err();
+            assert!(why.contains("can be changed by other users"), "{why}");
+            set(&path, 0o755);
+            assert!(find(dir.path(), "call.sh").is_ok());
+        }
+    }
+
+    #[tokio::test]
+    async fn without_a_folder_nothing_is_run() {
+        let ran = Programs::default().run("call.sh", Vec::new(), Duration::from_secs(1)).await;
+        assert!(matches!(ran, Ran::NotStarted(why) if why.contains("`programs` below `[notify]`")));
+    }
+}

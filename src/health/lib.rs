@@ -1,0 +1,38 @@
+//! Health: what is declared, joined with what is observed.
+//!
+//! ```text
+//! declared ───────────────┐
+//! Prometheus ── targets ──┼─► count ─► judge      the state of a project, and why
+//!            └─ pending ──┤
+//! Alertmanager ─ gathered ┴─► timeline            the life of one alert
+//! notifier ── remembered ─┴─► daily               what was critical, told once a day
+//! ```
+//!
+//! `replica` knows which instance of a program is asked, and `read` which Prometheus of a shard gives its
+//! series to the one that reads all shards. Nothing here knows the HTTP API, who asks or
+//! what they may see: `web` does, and makes its answers of these types.
+
+pub mod alert;
+pub mod count;
+pub mod counts;
+pub mod daily;
+pub mod declared;
+pub mod gathered;
+pub mod judge;
+pub mod pending;
+pub mod read;
+pub mod receivers;
+pub mod remembered;
+pub mod remote;
+pub mod replica;
+pub mod replicas;
+pub mod targets;
+pub mod timeline;
+pub mod topology;
+pub mod why;
+
+pub use replicas::Replicas;
+
+fn now() -> watchkeep_model::UnixMs {
+    watchkeep_model::UnixMs(watchkeep_base::clock::now_unix_ms())
+}

@@ -1,0 +1,251 @@
+//! `slack_configs`, `telegram_configs` and others, for whose services Watchkeep has a channel, too.
+//! Address or token become the value of a secret; messages are the channel's own.
+
+use super::{
+    super::passwords::is_hidden,
+    channels::Global,
+    reader::{Reader, below},
+    receivers::{Receivers, Wanted},
+};
+use serde_json::{Map, Value, json};
+use watchkeep_base::redact::Secret;
+
+/// A service, as both sides call it.
+pub(super) struct Service {
+    /// Its list in a receiver.
+    pub(super) list: &'static str,
+    /// `spec.type` here.
+    kind: &'static str,
+    /// For people.
+    title: &'static str,
+    /// The field with its secret, and the one that all have in common under `global`.
+    theirs: [&'static str; 2],
+    /// The field here that names the secret.
+    ours: &'static str,
+    /// Whether it is told of an end where the file does not say.
+    send_resolved: bool,
+}
+
+pub(super) static SERVICES: [Service; 7] = [
+    Service {
+        list: "slack_configs",
+        kind: "slack",
+        title: "Slack",
+        theirs: ["api_url", "slack_api_url"],
+        ours: "address_secret",
+        send_resolved: false,
+    },
+    Service {
+        list: "mattermost_configs",
+        kind: "slack",
+        title: "Mattermost",
+        theirs: ["webhook_url", "mattermost_webhook_url"],
+        ours: "address_secret",
+        send_resolved: true,
+    },
+    Service {
+        list: "msteamsv2_configs",
+        kind: "teams",
+        title: "Teams",
+        theirs: ["webhook_url", ""],
+        ours: "address_secret",
+        send_resolved: true,
+    },
+    Service {
+        list: "discord_configs",
+        kind: "discord",
+        title: "Discord",
+        theirs: ["webhook_url", ""],
+        ours: "address_secret",
+        send_resolved: true,
+    },
+    Service {
+        list: "telegram_configs",
+        kind: "telegram",
+        title: "Telegram",
+        theirs: ["bot_token", "telegram_bot_token"],
+        ours: "token_secret",
+        send_resolved: true,
+    },
+    Service {
+        list: "pagerduty_configs",
+        kind: "pagerduty",
+        title: "PagerDuty",
+        theirs: ["routing_key", ""],
+        ours: "token_secret",
+        send_resolved: true,
+    },
+    Service {
+        list: "wechat_configs",
+        kind: "wecom-app",
+        title: "WeCom",
+        theirs: ["api_secret", "wechat_api_secret"],
+        ours: "app_secret",
+        send_resolved: false,
+    },
+];
+
+const BY_APP: &str = "Watchkeep does not write with the token of an app: make an incoming webhook, and a \
+                      channel of the type `slack`";
+const OLD_EVENTS: &str = "`service_key` belongs to the Events API v1: add an integration of v2 in \
+                          PagerDuty, and write its key as `routing_key`";
+
+/// One entry of a service's list, and what of it has been taken.
+struct Entry<'a> {
+    reader: &'a mut Reader,
+    path: &'a str,
+    fields: &'a Map<String, Value>,
+    global: &'a Global,
+    taken: Vec<String>,
+}
+
+/// The channel for an entry; `None`: it is wrong, or it cannot be said.
+pub(super) fn channel(
+    service: &Service,
+    reader: &mut Reader,
+    (path, receiver): (&str, &str),
+    fields: &Map<String, Value>,
+    global: &Global,
+    receivers: &mut Receivers,
+) -> Option<Value> {
+    let [own, common] = service.theirs;
+    let [own_file, common_file] = [own, common].map(|field| format!("{field}_file"));
+    let taken = ["send_resolved".to_owned(), own_file.clone()].into();
+    let mut entry = Entry { reader, path, fields, global, taken };
+    // Its own one comes before that of all, also where it is in another file.
+    let has_own = entry.own(own).is_some() || entry.own(&own_file).is_some();
+    let secret = entry.text(own, if has_own { "" } else { common });
+    let is_common = !has_own && (secret.is_some() || global.fields.contains_key(&common_file));
+    let mut spec = json!({"type": service.kind});
+    if let Err(why) = entry.more(service.kind, secret.as_deref(), &mut spec) {
+        entry.reader.left_out(path, why);
+        return None;
+    }
+    if service.kind == "slack" && is_common && entry.text("channel", "").is_some() {
+        let why = "a webhook writes to the channel that it was made for: make one for this channel, \
+                   and put its address into a secret of its own";
+        entry.reader.left_out(&below(path, "channel"), why);
+    }
+    entry.say_what_stays();
+    let reader = entry.reader;
+    let resolved = fields.get("send_resolved");
+    let resolved = reader.truth(&below(path, "send_resolved"), resolved, service.send_resolved);
+    spec["send_resolved"] = json!(resolved);
+    let (kind, title) = (service.kind, service.title);
+    let value = secret.as_deref().filter(|text| !is_hidden(text));
+    let wanted = Wanted {
+        of: value.unwrap_or(if is_common { common } else { path }).to_owned(),
+        name: if is_common || receiver.to_lowercase().starts_with(kind) {
+            kind.to_owned()
+        } else {
+            format!("{kind}-{receiver}")
+        },
+        title: if is_common { title.to_owned() } else { format!("{title}: {receiver}") },
+        what: format!("`{own}`"),
+    };
+    spec[service.ours] = json!(receivers.secret(reader, path, wanted, secret.map(Secret::new)));
+    Some(spec)
+}
+
+impl Entry<'_> {
+    /// What the entry itself says.
+    fn own(&mut self, field: &str) -> Option<String> {
+        let text = self.reader.text(&below(self.path, field), self.fields.get(field));
+        text.filter(|text| !text.is_empty())
+    }
+
+    /// What it says, or what `global` says for all.
+    fn text(&mut self, field: &str, common: &str) -> Option<String> {
+        self.taken.push(field.to_owned());
+        self.own(field).or_else(|| {
+            let text = self.reader.text(&below("global", common), self.global.fields.get(common));
+            text.filter(|text| !text.is_empty())
+        })
+    }
+
+    /// What a channel needs beside its secret; else why there can be none.
+    fn more(
+        &mut self,
+        kind: &str,
+        secret: Option<&str>,
+        spec: &mut Value,
+    ) -> Result<(), &'static str> {
+        match kind {
+            "slack" => {
+                let by_app = self.text("app_token", "slack_app_token").is_some();
+                if secret.map_or(by_app, |url| url.contains("/api/chat.")) {
+                    return Err(BY_APP);
+                }
+            }
+            "telegram" => {
+                spec["chat"] = self.text("chat_id", "").ok_or("it names no `chat_id`")?.into();
+                let thread =
+                    self.text("message_thread_id", "").and_then(|it| it.parse::<u32>().ok());
+                if let Some(thread) = thread.filter(|thread| *thread > 0) {
+                    spec["thread"] = thread.into();
+                }
+                self.server(spec, ["api_url", "telegram_api_url"], "");
+            }
+            "pagerduty" => {
+                if secret.is_none() && self.own("service_key").is_some() {
+                    return Err(OLD_EVENTS);
+                }
+                self.server(spec, ["url", "pagerduty_url"], "/v2/enqueue");
+            }
+            "wecom-app" => self.application(spec)?,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Whom an application of WeCom writes to.
+    fn application(&mut self, spec: &mut Value) -> Result<(), &'static str> {
+        let company = self.text("corp_id", "wechat_api_corp_id").ok_or("it names no `corp_id`")?;
+        let agent = self.text("agent_id", "").and_then(|it| it.parse::<u32>().ok());
+        spec["corp_id"] = company.into();
+        spec["agent_id"] = agent.ok_or("`agent_id` must be a number")?.into();
+        let mut parts = |field: &str| -> Vec<String> {
+            let text = self.text(field, "").unwrap_or_default();
+            text.split('|').map(str::trim).filter(|it| !it.is_empty()).map(str::to_owned).collect()
+        };
+        let (users, departments, tags) = (parts("to_user"), parts("to_party"), parts("to_tag"));
+        if [&users, &departments, &tags].into_iter().flatten().any(|it| it.contains("{{")) {
+            return Err("recipients from a template are not supported: name them");
+        }
+        let users: Vec<&str> = users.iter().map(|it| it.trim_start_matches('@')).collect();
+        let numbers = |texts: &[String]| -> Result<Vec<u32>, &'static str> {
+            let numbers = texts.iter().map(|text| text.parse::<u32>());
+            numbers.collect::<Result<_, _>>().map_err(|_| "`to_party` and `to_tag` must be numbers")
+        };
+        let (departments, tags) = (numbers(&departments)?, numbers(&tags)?);
+        if users.is_empty() && departments.is_empty() && tags.is_empty() {
+            return Err("it names nobody: `to_user`, `to_party` or `to_tag` is needed");
+        }
+        spec["users"] = json!(users);
+        spec["departments"] = json!(departments);
+        spec["tags"] = json!(tags);
+        self.server(spec, ["api_url", "wechat_api_url"], "/cgi-bin");
+        Ok(())
+    }
+
+    /// The service's address, where the file has one; there it ends with `path`.
+    fn server(&mut self, spec: &mut Value, [own, common]: [&str; 2], path: &str) {
+        if let Some(url) = self.text(own, common) {
+            let url = url.trim_end_matches('/');
+            spec["url"] = url.strip_suffix(path).unwrap_or(url).into();
+        }
+    }
+
+    /// Names what does not come along.
+    fn say_what_stays(&mut self) {
+        let stays = self.fields.iter().filter(|(_, value)| !value.is_null());
+        let stays = stays.map(|(field, _)| field.as_str());
+        let stays: Vec<&str> =
+            stays.filter(|field| !self.taken.iter().any(|taken| taken == field)).collect();
+        if !stays.is_empty() {
+            let message =
+                format!("not imported: {}; Watchkeep writes its own text", stays.join(", "));
+            self.reader.not_yet(self.path, message);
+        }
+    }
+}

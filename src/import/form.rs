@@ -1,0 +1,110 @@
+//! What a document of YAML or JSON is, told by its keys.
+
+use super::{FileKind, dashboards};
+use watchkeep_admission::document::raw::{Raw, RawValue};
+use watchkeep_dashboard as dashboard;
+
+/// What a document is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Form {
+    /// `groups:`, a list of rules or groups, one of them alone.
+    Rules,
+    /// `PrometheusRule`
+    RuleResource,
+    /// `ConfigMap`: files within a file.
+    ConfigMap,
+    /// `List`
+    List,
+    /// Another object of Kubernetes.
+    Foreign,
+    Prometheus,
+    Alertmanager,
+    Dashboard,
+    Resources,
+    Targets,
+    Unknown,
+}
+
+pub(super) fn form_of(document: &Raw) -> Form {
+    match &document.value {
+        RawValue::Map(_) => of_map(document),
+        RawValue::List(items) => match items.first().map(of_map) {
+            Some(form @ (Form::Rules | Form::Prometheus | Form::Resources)) => form,
+            _ => Form::Targets,
+        },
+        _ => Form::Unknown,
+    }
+}
+
+fn of_map(document: &Raw) -> Form {
+    let has = |key: &str| find(document, key).is_some();
+    let kind = get(document, "kind").unwrap_or_default();
+    if dashboard::RESOURCES.contains(&kind.as_str()) {
+        return Form::Dashboard;
+    }
+    if has("apiVersion") && has("kind") {
+        return match kind.as_str() {
+            "PrometheusRule" => Form::RuleResource,
+            "ConfigMap" => Form::ConfigMap,
+            "List" => Form::List,
+            kind if kind.ends_with("List") => Form::List,
+            _ => Form::Foreign,
+        };
+    }
+    if has("kind") && (has("spec") || has("name")) {
+        Form::Resources
+    } else if has("scrape_configs")
+        || has("job_name")
+        || has("scrape_config_files")
+        || has("rule_files")
+        || (has("global") && has("alerting"))
+    {
+        Form::Prometheus
+    } else if has("route") || has("receivers") || has("inhibit_rules") {
+        Form::Alertmanager
+    } else if has("groups") || has("alert") || has("record") || has("rules") {
+        Form::Rules
+    } else if is_dashboard(document) || find(document, "dashboard").is_some_and(is_dashboard) {
+        Form::Dashboard
+    } else {
+        Form::Unknown
+    }
+}
+
+fn is_dashboard(value: &Raw) -> bool {
+    dashboard::is_like_one(|key| find(value, key).is_some())
+}
+
+/// What a broken text was meant as.
+pub(super) fn meant(text: &str) -> FileKind {
+    let begins = |key: &str| {
+        text.lines().any(|line| line.trim_start().trim_start_matches("- ").starts_with(key))
+    };
+    if dashboards::is_meant(text) {
+        FileKind::Dashboard
+    } else if begins("scrape_configs:") {
+        FileKind::Prometheus
+    } else if begins("receivers:") || begins("route:") {
+        FileKind::Alertmanager
+    } else if begins("groups:") || begins("alert:") || begins("record:") || begins("expr:") {
+        FileKind::Rules
+    } else if begins("spec:") {
+        FileKind::Resources
+    } else {
+        FileKind::Targets
+    }
+}
+
+pub(super) fn find<'r>(value: &'r Raw, key: &str) -> Option<&'r Raw> {
+    match &value.value {
+        RawValue::Map(pairs) => pairs.iter().find(|(name, _)| name == key).map(|(_, value)| value),
+        _ => None,
+    }
+}
+
+pub(super) fn get(value: &Raw, key: &str) -> Option<String> {
+    match &find(value, key)?.value {
+        RawValue::Text(text) | RawValue::Bare(text) => Some(text.clone()),
+        _ => None,
+    }
+}

@@ -1,0 +1,295 @@
+//! What people have already → declared objects: lists of hosts, rule files, the configuration of a
+//! monitoring that is there, dashboards. Pure: what comes out is planned and checked like anything that is
+//! declared.
+//!
+//! ```text
+//! bytes ─► encoding ─► recognise ─┬─► targets
+//!                                 ├─► rule_files
+//!                                 ├─► prometheus, alertmanager
+//!                                 ├─► dashboards
+//!                                 └─► Watchkeep's own documents
+//! ```
+//!
+//! A file is told by what it holds. Everything in it becomes an object, a problem with its line, or
+//! a note; nothing that is declared is taken for something else because of its name.
+
+mod alertmanager;
+#[cfg(test)]
+mod corpus;
+mod dashboards;
+mod encoding;
+mod form;
+mod names;
+mod passwords;
+mod prometheus;
+mod recognise;
+mod report;
+mod rule_files;
+mod spreadsheet;
+mod targets;
+mod twice;
+mod values;
+mod within;
+
+#[cfg(test)]
+mod cases;
+#[cfg(test)]
+mod lost;
+#[cfg(test)]
+mod posted;
+#[cfg(test)]
+mod tests;
+
+pub use alertmanager::{Compared, alertmanager};
+pub use passwords::Given;
+pub use recognise::begins_with_ipv6;
+pub use report::{FileKind, FileRead, Finding};
+
+use encoding::{Decoded, composed};
+use recognise::Content;
+use std::{collections::BTreeSet, sync::Arc};
+use watchkeep_admission::{
+    code::Code,
+    document::{self, raw::Raw},
+    field_error::FieldError,
+    request::Put,
+};
+use watchkeep_dashboard::Fields;
+use watchkeep_model::{Kind, Name, cluster::DeclaredState, resource::Key};
+
+/// A file as it was sent.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Source {
+    /// Its name or path; for people, and for names of objects that have none.
+    pub name: String,
+    /// All of it.
+    pub bytes: Vec<u8>,
+}
+
+/// What holds where a file does not say it.
+#[derive(Debug, Clone, Default)]
+pub struct Wishes {
+    /// Project of targets, rules and dashboards.
+    pub project: Option<String>,
+    /// Scrape job of targets.
+    pub job: Option<String>,
+    /// Port of addresses that have none.
+    pub port: Option<u16>,
+    /// Encoding of the texts, instead of the recognised one.
+    pub encoding: Option<String>,
+    /// Scrape names where a list has names and addresses.
+    pub by_name: bool,
+    /// The author may declare rules that belong to no project.
+    pub may_share: bool,
+    /// Objects that the author cannot see: their names are not free.
+    pub hidden: Arc<BTreeSet<Key>>,
+    /// What is known of the files that came together; [`read`] fills it in.
+    pub beside: Beside,
+}
+
+/// The files that came together.
+#[derive(Debug, Clone, Default)]
+pub struct Beside {
+    names: Arc<Vec<String>>,
+    kept: passwords::Kept,
+}
+
+impl Wishes {
+    /// Whether an object may be called so.
+    fn is_free(&self, state: &DeclaredState, kind: Kind, name: &str) -> bool {
+        let is_hidden = || {
+            let name = name.parse().ok();
+            name.is_some_and(|name| self.hidden.contains(&Key { kind, name }))
+        };
+        state.get(kind, name).is_none() && (self.hidden.is_empty() || !is_hidden())
+    }
+}
+
+/// What a dashboard is called that is brought: as before where the same one is declared, else after its title.
+#[must_use]
+pub fn dashboard_name(model: &Fields, state: &DeclaredState) -> Name {
+    dashboards::name(model, &Wishes::default(), state, "")
+}
+
+/// Reads files, each in the light of those before it.
+#[must_use]
+pub fn read(sources: &[Source], wishes: &Wishes, state: &DeclaredState) -> Vec<FileRead> {
+    let decode = |source: &Source| match spreadsheet::is_one(&source.bytes) {
+        true => Err((0, String::new())),
+        false => encoding::decode(&source.bytes, wishes.encoding.as_deref())
+            .map(|it| Decoded { text: composed(it.text), ..it }),
+    };
+    let texts: Vec<_> = sources.iter().map(decode).collect();
+    let documents: Vec<Raw> = texts.iter().flatten().flat_map(|it| jobs(&it.text)).collect();
+    let names: Arc<Vec<String>> =
+        Arc::new(sources.iter().map(|source| composed(source.name.clone())).collect());
+    let kept = passwords::Kept::of(sources, &names, &documents);
+    let wishes = Wishes {
+        project: wishes.project.clone().map(composed),
+        job: wishes.job.clone().map(composed),
+        beside: Beside { names: names.clone(), kept },
+        ..wishes.clone()
+    };
+    let links: prometheus::Links = documents.iter().flat_map(prometheus::links).collect();
+    let mut state = state.clone();
+    let mut files: Vec<(usize, FileRead)> = Vec::new();
+    let mut order: Vec<_> = texts.into_iter().enumerate().collect();
+    // Jobs come before the files that they have their targets in.
+    order
+        .sort_by_key(|(_, text)| !text.as_ref().is_ok_and(|it| it.text.contains("scrape_configs")));
+    for (at, text) in order {
+        let name = &names[at];
+        let link = links.iter().find(|(pattern, _)| prometheus::is_meant(pattern, name));
+        let job = link.and_then(|(_, job)| prometheus::job_name(job));
+        let job = job.map(|job| job.to_string()).or_else(|| wishes.job.clone());
+        let wishes = Wishes { job, ..wishes.clone() };
+        let known = wishes.beside.kept.read(name).or_else(|| book(&sources[at], &wishes, &state));
+        let mut file = known.unwrap_or_else(|| one(name, text, &wishes, &state));
+        file.file.clone_from(&sources[at].name);
+        // Each list declares the projects and jobs that it needs: another may not be taken.
+        let is_own =
+            |put: &&Put| file.kind != FileKind::Targets || put.declared.kind == Kind::Target;
+        for put in file.puts.iter().filter(is_own) {
+            state.suppose(&put.declared);
+        }
+        files.push((at, file));
+    }
+    files.sort_by_key(|(at, _)| *at);
+    files.into_iter().map(|(_, file)| file).collect()
+}
+
+/// The configurations in a text that name other files.
+fn jobs(text: &str) -> Vec<Raw> {
+    let names_files = ["_file", "file_sd_configs"].iter().any(|key| text.contains(key));
+    if !names_files || dashboards::is_meant(text) {
+        return Vec::new();
+    }
+    let mut documents = document::raw::parse(text).unwrap_or_default();
+    documents.retain(passwords::is_configuration);
+    documents
+}
+
+/// How files begin that are neither a text nor a spreadsheet, and what to do with them.
+const FOREIGN: [(&[u8], &str); 4] = [
+    (b"\xd0\xcf\x11\xe0", "this is a file of an old Excel or Word: save it as .xlsx or CSV"),
+    (b"%PDF", "this is a PDF: save what it was made from as .xlsx, CSV or text"),
+    (b"{\\rtf", "this is a text with fonts (RTF): save it as plain text"),
+    (b"\x1f\x8b", "this file is compressed: unpack it"),
+];
+
+/// Reads what is no text, if it is that.
+fn book(source: &Source, wishes: &Wishes, state: &DeclaredState) -> Option<FileRead> {
+    if let Some((_, message)) = FOREIGN.iter().find(|(begin, _)| source.bytes.starts_with(begin)) {
+        let mut file = FileRead::new(&source.name, FileKind::Targets, "binary");
+        file.problem(0, Code::NotSupported, *message);
+        return Some(file);
+    }
+    if !spreadsheet::is_one(&source.bytes) {
+        return None;
+    }
+    let mut file = FileRead::new(&source.name, FileKind::Targets, "XLSX");
+    match spreadsheet::sheets(&source.bytes) {
+        Ok(sheets) => {
+            for (name, rows) in sheets {
+                let mut part = FileRead::new(&source.name, FileKind::Targets, "XLSX");
+                targets::of_rows(rows, wishes, state, &mut part);
+                file.add(part, |finding| Finding {
+                    message: format!("{name}: {}", finding.message),
+                    ..finding
+                });
+            }
+        }
+        Err(message) => file.problem(0, Code::Malformed, message),
+    }
+    Some(file)
+}
+
+fn one(
+    name: &str,
+    decoded: Result<encoding::Decoded, (u32, String)>,
+    wishes: &Wishes,
+    state: &DeclaredState,
+) -> FileRead {
+    let mut file = FileRead::new(name, FileKind::Targets, "");
+    let decoded = match decoded {
+        Ok(decoded) => decoded,
+        Err((line, message)) => {
+            file.problem(line, Code::Malformed, message);
+            return file;
+        }
+    };
+    if decoded.is_guess {
+        let message = format!(
+            "read as {}, by its letters: if they look wrong, name the encoding or save the file \
+             as UTF-8",
+            decoded.encoding
+        );
+        file.reading(0, message);
+    }
+    file.encoding = decoded.encoding;
+    if passwords::is_pem(&decoded.text) {
+        file.note(0, "a certificate or key: nothing of it is taken");
+        return file;
+    }
+    text(&recognise::unwrapped(&decoded.text), wishes, state, &mut file);
+    if file.kind == FileKind::Dashboard {
+        dashboards::tell_apart(&mut file, wishes, state);
+    }
+    if file.puts.is_empty() && file.problems.is_empty() && file.notes.is_empty() {
+        file.note(0, "there is nothing in this file");
+    }
+    file
+}
+
+/// Reads a text into `file`, which says from then on what it is.
+fn text(text: &str, wishes: &Wishes, state: &DeclaredState, file: &mut FileRead) {
+    if let Some(dashboard) = dashboards::of_json(text) {
+        file.kind = FileKind::Dashboard;
+        dashboards::read(dashboard, 1, wishes, state, file);
+        return;
+    }
+    match recognise::content(text) {
+        Content::Plain => targets::of_text(text, wishes, state, file),
+        Content::Values(documents) => values::read(text, documents, wishes, state, file),
+        Content::Broken(error) => {
+            file.kind = form::meant(text);
+            file.problems.push(error.into());
+        }
+        Content::FirstRules(line) => {
+            file.kind = FileKind::Rules;
+            let message = "these are rules of Prometheus 1; `promtool update rules FILE` of any \
+                           Prometheus 2 converts them";
+            file.problem(line, Code::NotSupported, message);
+        }
+    }
+}
+
+/// What an `alertmanager.yml` became.
+#[derive(Debug, Clone, Default)]
+pub struct Imported {
+    /// The objects; those that are referred to come first.
+    pub puts: Vec<Put>,
+    /// Values of secrets among them.
+    pub values: Vec<Given>,
+    /// What is still to be done, in the order of the file.
+    pub to_do: Vec<LeftOut>,
+    /// What the program that the file is for would refuse. Nothing should be written then.
+    pub errors: Vec<FieldError>,
+    /// What it would take and Watchkeep cannot say, in the order of the file.
+    pub left_out: Vec<LeftOut>,
+    /// Whether the same alerts would go to the same places.
+    pub compared: Option<Compared>,
+}
+
+/// A part of a file that was not taken over.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LeftOut {
+    /// Where: `receivers/0/slack_configs/0`.
+    pub path: String,
+    /// Line in the text, from 1.
+    pub line: Option<u32>,
+    /// Column in that line, from 1.
+    pub column: Option<u32>,
+    /// What it means that it is missing.
+    pub message: String,
+}

@@ -1,0 +1,111 @@
+//! Passwords and tokens that stand in a file, or in one that it names: they become values of secrets.
+//! They travel beside the objects, and are in no object, note or message.
+
+use super::{
+    Source, encoding,
+    form::find,
+    prometheus::is_meant,
+    report::{FileKind, FileRead},
+};
+use std::sync::Arc;
+use watchkeep_admission::document::raw::{Raw, RawValue};
+use watchkeep_base::redact::Secret;
+use watchkeep_model::Name;
+
+/// What configurations shown by Prometheus and Alertmanager have in their place.
+const HIDDEN: &str = "<secret>";
+/// Ends the keys of files that configurations name.
+const FILE: &str = "_file";
+
+/// The value of a secret that a file declares.
+#[derive(Debug, Clone)]
+pub struct Given {
+    /// Which.
+    pub secret: Name,
+    /// Where it stands, from 1.
+    pub line: Option<u32>,
+    /// Never printed.
+    pub value: Secret<String>,
+}
+
+/// Files that others of the same import name as passwords, certificates or keys.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Kept(Arc<Vec<(String, Secret<String>)>>);
+
+/// What is shown to a target, as its job says it.
+pub(super) enum Shown {
+    Value(Secret<String>),
+    /// It stands somewhere else: in this file, or it was hidden before the file was saved.
+    Elsewhere(String),
+}
+
+impl Kept {
+    /// Picks them from `sources`, which are called `names`, by what `documents` say.
+    pub(super) fn of(sources: &[Source], names: &[String], documents: &[Raw]) -> Self {
+        let mut named = Vec::new();
+        documents.iter().for_each(|document| files(document, &mut named));
+        let is_named =
+            |(_, name): &(&Source, &String)| named.iter().any(|path| is_meant(path, name));
+        let text = |(source, name): (&Source, &String)| {
+            let text = encoding::decode(&source.bytes, None).map(|it| it.text).unwrap_or_default();
+            (name.clone(), Secret::new(text.trim().to_owned()))
+        };
+        Self(Arc::new(sources.iter().zip(names).filter(is_named).map(text).collect()))
+    }
+
+    /// What is said of a file that is one of them: nothing of what it holds.
+    pub(super) fn read(&self, name: &str) -> Option<FileRead> {
+        self.0.iter().find(|(known, _)| known == name)?;
+        let mut file = FileRead::new(name, FileKind::Prometheus, "");
+        file.note(0, "a password, key or certificate that another of these files names");
+        Some(file)
+    }
+
+    /// What a job says as `field` or by the name of a file.
+    pub(super) fn shown(&self, field: &str, text: String) -> Option<Shown> {
+        if text.is_empty() {
+            return None;
+        }
+        if is_hidden(&text) {
+            return Some(Shown::Elsewhere("what the file was made from".to_owned()));
+        }
+        if !field.ends_with(FILE) {
+            return Some(Shown::Value(Secret::new(text)));
+        }
+        let there =
+            self.0.iter().find(|(name, value)| is_meant(&text, name) && !value.expose().is_empty());
+        Some(there.map_or(Shown::Elsewhere(text), |(_, value)| Shown::Value(value.clone())))
+    }
+}
+
+/// All files that a document names by a key of their own.
+fn files(value: &Raw, named: &mut Vec<String>) {
+    match &value.value {
+        RawValue::List(items) => items.iter().for_each(|item| files(item, named)),
+        RawValue::Map(pairs) => {
+            for (key, value) in pairs {
+                match &value.value {
+                    RawValue::Text(path) if key.ends_with(FILE) => named.push(path.clone()),
+                    _ => files(value, named),
+                }
+            }
+        }
+        _ => {}
+    }
+}
+
+/// Whether a text only stands in the place of a secret.
+pub(super) fn is_hidden(text: &str) -> bool {
+    text == HIDDEN
+}
+
+/// Whether a text is a certificate or a key, which nothing here has a use for.
+pub(super) fn is_pem(text: &str) -> bool {
+    text.trim_start().starts_with("-----BEGIN ")
+}
+
+/// Whether a document is a configuration, which may name files.
+pub(super) fn is_configuration(document: &Raw) -> bool {
+    ["scrape_configs", "receivers", "job_name"].iter().any(|key| find(document, key).is_some())
+        || matches!(&document.value, RawValue::List(jobs) if jobs.iter().any(is_configuration))
+}

@@ -1,0 +1,182 @@
+//! What a job shows to its targets, and Prometheus to storage elsewhere: passwords and tokens become those of
+//! secrets, and what else names files of the old machine, or is a secret, does not come along.
+
+use super::{
+    super::{Given, names, passwords::Shown},
+    Reader, plain, text,
+};
+use serde_json::{Map, Value, json};
+use watchkeep_admission::{
+    code::Code,
+    document::{
+        Places,
+        raw::{Raw, RawValue},
+    },
+    request::{Expect, Put},
+    validate,
+};
+use watchkeep_model::{Kind, Name, label::Labels, reference::references, resource::Declared};
+
+/// Parameters that hold a secret, by what they are called.
+const IN_ADDRESSES: [&str; 7] =
+    ["access_token", "api_key", "apikey", "passwd", "password", "secret", "token"];
+
+/// What a login is part of.
+pub(super) struct Holder<'a> {
+    /// A scrape job or a remote storage.
+    pub(super) kind: Kind,
+    /// What it is called here.
+    pub(super) name: &'a Name,
+    /// And in the file.
+    pub(super) called: &'a str,
+}
+
+impl Holder<'_> {
+    /// Title and name of a secret that is made for it.
+    fn secret(&self) -> (String, String) {
+        let Self { name, called, .. } = self;
+        match self.kind {
+            Kind::RemoteStorage => (format!("Remote storage {called}"), format!("remote-{name}")),
+            _ => (format!("Scrape job {called}"), format!("scrape-{name}")),
+        }
+    }
+}
+
+impl std::fmt::Display for Holder<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let what = if self.kind == Kind::RemoteStorage { "remote_write" } else { "job" };
+        write!(f, "{what} {}", self.called)
+    }
+}
+
+impl Reader<'_> {
+    /// A login under the key that it has here, its password or token being that of a secret.
+    pub(super) fn login(
+        &mut self,
+        holder: &Holder<'_>,
+        key: String,
+        value: Raw,
+    ) -> (String, (Value, (u32, u32))) {
+        let place = value.place;
+        let (field, pairs) = match (key.as_str(), value.value) {
+            ("basic_auth", RawValue::Map(pairs)) => ("password", pairs),
+            ("authorization", RawValue::Map(pairs)) => ("credentials", pairs),
+            ("basic_auth" | "authorization", other) => {
+                return (key, (plain(&Raw { value: other, place }), place));
+            }
+            // The older way to say the same.
+            (_, token) => {
+                let field = key.replace("bearer_token", "credentials");
+                ("credentials", vec![(field, Raw { value: token, place })])
+            }
+        };
+        let mut login = Map::new();
+        for (name, value) in pairs {
+            if !name.starts_with(field) || name.ends_with("_ref") {
+                login.insert(name, plain(&value));
+            } else if let Some(shown) =
+                text(&value).and_then(|text| self.wishes.beside.kept.shown(&name, text))
+            {
+                let secret = self.secret(holder, shown, value.place);
+                login.insert(format!("{field}_secret"), json!(secret));
+            }
+        }
+        let key = if field == "password" { "basic_auth" } else { "authorization" };
+        (key.to_owned(), (Value::Object(login), place))
+    }
+
+    /// The secret for what is shown: the one that is there for it, or that something else of this file has for
+    /// the same.
+    fn secret(&mut self, holder: &Holder<'_>, shown: Shown, place: (u32, u32)) -> Name {
+        let value = match &shown {
+            Shown::Value(value) => Some(value),
+            Shown::Elsewhere(_) => None,
+        };
+        let is_same = |given: &&Given| value.is_some_and(|it| it.expose() == given.value.expose());
+        if let Some(same) = self.file.values.iter().find(is_same) {
+            return same.secret.clone();
+        }
+        let stored = self.state.get(holder.kind, holder.name.as_str());
+        let stored = stored.map(|it| references(it.kind, &it.spec));
+        let stored = stored.into_iter().flatten().find(|it| it.kind == Kind::Secret);
+        let stored = stored.and_then(|reference| reference.key()).map(|key| key.name);
+        let (line, is_new) = (place.0, stored.is_none());
+        let (title, usual) = holder.secret();
+        let name = stored.unwrap_or_else(|| {
+            let is_free = |text: &str| self.wishes.is_free(&self.state, Kind::Secret, text);
+            names::free(&[usual], is_free)
+        });
+        if is_new {
+            let declared = Declared {
+                kind: Kind::Secret,
+                name: name.clone(),
+                labels: Labels::new(),
+                spec: json!({ "title": title }),
+            };
+            let mut places = Places::default();
+            places.set("", place);
+            let put = Put { declared, expect: Expect::Any, places };
+            self.state.suppose(&put.declared);
+            self.file.puts.push(put);
+        }
+        match shown {
+            Shown::Value(value) => {
+                let line = Some(line).filter(|line| *line > 0);
+                self.file.values.push(Given { secret: name.clone(), line, value });
+            }
+            Shown::Elsewhere(place) => {
+                let message = format!(
+                    "{holder}: its password or token is in {place}: set it with `watchkeep secret set \
+                     {name}`"
+                );
+                self.file.note(line, message);
+            }
+        }
+        name
+    }
+
+    /// What names files of the old machine, or is a secret, does not come along.
+    pub(super) fn hushed(&mut self, job: &str, spec: &mut Map<String, Value>, places: &Places) {
+        let mut found = Vec::new();
+        take_hushed(spec, "", &mut found);
+        for path in found {
+            let field = path.split('/').next().unwrap_or_default();
+            let line = places.at(&format!("spec/{field}")).map_or(0, |place| place.0);
+            let message = format!(
+                "job {job}: {path} is not imported: secrets and files of a machine cannot be part \
+                 of a job"
+            );
+            self.file.problem(line, Code::NotSupported, message);
+        }
+    }
+}
+
+/// Takes out fields that a job may not have, and says which.
+fn take_hushed(fields: &mut Map<String, Value>, path: &str, found: &mut Vec<String>) {
+    let below = |key: &str| if path.is_empty() { key.to_owned() } else { format!("{path}/{key}") };
+    let is_hushed = |key: &String, value: &Value| match path {
+        "params" => IN_ADDRESSES.contains(&key.to_lowercase().as_str()),
+        "http_headers" => false,
+        _ => validate::is_forbidden_in_job(key) || (key == "proxy_url" && has_login(value)),
+    };
+    fields.retain(|key, value| {
+        let is_hushed = is_hushed(key, value);
+        if is_hushed {
+            found.push(below(key));
+        }
+        !is_hushed
+    });
+    for (key, value) in fields.iter_mut() {
+        if let Value::Object(inner) = value {
+            take_hushed(inner, &below(key), found);
+        }
+    }
+    fields.retain(|key, value| {
+        !(["basic_auth", "authorization", "oauth2", "tls_config"].contains(&key.as_str())
+            && value.as_object().is_some_and(Map::is_empty))
+    });
+}
+
+fn has_login(url: &Value) -> bool {
+    url.as_str().is_some_and(|url| url.contains('@'))
+}

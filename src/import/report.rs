@@ -1,0 +1,110 @@
+//! What became of one file: its objects, and everything that somebody has to know of it.
+
+use super::Given;
+use serde::Serialize;
+use watchkeep_admission::{code::Code, field_error::FieldError, request::Put};
+
+/// What a file is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum FileKind {
+    /// Hosts, in whatever form.
+    Targets,
+    /// Alerting and recording rules.
+    Rules,
+    /// A `prometheus.yml`.
+    Prometheus,
+    /// An `alertmanager.yml`.
+    Alertmanager,
+    /// Dashboards of Grafana.
+    Dashboard,
+    /// Watchkeep's own objects.
+    Resources,
+}
+
+/// One thing to say about a file.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Finding {
+    /// Line in the file, from 1.
+    pub line: Option<u32>,
+    /// Which kind of thing.
+    pub code: Code,
+    /// What it is, and what to do about it.
+    pub message: String,
+    /// It says how the file was understood, whatever is declared.
+    #[serde(skip)]
+    pub is_reading: bool,
+}
+
+/// A file that was read.
+#[derive(Debug, Clone)]
+pub struct FileRead {
+    /// Its name, as it was sent.
+    pub file: String,
+    /// What it is.
+    pub kind: FileKind,
+    /// How its text was written: `UTF-8`, `GB18030`, …
+    pub encoding: String,
+    /// What it becomes, what is referred to first. One that is declared already as it is here is
+    /// among them, too.
+    pub puts: Vec<Put>,
+    /// Values of secrets among them.
+    pub values: Vec<Given>,
+    /// What is wrong with it, or cannot be held.
+    pub problems: Vec<Finding>,
+    /// What was decided for the one who sent it.
+    pub notes: Vec<Finding>,
+}
+
+impl Finding {
+    pub(super) fn new(line: u32, code: Code, message: impl Into<String>) -> Self {
+        let line = Some(line).filter(|line| *line > 0);
+        Self { line, code, message: message.into(), is_reading: false }
+    }
+}
+
+impl From<FieldError> for Finding {
+    fn from(error: FieldError) -> Self {
+        let message = match error.path.as_str() {
+            "" | "document" => error.message,
+            path => format!("{path}: {}", error.message),
+        };
+        Self { line: error.line, code: error.code, message, is_reading: false }
+    }
+}
+
+impl FileRead {
+    pub(super) fn new(file: &str, kind: FileKind, encoding: &str) -> Self {
+        Self {
+            file: file.to_owned(),
+            kind,
+            encoding: encoding.to_owned(),
+            puts: Vec::new(),
+            values: Vec::new(),
+            problems: Vec::new(),
+            notes: Vec::new(),
+        }
+    }
+
+    /// Takes what a part of the file became.
+    pub(super) fn add(&mut self, part: Self, change: impl Fn(Finding) -> Finding) {
+        self.puts.extend(part.puts);
+        self.values.extend(part.values);
+        self.problems.extend(part.problems.into_iter().map(&change));
+        self.notes.extend(part.notes.into_iter().map(&change));
+    }
+
+    pub(super) fn problem(&mut self, line: u32, code: Code, message: impl Into<String>) {
+        self.problems.push(Finding::new(line, code, message));
+    }
+
+    pub(super) fn note(&mut self, line: u32, message: impl Into<String>) {
+        self.notes.push(Finding::new(line, Code::Choice, message));
+    }
+
+    /// Notes how the file was understood.
+    pub(super) fn reading(&mut self, line: u32, message: impl Into<String>) {
+        let note = Finding::new(line, Code::Choice, message);
+        self.notes.push(Finding { is_reading: true, ..note });
+    }
+}

@@ -1,0 +1,136 @@
+//! Rule files → `rule-group` objects, beside the groups that are declared already.
+//! Whose they are is [`home`]'s to say.
+
+use super::{Wishes, form::find, names, report::FileRead, values::take};
+use std::collections::BTreeSet;
+use watchkeep_admission::{
+    code::Code,
+    document::raw::{Raw, RawValue},
+    request::{Expect, Put},
+    rules::{
+        self, Group,
+        home::{self, belongs, is_alike, is_same},
+    },
+};
+use watchkeep_model::{Kind, Name, cluster::DeclaredState, resource::Declared};
+
+/// Declares the groups of a rule file.
+pub(super) fn read(
+    documents: Vec<Raw>,
+    wishes: &Wishes,
+    state: &DeclaredState,
+    file: &mut FileRead,
+) {
+    let (groups, errors) = rules::read(documents);
+    file.problems.extend(errors.into_iter().map(Into::into));
+    let mut given = BTreeSet::new();
+    for group in groups {
+        let line = group.place.0;
+        let Some(home) = owner(&group, wishes, state) else {
+            let message = "say which project these rules belong to: `--project NAME`";
+            file.problem(line, Code::MissingReference, message);
+            continue;
+        };
+        let put = declare(group, &home, wishes, state, &given, file);
+        given.insert(put.declared.name.clone());
+        file.puts.push(put);
+    }
+}
+
+/// The project that a group is to belong to; empty = none of its own. `None` = nobody can tell.
+fn owner(group: &Group, wishes: &Wishes, state: &DeclaredState) -> Option<String> {
+    let named = wishes.project.as_deref();
+    if wishes.may_share {
+        return Some(home::of(group, named, state));
+    }
+    let mut all = state.of(Kind::Project).map(|project| project.name.as_str());
+    let only = || all.next().filter(|_| all.next().is_none());
+    named.or_else(only).map(str::to_owned)
+}
+
+fn declare(
+    group: Group,
+    home: &str,
+    wishes: &Wishes,
+    state: &DeclaredState,
+    given: &BTreeSet<Name>,
+    file: &mut FileRead,
+) -> Put {
+    let line = group.place.0;
+    let of_home =
+        || state.of(Kind::RuleGroup).filter(|it| belongs(it, home) && !given.contains(&it.name));
+    if let Some(same) = of_home().find(|it| is_same(it, &group)) {
+        file.note(line, format!("`{}` already exists as rule-group/{}", group.name, same.name));
+        let declared = Declared {
+            kind: Kind::RuleGroup,
+            name: same.name.clone(),
+            labels: same.labels.clone(),
+            spec: (*same.spec).clone(),
+        };
+        return Put {
+            declared,
+            expect: Expect::Any,
+            places: group.into_put(same.name.clone(), home, state).places,
+        };
+    }
+    if let Some(before) = of_home().find(|it| is_alike(it, home, &group)) {
+        let name = before.name.clone();
+        return group.into_put(name, home, state);
+    }
+    let slug = match group.name.parse::<Name>() {
+        Ok(name) => name.to_string(),
+        Err(_) => names::slug(&group.name),
+    };
+    let slug = if slug.is_empty() { "group".to_owned() } else { slug };
+    let stem = names::slug(
+        file.file.rsplit('/').next().unwrap_or_default().split('.').next().unwrap_or_default(),
+    );
+    let longer = if stem.is_empty() || stem == slug {
+        format!("{slug}-2")
+    } else {
+        format!("{stem}-{slug}")
+    };
+    let is_free =
+        |text: &str| wishes.is_free(state, Kind::RuleGroup, text) && !given.contains(text);
+    let name = names::free(&[slug.clone(), longer], is_free);
+    if name.as_str() != slug {
+        let message =
+            format!("another group is named `{}`: this one becomes rule-group/{name}", group.name);
+        file.note(line, message);
+    }
+    if home.is_empty() {
+        file.note(line, format!("rule-group/{name} is for the hosts of all projects: each alert says the project of its host"));
+    }
+    group.into_put(name, home, state)
+}
+
+/// Bare rules and groups as the file that Prometheus would have them in.
+pub(super) fn whole(document: Raw, name: &str) -> Raw {
+    let place = document.place;
+    let at = |value: RawValue| Raw { value, place };
+    let map = |key: &str, value: Raw| at(RawValue::Map(vec![(key.to_owned(), value)]));
+    let is_rule = |it: &Raw| find(it, "alert").is_some() || find(it, "record").is_some();
+    let unnamed = |rules: Raw| {
+        let stem =
+            name.rsplit('/').next().unwrap_or_default().split('.').next().unwrap_or_default();
+        let stem = if stem.is_empty() || stem == "-" { "imported" } else { stem };
+        let name = at(RawValue::Text(stem.to_owned()));
+        at(RawValue::Map(vec![("name".to_owned(), name), ("rules".to_owned(), rules)]))
+    };
+    match &document.value {
+        RawValue::Map(_) if find(&document, "groups").is_some() => document,
+        RawValue::List(items) if items.iter().any(is_rule) => {
+            map("groups", at(RawValue::List(vec![unnamed(document)])))
+        }
+        RawValue::List(_) => map("groups", document),
+        RawValue::Map(_) if is_rule(&document) => {
+            let rules = at(RawValue::List(vec![document]));
+            map("groups", at(RawValue::List(vec![unnamed(rules)])))
+        }
+        RawValue::Map(_) if find(&document, "name").is_none() => {
+            let group = take(document, "rules").map(unnamed);
+            map("groups", at(RawValue::List(group.into_iter().collect())))
+        }
+        _ => map("groups", at(RawValue::List(vec![document]))),
+    }
+}

@@ -1,0 +1,289 @@
+//! A list without heads: one host a line, or many on one, with whatever people write beside them.
+
+use super::{
+    address::{place_like, places, port_of, ports_of, tidy, url},
+    entry::{Entry, HOST_LABEL, unquoted},
+    heads::is_secret,
+    inventory::{self, Section},
+    table::Row,
+    words::{bare, is_list, is_word, words},
+};
+use std::net::IpAddr;
+use watchkeep_model::label::is_label_name;
+
+/// What is to be said of lines, each with its number.
+type Notes = Vec<(u32, String)>;
+
+/// A line that may have hosts.
+pub(super) struct Line {
+    pub(super) number: u32,
+    pub(super) words: Vec<String>,
+    /// Commas stand between all of its words.
+    pub(super) is_list: bool,
+    /// Of an inventory.
+    pub(super) group: Option<String>,
+}
+
+/// The entries of a text, and what is to be said of lines that are none.
+pub(super) fn read(text: &str) -> (Vec<Entry>, Notes) {
+    let mut notes = Notes::new();
+    let lines = lines(text, &mut notes);
+    entries(lines, notes)
+}
+
+/// The same of rows that are cells already.
+pub(super) fn of_rows(rows: &[Row]) -> (Vec<Entry>, Notes) {
+    let lines = rows.iter().map(|row| row.cells.join("\t").replace('\n', " "));
+    let (entries, notes) = read(&lines.collect::<Vec<_>>().join("\n"));
+    let line = |number: u32| {
+        let at = usize::try_from(number).unwrap_or(0).saturating_sub(1);
+        rows.get(at).map_or(number, |row| row.line)
+    };
+    let entries = entries.into_iter().map(|entry| Entry { line: line(entry.line), ..entry });
+    (entries.collect(), notes.into_iter().map(|(number, text)| (line(number), text)).collect())
+}
+
+/// The entries of lines, and `notes` with what is to be said of them.
+pub(super) fn entries(lines: Vec<Line>, mut notes: Notes) -> (Vec<Entry>, Notes) {
+    let has_places = lines.iter().any(|line| line.words.iter().any(|word| place_like(word)));
+    let is_only = lines.iter().filter(|line| line.words.len() > 1).count() == 1;
+    let names = lines.iter().filter(|line| matches!(&line.words[..], [name] if is_word(name)));
+    let stands_out = lines.len() > 2 && names.count() == 1;
+    let mut entries = Vec::new();
+    for line in &lines {
+        match talk(line, has_places, is_only) {
+            Talk::Name(_) if !has_places && !stands_out => {}
+            Talk::None => {}
+            Talk::Name(name) => {
+                notes.push((line.number, format!("`{name}` is taken as a host name")));
+            }
+            Talk::Aside => {
+                notes.push((line.number, "this line has no address and is left out".to_owned()));
+                continue;
+            }
+            Talk::Unclear => {
+                let fault = "cannot tell which of these words are hosts: write one host per line, \
+                             or add column headings";
+                let fault = Some(fault.to_owned());
+                entries.push(Entry { line: line.number, fault, ..Entry::default() });
+                continue;
+            }
+        }
+        for mut entry in of_line(line, &mut notes) {
+            if let Some(group) = &line.group {
+                entry.labels.entry("group".to_owned()).or_insert_with(|| group.clone());
+            }
+            entries.push(entry);
+        }
+    }
+    notes.sort_by_key(|(line, _)| *line);
+    (entries, notes)
+}
+
+fn lines(text: &str, notes: &mut Notes) -> Vec<Line> {
+    let mut lines = Vec::new();
+    let mut section = Section::None;
+    for (text, number) in text.lines().map(bare).zip(1_u32..) {
+        if text.is_empty() {
+            continue;
+        }
+        if let Some(found) = Section::of(text) {
+            section = found;
+            continue;
+        }
+        if section == Section::Other {
+            let shown: String = text.chars().take(60).collect();
+            notes.push((number, format!("`{shown}` is a setting of the inventory, not a host")));
+            continue;
+        }
+        let words = words(text);
+        if text.ends_with([':', '：']) && !words.iter().any(|word| place_like(word)) {
+            notes.push((number, "this line is a heading, not a host".to_owned()));
+        } else if let Some(reason) = not_scraped(&words) {
+            notes.push((number, reason));
+        } else {
+            lines.push(Line { number, words, is_list: is_list(text), group: section.group() });
+        }
+    }
+    if section == Section::None { lines } else { inventory::merged(lines, notes) }
+}
+
+/// Lines that every `/etc/hosts` has, and that lead to nobody.
+fn not_scraped(words: &[String]) -> Option<String> {
+    let [first, others @ ..] = words else { return None };
+    // `fe80::1%lo0` is behind one interface of one machine.
+    let (ip, is_behind) = first.split_once('%').map_or((first.as_str(), false), |it| (it.0, true));
+    let ip: IpAddr = ip.parse().ok()?;
+    let is_own = is_behind
+        || ip.is_loopback()
+        || ip.is_multicast()
+        || ip.is_unspecified()
+        || first == "255.255.255.255"
+        || first.eq_ignore_ascii_case("fe00::0");
+    let has_names = !others.is_empty()
+        && others.iter().all(|it| it.parse::<u16>().is_err() && !it.contains(['=', ':']));
+    (is_own && has_names).then(|| {
+        format!("{first} ({}) is not the address of another machine and is left out", others[0])
+    })
+}
+
+/// What words are that no address stands beside.
+enum Talk {
+    None,
+    /// One alone may be a host, and a heading as well.
+    Name(String),
+    /// Words to people.
+    Aside,
+    /// Hosts among other words.
+    Unclear,
+}
+
+/// `has_places`: there are addresses elsewhere. `is_only`: no other line has several words.
+fn talk(line: &Line, has_places: bool, is_only: bool) -> Talk {
+    let says_where = |word: &String| {
+        place_like(word) || port_of(word).is_some() || word.contains(['=', '＝', ':', '/'])
+    };
+    let n_talk = line.words.iter().filter(|word| is_word(word)).count();
+    if n_talk == 0 || line.words.iter().any(says_where) {
+        return Talk::None;
+    }
+    match line.words.as_slice() {
+        _ if line.is_list && is_only => Talk::None,
+        [name] if name.is_ascii() => Talk::Name(name.clone()),
+        [_] if !has_places => Talk::None,
+        words if has_places && words.len() == n_talk => Talk::Aside,
+        _ => Talk::Unclear,
+    }
+}
+
+/// What one word is.
+enum Word {
+    /// An address that says it is one.
+    Address(String),
+    Port(u16),
+    Label(String, String),
+    /// A name of a host, perhaps.
+    Host(String),
+}
+
+fn word(text: &str) -> Word {
+    if let Some((name, value)) =
+        text.split_once(['=', '＝']).filter(|(name, _)| is_label_name(name))
+    {
+        return Word::Label(name.to_owned(), unquoted(value).to_owned());
+    }
+    if let Some(port) = port_of(text).filter(|_| !text.contains(['.', ':'])) {
+        return Word::Port(port);
+    }
+    if url(text).is_some() || place_like(text) || text.contains(['[', '{', ':', '/']) {
+        return Word::Address(text.to_owned());
+    }
+    Word::Host(text.to_owned())
+}
+
+/// Something to scrape, with the ports behind it.
+type Spot = (String, Vec<u16>);
+
+fn of_line(line: &Line, notes: &mut Notes) -> Vec<Entry> {
+    let mut all = Entry { line: line.number, ..Entry::default() };
+    let (mut addresses, mut hosts) = (Vec::<Spot>::new(), Vec::<Spot>::new());
+    // In the order of the line, for a port behind a name.
+    let mut last_is_host = false;
+    for text in &line.words {
+        match word(text) {
+            Word::Host(text) if text.bytes().all(|b| b.is_ascii_digit()) => {
+                all.fault = Some(format!("`{text}` is not a port from 1 to 65535"));
+            }
+            Word::Address(text) => {
+                addresses.push((text, Vec::new()));
+                last_is_host = false;
+            }
+            Word::Host(text) => {
+                hosts.push((text, Vec::new()));
+                last_is_host = true;
+            }
+            Word::Port(port) => {
+                let list =
+                    if last_is_host || addresses.is_empty() { &mut hosts } else { &mut addresses };
+                match list.last_mut() {
+                    Some((_, ports)) => ports.push(port),
+                    None => {
+                        all.fault = Some(format!("the port {port} has no address in front of it"))
+                    }
+                }
+            }
+            Word::Label(name, value) => set(&mut all, name, value, notes),
+        }
+    }
+    // `ansible_host=10.0.0.5` says where the host of the line is.
+    if let Some(ip) = all.addresses.pop() {
+        addresses = vec![(ip, Vec::new())];
+    }
+    if addresses.len() > 1 && !line.is_list {
+        hosts = beside(addresses.len(), hosts, &mut all, notes);
+    }
+    if let ([(_, ports)], [(first, behind), others @ ..]) = (&mut addresses[..], &hosts[..]) {
+        // One address with its names, as in a hosts file.
+        ports.extend(behind);
+        left_out(line.number, others, notes);
+        ports.extend(others.iter().flat_map(|(_, ports)| ports));
+        all.name.get_or_insert_with(|| first.clone());
+        all.labels.entry(HOST_LABEL.to_owned()).or_insert_with(|| first.clone());
+        all.chose = true;
+        hosts.clear();
+    }
+    let found: Vec<_> = addresses.into_iter().chain(hosts).collect();
+    if found.is_empty() {
+        all.fault.get_or_insert_with(|| "this line has no address".to_owned());
+    }
+    if all.fault.is_some() {
+        return vec![all];
+    }
+    let entry = |(text, own): Spot| {
+        let ports = if own.is_empty() { all.ports.clone() } else { own };
+        Entry { addresses: vec![text], ports, ..all.clone() }
+    };
+    found.into_iter().map(entry).collect()
+}
+
+/// The hosts among the words beside several addresses, where no comma tells them apart.
+fn beside(n_addresses: usize, hosts: Vec<Spot>, all: &mut Entry, notes: &mut Notes) -> Vec<Spot> {
+    let (words, hosts): (Vec<Spot>, Vec<Spot>) =
+        hosts.into_iter().partition(|(text, ports)| ports.is_empty() && is_word(text));
+    left_out(all.line, &words, notes);
+    if n_addresses == hosts.len() {
+        let fault = "names and addresses are mixed: write one host per line";
+        all.fault = Some(fault.to_owned());
+    }
+    hosts
+}
+
+fn left_out(line: u32, words: &[Spot], notes: &mut Notes) {
+    let words: Vec<&str> = words.iter().map(|(text, _)| text.as_str()).collect();
+    if !words.is_empty() {
+        notes.push((line, format!("the remaining words are left out: {}", words.join(", "))));
+    }
+}
+
+/// A `name=value` of a line: what steers, or a label.
+fn set(entry: &mut Entry, name: String, value: String, notes: &mut Notes) {
+    match name.as_str() {
+        "job" => entry.job = Some(value),
+        "project" => entry.project = Some(value),
+        "name" => entry.name = Some(value),
+        "port" => match ports_of(&value) {
+            Ok(ports) => entry.ports.extend(ports),
+            Err(fault) => entry.fault = Some(fault),
+        },
+        "ansible_host" | "ansible_ssh_host" if places(&tidy(&value)).is_ok() => {
+            entry.addresses = vec![value]
+        }
+        _ if name.starts_with("ansible_") => {
+            notes.push((entry.line, format!("`{name}` is for Ansible: left out")));
+        }
+        _ if is_secret(&name) => {
+            notes.push((entry.line, format!("`{name}` is left out: everybody can read labels")));
+        }
+        _ => drop(entry.labels.insert(name, value)),
+    }
+}

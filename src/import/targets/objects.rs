@@ -1,0 +1,113 @@
+//! The projects and jobs that a list means, and what its targets take from them.
+
+use super::{super::names, declare::Declarer};
+use serde_json::json;
+use std::collections::BTreeSet;
+use watchkeep_admission::{
+    document::Places,
+    request::{Expect, Put},
+};
+use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
+
+/// Ports of exporters by what their jobs are called.
+const USUAL_PORTS: [(&str, u16); 12] = [
+    ("node", 9100),
+    ("windows", 9182),
+    ("mysql", 9104),
+    ("redis", 9121),
+    ("postgres", 9187),
+    ("nginx", 9113),
+    ("mongo", 9216),
+    ("kafka", 9308),
+    ("process", 9256),
+    ("elastic", 9114),
+    ("rabbit", 9419),
+    ("memcached", 9150),
+];
+
+/// Of a list without a project, where there are none or several.
+pub(super) const NO_PROJECT: &str =
+    "say which project these targets belong to: `--project NAME`, or a column `project`";
+
+impl Declarer<'_> {
+    /// The object that a list means by a text; one that is not there yet is declared with it.
+    pub(super) fn object(&mut self, kind: Kind, text: &str, line: u32) -> Result<Name, String> {
+        let key = (kind, text.trim().to_owned());
+        if let Some(found) = self.found.get(&key) {
+            return found.clone();
+        }
+        let found = self.find(kind, &key.1, line);
+        self.found.insert(key, found.clone());
+        found
+    }
+
+    fn find(&mut self, kind: Kind, text: &str, line: u32) -> Result<Name, String> {
+        let titled =
+            |title: &str| self.state.of(kind).find(|it| it.spec["title"].as_str() == Some(title));
+        let slug = names::slug(text);
+        let stored = [text, &slug]
+            .into_iter()
+            .find_map(|name| self.state.get(kind, name))
+            .or_else(|| titled(text));
+        if let Some(stored) = stored {
+            return Ok(stored.name.clone());
+        }
+        let name: Name = text.parse().or_else(|_| slug.parse()).map_err(|_| {
+            format!(
+                "there is no {kind} `{text}`, and this cannot be a name: declare one with this \
+                 title first"
+            )
+        })?;
+        let title = if kind == Kind::Project && name.as_str() != text {
+            json!({ "title": text })
+        } else {
+            json!({})
+        };
+        let mut places = Places::default();
+        places.set("", (line, 1));
+        let declared = Declared { kind, name: name.clone(), labels: Labels::new(), spec: title };
+        self.file.puts.insert(0, Put { declared, expect: Expect::Any, places });
+        self.file.note(line, format!("{kind}/{name} is new"));
+        Ok(name)
+    }
+
+    /// The project of a list that names none, where there is one alone.
+    pub(super) fn only_project(&self) -> Result<Name, String> {
+        let mut all = self.state.of(Kind::Project);
+        match (all.next(), all.next()) {
+            (Some(only), None) => Ok(only.name.clone()),
+            _ => Err(NO_PROJECT.to_owned()),
+        }
+    }
+
+    pub(super) fn probes(&mut self, job: &str) -> bool {
+        let state = self.state;
+        *self
+            .probing
+            .entry(job.to_owned())
+            .or_insert_with(|| watchkeep_admission::validate::probes(state, job))
+    }
+
+    /// What was asked for, else what all of the job's targets have, else what its exporter has.
+    pub(super) fn usual_port(&mut self, job: &str) -> Option<u16> {
+        if let Some(port) = self.wishes.port.or_else(|| *self.ports.get(job)?) {
+            return Some(port);
+        }
+        let port = self.port_of_job(job);
+        self.ports.insert(job.to_owned(), port);
+        port
+    }
+
+    fn port_of_job(&self, job: &str) -> Option<u16> {
+        let of_job = self.state.of(Kind::Target).filter(|it| it.spec["job"].as_str() == Some(job));
+        let addresses = of_job.flat_map(|it| it.spec["targets"].as_array().into_iter().flatten());
+        let ports: BTreeSet<u16> =
+            addresses.filter_map(|it| it.as_str()?.rsplit_once(':')?.1.parse().ok()).collect();
+        let by_name =
+            || USUAL_PORTS.iter().find(|(part, _)| job.contains(part)).map(|(_, port)| *port);
+        match ports.len() {
+            1 => ports.first().copied(),
+            _ => by_name(),
+        }
+    }
+}

@@ -1,0 +1,191 @@
+//! A line of a list taken apart: what people write around hosts falls, what they write beside them
+//! stays.
+
+use super::{
+    address::{place_like, port_of},
+    entry::{is_ip, is_nothing, split_quoted, unquoted},
+    heads::{Column, column},
+    range,
+};
+use watchkeep_model::label::is_label_name;
+
+/// Between the hosts of a list.
+const COMMAS: [char; 6] = [',', ';', '|', '，', '；', '、'];
+/// Blanks of spreadsheets and web pages among them.
+const BLANKS: [char; 9] =
+    [' ', '\t', '\u{a0}', '\u{2002}', '\u{2003}', '\u{2007}', '\u{2009}', '\u{202f}', '\u{3000}'];
+
+/// A line without its comment, and without the bullet or number of an item.
+pub(super) fn bare(line: &str) -> &str {
+    let line = without_comment(line).trim();
+    let line = line.trim_start_matches([
+        '-', '*', '•', '·', '▪', '‣', '◦', '–', '—', '>', ' ', '\t', '\u{a0}',
+    ]);
+    let boxes = ["[ ] ", "[x] ", "[X] "];
+    without_number(boxes.iter().find_map(|tick| line.strip_prefix(*tick)).unwrap_or(line)).trim()
+}
+
+/// `#` and `//` begin a comment at the start of a line and behind a blank; `;` at the start.
+fn without_comment(line: &str) -> &str {
+    let trimmed = line.trim_start();
+    if trimmed.starts_with(['#', ';', '＃']) || trimmed.starts_with("//") {
+        return "";
+    }
+    let signs = [" #", "\t#", " ＃", " //", "\t//"];
+    let ends = signs.iter().filter_map(|sign| line.find(sign));
+    ends.min().map_or(line, |end| &line[..end])
+}
+
+/// `1. 10.0.0.5`, `2) 10.0.0.6`, `3、10.0.0.7`
+fn without_number(line: &str) -> &str {
+    let rest = line.trim_start_matches(|c: char| c.is_ascii_digit());
+    let item = rest.strip_prefix(". ").or_else(|| rest.strip_prefix([')', '）', '、']));
+    item.filter(|_| (1..4).contains(&(line.len() - rest.len()))).unwrap_or(line)
+}
+
+/// Whether each word between commas is alone: a list, and no sentence.
+pub(super) fn is_list(text: &str) -> bool {
+    let parts = split_quoted(text, &COMMAS);
+    parts.len() > 1 && parts.iter().all(|part| part.split_whitespace().count() < 2)
+}
+
+/// Whether a text has letters alone, as words have and few hosts.
+pub(super) fn is_word(text: &str) -> bool {
+    let text = text.trim_matches(['.', ',', '!', '?', ':', '"', '\'']);
+    !text.is_empty() && text.chars().all(|c| c.is_alphabetic() || c == '\'' || c == '’')
+}
+
+/// The parts between blanks, commas and the like; quotes and the brackets of explanations fall.
+pub(super) fn words(text: &str) -> Vec<String> {
+    let (outside, inside) = brackets(text);
+    let mut words = parts(&outside);
+    // `web01 (10.0.0.5)` says in brackets where it is.
+    if !words.iter().any(|word| place_like(word)) {
+        words.extend(inside.into_iter().filter(|text| is_ip(text)));
+    }
+    keyed(words)
+}
+
+fn parts(text: &str) -> Vec<String> {
+    let signs = [&COMMAS[..], &BLANKS].concat();
+    let parts = split_quoted(text, &signs).into_iter().map(str::trim);
+    let parts = parts.map(|part| match part.contains(['=', '＝']) {
+        true => part,
+        false => unquoted(part).trim_matches('`'),
+    });
+    let parts = parts.filter(|part| !part.is_empty()).map(str::to_owned);
+    let mut parts = range::joined(parts.collect());
+    parts.retain(|part| !is_nothing(part));
+    parts
+}
+
+/// What is outside of round brackets, in which people explain hosts, and what is in each.
+fn brackets(text: &str) -> (String, Vec<String>) {
+    let mut depth = 0_u32;
+    let (mut outside, mut inside) = (String::new(), Vec::<String>::new());
+    for c in text.chars() {
+        match (c, depth) {
+            ('(' | '（', _) => {
+                if depth == 0 {
+                    inside.push(String::new());
+                }
+                depth += 1;
+            }
+            (')' | '）', _) => depth = depth.saturating_sub(1),
+            (c, 0) => outside.push(c),
+            (c, _) => {
+                if let Some(text) = inside.last_mut() {
+                    text.push(c);
+                }
+            }
+        }
+    }
+    // One that is never closed is no bracket.
+    if depth == 0 { (outside, inside) } else { (text.to_owned(), Vec::new()) }
+}
+
+/// `IP: 10.0.0.5 rack: a1`: a key says what stands behind it. At the start of a line it is the name of
+/// the one host there, or what many have in common.
+fn keyed(words: Vec<String>) -> Vec<String> {
+    let words: Vec<String> = words.into_iter().flat_map(opened).collect();
+    let n_places = words.iter().filter(|word| place_like(word)).count();
+    let mut kept = Vec::new();
+    let mut is_start = true;
+    let mut words = words.into_iter().peekable();
+    while let Some(word) = words.next() {
+        let is_first = std::mem::take(&mut is_start);
+        let Some(key) = key(&word) else {
+            kept.push(word);
+            continue;
+        };
+        let is_value = |next: &String| !place_like(next) && self::key(next).is_none();
+        let says = column(key);
+        if says == Column::Secret {
+            drop(words.next_if(is_value));
+        } else if is_where(key) || (is_first && n_places != 1) {
+            // The value says it itself.
+        } else if let Some(value) = words.next_if(|it| is_label_name(key) && is_value(it)) {
+            kept.push(format!("{key}={value}"));
+        } else {
+            kept.push(key.to_owned());
+        }
+    }
+    kept
+}
+
+/// `IP：10.0.0.5` is two words, and `server:9100` is one.
+fn opened(word: String) -> Vec<String> {
+    let parts = word.split_once([':', '：']).filter(|(key, value)| {
+        (is_where(key) && place_like(value))
+            || (column(key) == Column::Port && port_of(value).is_some())
+    });
+    match parts {
+        Some((key, value)) => vec![format!("{key}:"), value.to_owned()],
+        None => vec![word],
+    }
+}
+
+/// The word before a colon that ends it.
+fn key(word: &str) -> Option<&str> {
+    let key = word.strip_suffix([':', '：'])?;
+    Some(key).filter(|key| !key.is_empty() && !key.contains([':', '/', '[', '=']))
+}
+
+/// Whether a key speaks of a host or its port: `Server`, `Hosts`, `Addresses`.
+fn is_where(key: &str) -> bool {
+    let singular = [key, key.trim_end_matches('s'), key.trim_end_matches("es")];
+    singular.into_iter().any(|key| {
+        let says = column(key);
+        matches!(says, Column::Address | Column::Ip | Column::Host | Column::Name | Column::Port)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_stands_around_hosts_falls() {
+        for (line, expected) in [
+            ("1. 10.0.0.5 # old", "10.0.0.5"),
+            ("2) `10.0.0.5:9100`", "10.0.0.5:9100"),
+            ("> - [x] \"web01\"", "web01"),
+            ("3、10.0.0.5", "10.0.0.5"),
+            ("10.0.0.5\u{202f}9100", "10.0.0.5|9100"),
+            ("10.0.0.5 – 10.0.0.9", "10.0.0.5-10.0.0.9"),
+            ("10.0.0.5 bis 10.0.0.9:9104", "10.0.0.5-10.0.0.9:9104"),
+            ("10.0.0.5 - web01", "10.0.0.5|web01"),
+            ("web01 (10.0.0.5)", "web01|10.0.0.5"),
+            ("10.0.0.5 (10.1.0.5, old)", "10.0.0.5"),
+            ("web01: 10.0.0.5", "web01|10.0.0.5"),
+            ("Hosts: web01, web02", "web01|web02"),
+            ("IP：10.0.0.5，端口：9100 rack: a1", "10.0.0.5|9100|rack=a1"),
+            ("IP: 10.0.0.5 Port: 9100 rack: a1", "10.0.0.5|9100|rack=a1"),
+            ("10.0.0.5 password: hush", "10.0.0.5"),
+            ("2001:db8:: 9100", "2001:db8::|9100"),
+        ] {
+            assert_eq!(words(bare(line)).join("|"), expected, "{line}");
+        }
+        assert!(is_list("web01, web02") && !is_list("Hi all, add web01") && !is_list("a b"));
+    }
+}

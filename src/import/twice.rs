@@ -1,0 +1,30 @@
+//! Addresses that a job has twice.
+
+use super::report::FileRead;
+use std::collections::BTreeMap;
+use watchkeep_model::{Kind, Name, cluster::DeclaredState};
+
+/// Notes each address of the file that its job has in another target, too: it is scraped twice, and
+/// its series are two.
+pub(super) fn say(state: &DeclaredState, file: &mut FileRead) {
+    let mut then = state.clone();
+    file.puts.iter().for_each(|put| then.suppose(&put.declared));
+    let mut known: BTreeMap<(String, String), &Name> = BTreeMap::new();
+    let mut notes = Vec::new();
+    let own = |name: &Name| {
+        file.puts.iter().find(|put| put.declared.kind == Kind::Target && put.declared.name == *name)
+    };
+    for target in then.of(Kind::Target) {
+        let job = target.spec["job"].as_str().unwrap_or_default();
+        for address in target.spec["targets"].as_array().into_iter().flatten() {
+            let address = address.as_str().unwrap_or_default();
+            let key = (job.to_owned(), address.to_owned());
+            let Some(other) = known.insert(key, &target.name) else { continue };
+            let Some(put) = own(&target.name).or_else(|| own(other)) else { continue };
+            let line = put.places.at("").map_or(0, |place| place.0);
+            let names = format!("target/{other} and target/{}", target.name);
+            notes.push((line, format!("{address} is in {names}: it will be scraped twice")));
+        }
+    }
+    notes.into_iter().for_each(|(line, message)| file.note(line, message));
+}

@@ -1,0 +1,160 @@
+//! Files of YAML and JSON: each document goes to whoever knows its form.
+
+use super::{
+    FileKind, Wishes, alertmanager, dashboards, document,
+    form::{Form, form_of, get},
+    prometheus,
+    report::{FileRead, Finding},
+    rule_files, targets, twice, within,
+};
+use watchkeep_admission::{
+    code::Code,
+    document::raw::{Raw, RawValue},
+};
+use watchkeep_model::cluster::DeclaredState;
+
+/// Reads the documents of a text into `file`.
+pub(super) fn read(
+    text: &str,
+    documents: Vec<Raw>,
+    wishes: &Wishes,
+    state: &DeclaredState,
+    file: &mut FileRead,
+) {
+    let documents: Vec<Raw> =
+        documents.into_iter().filter(|it| it.value != RawValue::Null).collect();
+    let forms: Vec<Form> = documents.iter().map(form_of).collect();
+    if forms.contains(&Form::Resources) {
+        file.kind = FileKind::Resources;
+        let parsed = document::parse_yaml(text);
+        file.puts = parsed.puts;
+        file.problems.extend(parsed.errors.into_iter().map(Finding::from));
+        twice::say(state, file);
+        return;
+    }
+    for (document, form) in documents.into_iter().zip(forms) {
+        one(text, document, form, wishes, state, file);
+    }
+}
+
+fn one(
+    text: &str,
+    document: Raw,
+    form: Form,
+    wishes: &Wishes,
+    state: &DeclaredState,
+    file: &mut FileRead,
+) {
+    let line = document.place.0;
+    match form {
+        Form::Rules => {
+            file.kind = FileKind::Rules;
+            rule_files::read(vec![rule_files::whole(document, &file.file)], wishes, state, file);
+        }
+        Form::RuleResource => {
+            file.kind = FileKind::Rules;
+            match take(document, "spec") {
+                Some(spec) => rule_files::read(vec![spec], wishes, state, file),
+                None => file.problem(line, Code::Malformed, "this PrometheusRule has no `spec`"),
+            }
+        }
+        Form::ConfigMap => within::config_map(document, wishes, state, file),
+        Form::List => {
+            let Some(Raw { value: RawValue::List(items), .. }) = take(document, "items") else {
+                return;
+            };
+            for item in items {
+                let form = form_of(&item);
+                one(text, item, form, wishes, state, file);
+            }
+        }
+        Form::Foreign => file.problem(line, Code::NotSupported, foreign(&document)),
+        Form::Prometheus => {
+            file.kind = FileKind::Prometheus;
+            prometheus::read(document, wishes, state, file);
+        }
+        Form::Alertmanager => {
+            file.kind = FileKind::Alertmanager;
+            routing(text, state, file);
+        }
+        Form::Dashboard => {
+            file.kind = FileKind::Dashboard;
+            dashboards::read(dashboards::of_document(document), line, wishes, state, file);
+        }
+        Form::Unknown if !within::parts(&document).is_empty() => {
+            for (name, part) in within::parts(&document) {
+                match (&part.value, form_of(part)) {
+                    (RawValue::Text(_), _) => within::inner(name, part, wishes, state, file),
+                    (_, form) => one(text, part.clone(), form, wishes, state, file),
+                }
+            }
+        }
+        Form::Targets | Form::Resources | Form::Unknown => {
+            list_of_targets(&document, wishes, state, file);
+        }
+    }
+}
+
+fn list_of_targets(document: &Raw, wishes: &Wishes, state: &DeclaredState, file: &mut FileRead) {
+    match targets::of_value(document) {
+        Some(list) => {
+            file.kind = FileKind::Targets;
+            targets::of_list(list, wishes, state, file);
+        }
+        None => {
+            let message = "this format is not recognised: it has neither targets nor rules, and \
+                           is not a dashboard or a configuration of Prometheus or Alertmanager";
+            file.problem(document.place.0, Code::Malformed, message);
+        }
+    }
+}
+
+/// Why an object of Kubernetes is not taken.
+fn foreign(document: &Raw) -> String {
+    let kind = get(document, "kind").unwrap_or_default();
+    match kind.as_str() {
+        "ServiceMonitor" | "PodMonitor" | "Probe" | "ScrapeConfig" | "AlertmanagerConfig" => {
+            format!("a {kind} is not supported yet: it needs discovery in Kubernetes")
+        }
+        _ => format!("a {kind} of Kubernetes holds neither rules nor targets"),
+    }
+}
+
+/// Takes over an `alertmanager.yml`, and says how it compares.
+fn routing(text: &str, state: &DeclaredState, file: &mut FileRead) {
+    let imported = alertmanager(text, state);
+    file.problems.extend(imported.errors.into_iter().map(Finding::from));
+    file.problems.extend(imported.left_out.into_iter().map(|it| Finding {
+        line: it.line,
+        code: Code::NotSupported,
+        message: format!("{}: not supported yet: {}", it.path, it.message),
+        is_reading: false,
+    }));
+    for it in imported.to_do {
+        file.note(it.line.unwrap_or(0), format!("{}: {}", it.path, it.message));
+    }
+    file.puts.extend(imported.puts);
+    file.values.extend(imported.values);
+    if let Some(compared) = imported.compared {
+        let (tried, other) = (compared.tried, compared.different.len());
+        file.note(
+            0,
+            format!(
+                "compared with alerts made up for each route of this file: {} of {tried} go to the \
+                 same receivers",
+                tried - other
+            ),
+        );
+        let different = compared.different.into_iter().take(20);
+        different.for_each(|words| file.note(0, format!("an alert {words}")));
+    }
+}
+
+pub(super) fn take(value: Raw, key: &str) -> Option<Raw> {
+    match value.value {
+        RawValue::Map(pairs) => {
+            pairs.into_iter().find(|(name, _)| name == key).map(|(_, value)| value)
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,50 @@
+//! The words of the system as types: pure data and pure functions, no I/O, no clock, no
+//! randomness. Everything above speaks in these.
+
+pub mod api_token;
+pub mod audit;
+pub mod body;
+pub mod cluster;
+pub mod deployment;
+pub mod fingerprint;
+#[cfg(any(test, feature = "test-util"))]
+pub mod fixture;
+pub mod heartbeat;
+pub mod host;
+pub mod id;
+mod jinja;
+pub mod kind;
+pub mod label;
+pub mod language;
+pub mod level;
+pub mod matcher;
+pub mod metric;
+pub mod name;
+pub mod observed;
+pub mod process;
+pub mod promql;
+pub mod quiet_hours;
+pub mod re2;
+pub mod reference;
+pub mod renewal;
+pub mod resource;
+pub mod rotation;
+pub mod rpc;
+pub mod secret;
+pub mod shard;
+pub mod spec;
+pub mod standing;
+pub mod threshold;
+pub mod time;
+pub mod time_interval;
+pub mod wall_clock;
+pub mod wording;
+
+/// Name of the product, where a site has given it no other.
+pub const PRODUCT: &str = "Watchkeep";
+
+pub use id::{HostId, NodeId};
+pub use kind::Kind;
+pub use name::Name;
+pub use resource::{Resource, Revision};
+pub use time::UnixMs;

@@ -1,0 +1,107 @@
+//! An installation of Watchkeep: the files that belong to it, on this machine or in a package for others.
+//!
+//! ```text
+//!                                ┌─► place: onto this machine, or below the root of another one
+//! command line ─► man ─┐         │
+//! conf/ ───────────────┴─► parts ┤
+//! this program ────────┘         └─► tarball, deb, rpm: a file for other machines
+//! ```
+//!
+//! The same files give the same bytes: no times, no owner, sorted. All functions block.
+
+pub mod complete;
+mod deb;
+mod man;
+pub mod parts;
+mod place;
+mod rpm;
+mod tarball;
+
+pub use parts::{Content, Layout, Part, parts, with_list};
+pub use place::{Outcome, put};
+
+use anyhow::Context as _;
+use std::{
+    fs::{self, File, OpenOptions},
+    io::{self, Seek as _},
+    path::Path,
+};
+use watchkeep_bundle::Arch;
+
+const NAME: &str = "watchkeep";
+const SUMMARY: &str = env!("CARGO_PKG_DESCRIPTION");
+const DESCRIPTION: &str = "Forms a cluster of machines that runs Prometheus and Alertmanager, with a portal, \
+                           alerts that reach people, and no other parts to look after.";
+const LICENCE: &str = env!("CARGO_PKG_LICENSE");
+
+impl Layout {
+    /// That of a package whose file has this name.
+    #[must_use]
+    pub fn of(package: &Path) -> Option<Self> {
+        let name = package.file_name()?.to_str()?;
+        match name.rsplit_once('.')? {
+            (_, "deb") => Some(Self::Deb),
+            (_, "rpm") => Some(Self::Rpm),
+            (stem, "gz") if stem.ends_with(".tar") => Some(Self::Folder),
+            _ => None,
+        }
+    }
+}
+
+/// Writes the parts as a package; `to` is replaced once it is complete.
+///
+/// # Errors
+/// A part cannot be read, or the package not written.
+pub fn write(to: &Path, layout: Layout, parts: &[Part]) -> anyhow::Result<()> {
+    let new = to.with_extension("partial");
+    let written = (|| -> io::Result<()> {
+        let mut out = File::create(&new)?;
+        match layout {
+            Layout::Deb => deb::write(&mut out, parts)?,
+            Layout::Rpm => rpm::write(&mut out, scratch(&new)?, parts)?,
+            Layout::Folder | Layout::Machine => {
+                let folder = format!("{NAME}-{}-{}/", version(), Arch::current());
+                tarball::write(&mut out, &folder, parts)?;
+            }
+        }
+        out.sync_all()?;
+        fs::rename(&new, to)
+    })();
+    if written.is_err() {
+        let _ = fs::remove_file(&new);
+    }
+    written.with_context(|| format!("cannot write {}", to.display()))
+}
+
+/// As package managers sort it: what comes before a release is older than that.
+fn version() -> String {
+    env!("CARGO_PKG_VERSION").replace('-', "~")
+}
+
+/// A file without a name, on the same disk as `near`.
+fn scratch(near: &Path) -> io::Result<File> {
+    let path = near.with_extension("scratch");
+    let file = OpenOptions::new().read(true).write(true).create(true).truncate(true).open(&path)?;
+    fs::remove_file(path)?;
+    Ok(file)
+}
+
+/// Appends all of `from` to `to`.
+fn append(mut from: File, to: &mut File) -> io::Result<()> {
+    from.rewind()?;
+    io::copy(&mut from, to).map(|_| ())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_name_says_what_a_package_is() {
+        let of = |name: &str| Layout::of(Path::new(name));
+        assert_eq!(of("/a.b/watchkeep.deb"), Some(Layout::Deb));
+        assert_eq!(of("watchkeep-1.0.rpm"), Some(Layout::Rpm));
+        assert_eq!(of("watchkeep.tar.gz"), Some(Layout::Folder));
+        assert_eq!((of("watchkeep.gz"), of("watchkeep"), of("..")), (None, None, None));
+    }
+}

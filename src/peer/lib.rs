@@ -1,0 +1,52 @@
+//! What nodes say to each other and how they know each other: the cluster port (8421), the scrape
+//! port (8422), the loopback port (8423), certificates and formation. See DESIGN.md beside this
+//! file.
+//!
+//! Invariant: whoever is served on 8421 has proven by certificate to be a node of this cluster,
+//! is a member now, and meant exactly this node of this cluster. This module carries; it decides
+//! nothing. Called by `app`, and by `store`, `notify` and `web` through [`watchkeep_model::rpc`].
+
+pub mod blob;
+mod book;
+pub mod ca;
+pub mod cert;
+pub mod check;
+pub mod client;
+pub mod cluster;
+mod connection;
+pub mod data_key;
+pub mod formation;
+pub mod forward;
+pub mod host;
+pub mod identity;
+pub mod join;
+mod lane;
+pub mod local_http;
+pub mod local_port;
+pub mod pin;
+pub mod place;
+pub mod port_clash;
+#[cfg(test)]
+mod port_tests;
+pub mod renewal;
+pub mod resolve;
+mod rpc;
+pub mod scrape_port;
+pub mod server;
+#[cfg(any(test, feature = "test-util"))]
+pub mod testing;
+#[cfg(test)]
+mod tests;
+pub mod tls;
+pub mod token;
+
+pub use book::Unreached;
+
+/// Names the cluster a call is meant for.
+pub const CLUSTER_HEADER: &str = "x-wk-cluster";
+/// Names the calling node; must agree with its certificate.
+pub const FROM_HEADER: &str = "x-wk-from";
+/// Names the called node.
+pub const TO_HEADER: &str = "x-wk-to";
+/// Says where the calling node is reached, `address:port`; older binaries do not send it.
+pub const AT_HEADER: &str = "x-wk-at";

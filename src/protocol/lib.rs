@@ -1,0 +1,6 @@
+//! What the API's server and its clients share: problem documents, the help pages of their codes, and the path of
+//! a node's socket.
+
+pub mod codes;
+pub mod problem;
+pub mod socket;

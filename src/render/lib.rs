@@ -1,0 +1,222 @@
+//! Declared state → the files and process specs of one node. Pure: no I/O, no clock, no
+//! randomness, no name lookups; the same state gives the same bytes whatever the order in which
+//! it was written.
+//!
+//! ```text
+//! DeclaredState ─┐
+//! NodeId ────────┼─► render ─► Rendered { components: files, live files, process, checks, reload }
+//! NodeFacts ─────┘
+//! ```
+//!
+//! Called by `admission` (what would this change do?) and `reconcile` (make it so).
+
+#[cfg(any(test, feature = "test-util"))]
+pub mod checkers;
+pub mod facts;
+#[cfg(any(test, feature = "test-util"))]
+pub mod fixture;
+pub mod garage;
+pub mod grafana;
+pub mod known;
+pub mod placement;
+pub mod rendered;
+pub mod routing;
+pub mod rule_tests;
+pub mod thanos;
+
+mod alertmanager;
+mod blackbox_exporter;
+mod claims;
+mod expression_check;
+mod heartbeat;
+mod node_exporter;
+mod process;
+mod prometheus;
+mod region_rules;
+mod rules;
+mod secrets;
+mod share;
+mod targets;
+mod web_config;
+pub mod yaml;
+
+#[cfg(test)]
+pub(crate) mod tests;
+
+pub use alertmanager::ALERTMANAGER;
+pub use claims::job_of_pool;
+pub use expression_check::expressions;
+pub use facts::{Build, CertificatePaths, Login, NodeFacts};
+pub use known::Known;
+pub use placement::{Placement, Replica};
+pub use prometheus::{PROMETHEUS, entry};
+pub use region_rules::TOTALS as REGION_TOTALS;
+pub use rendered::{
+    Alone, Around, Check, CheckArgument, Component, File, Missing, ProgramState, Reload, Rendered,
+};
+pub use rule_tests::{Trial, rule_test};
+pub use share::is_moving;
+
+use process::Frame;
+use watchkeep_model::{
+    Kind, NodeId,
+    cluster::{DeclaredState, Member},
+    resource::Key,
+    spec::Settings,
+};
+
+/// Label of a project-less series of our own components and the name of their scrape job. No
+/// scrape job may be declared under it.
+pub const OWN_JOB: &str = "watchkeep";
+
+/// The scrape job of hosts with an agent. No declared one can have this name.
+const HOSTS_JOB: &str = "watchkeep:hosts";
+
+/// That of what is a project's there. Apart, so that what is nobody's cannot say that it is
+/// somebody's.
+const EXPORTERS_JOB: &str = "watchkeep:exporters";
+
+/// That of exporters which run on the nodes. Each Prometheus asks those of its own node: they are gone when it
+/// is, and its partner has its own.
+const CENTRAL_JOB: &str = "watchkeep:central";
+
+/// Kinds that rendering never reads: a change of theirs alone leaves every file as it is.
+pub const NOT_READ: &[Kind] = &[
+    Kind::Department,
+    Kind::Contact,
+    Kind::Source,
+    Kind::RuleTest,
+    Kind::Dashboard,
+    Kind::Secret,
+    Kind::Channel,
+    Kind::Rotation,
+    Kind::Silence,
+    Kind::Role,
+    Kind::User,
+    Kind::Token,
+];
+
+/// Whether rendering `new` gives the same as rendering `old`, as far as can be told at once: what
+/// it reads is shared by both. `false` says nothing.
+#[must_use]
+pub fn surely_same(old: &DeclaredState, new: &DeclaredState) -> bool {
+    let read = Kind::ALL.iter().filter(|kind| !NOT_READ.contains(kind));
+    let read: Vec<Kind> = read.copied().collect();
+    old.meta == new.meta && old.members == new.members && shares(old, new, &read)
+}
+
+/// Whether both have the very same objects of these kinds.
+fn shares(old: &DeclaredState, new: &DeclaredState, kinds: &[Kind]) -> bool {
+    kinds.iter().all(|kind| match (old.resources.get(kind), new.resources.get(kind)) {
+        (Some(old), Some(new)) => old.ptr_eq(new),
+        (old, new) => old.is_none() && new.is_none(),
+    })
+}
+
+/// Why a state cannot be rendered.
+#[derive(Debug, thiserror::Error)]
+pub enum RenderError {
+    /// The node is not a member of the cluster.
+    #[error("node {node} is not a member of the cluster")]
+    UnknownNode {
+        /// Which.
+        node: NodeId,
+    },
+    /// A stored object does not have the shape of its kind: written by a newer version.
+    #[error("{key} cannot be read; was it written by a newer version?")]
+    Spec {
+        /// Which object.
+        key: Key,
+        /// What does not fit.
+        source: serde_json::Error,
+    },
+    /// A file cannot be written as YAML or JSON.
+    #[error("cannot write {file}: {reason}")]
+    Encode {
+        /// Relative path of the file.
+        file: String,
+        /// Why.
+        reason: String,
+    },
+}
+
+/// What `node` runs for this state on a machine with these facts. Components whose build is not
+/// installed are named in [`Rendered::missing`]; the others are rendered all the same.
+///
+/// # Errors
+/// [`RenderError`]; nothing is rendered then, and what runs should be left as it is.
+pub fn render(
+    state: &DeclaredState,
+    node: NodeId,
+    facts: &NodeFacts,
+) -> Result<Rendered, RenderError> {
+    let member = state.members.get(&node).ok_or(RenderError::UnknownNode { node })?;
+    let context = Context {
+        state,
+        member,
+        facts,
+        settings: settings(state)?,
+        placement: Placement::of(state),
+    };
+    let mut rendered = Rendered::default();
+    for known in known::ALL {
+        match context.is_off(known) {
+            false => (known.add)(&context, &mut rendered)?,
+            true => rendered.missing.extend(known.left_alone(state)),
+        }
+    }
+    Ok(rendered)
+}
+
+/// The settings object, or its defaults.
+///
+/// # Errors
+/// [`RenderError::Spec`].
+pub fn settings(state: &DeclaredState) -> Result<Settings, RenderError> {
+    state.get(Kind::Settings, "default").map_or_else(|| Ok(Settings::default()), spec)
+}
+
+/// What every part of rendering reads.
+struct Context<'a> {
+    state: &'a DeclaredState,
+    member: &'a Member,
+    facts: &'a NodeFacts,
+    settings: Settings,
+    placement: Placement,
+}
+
+impl Context<'_> {
+    /// Whether the site has its own.
+    fn is_off(&self, known: &Known) -> bool {
+        self.facts.off.contains(known.build)
+    }
+
+    /// Server name in the certificates of role `component`, shared by all nodes: peers are
+    /// dialled by address.
+    fn component_server_name(&self) -> String {
+        format!("component.{}.wk", self.state.meta.cluster_id)
+    }
+}
+
+impl Rendered {
+    fn add<'a>(
+        &mut self,
+        frame: Result<Frame<'a>, Missing>,
+        component: impl FnOnce(&Frame<'a>) -> Result<Component, RenderError>,
+    ) -> Result<(), RenderError> {
+        match frame {
+            Ok(frame) => {
+                let component = component(&frame)?;
+                self.components.insert(component.name.clone(), component);
+            }
+            Err(missing) => self.missing.push(missing),
+        }
+        Ok(())
+    }
+}
+
+fn spec<T: serde::de::DeserializeOwned>(
+    resource: &watchkeep_model::Resource,
+) -> Result<T, RenderError> {
+    resource.spec_as().map_err(|source| RenderError::Spec { key: resource.key(), source })
+}

@@ -1,0 +1,39 @@
+//! A new binary for all nodes, one after the other, and the way back.
+//!
+//! ```text
+//! file ─► intake (any node): checked, kept ─► row `plan` ──────────────┐
+//!                                                                      ▼
+//!   conductor (on the leader): decide (pure) ─► whose turn it is ─► row `plan`
+//!                                                                      │
+//!   taker (each node): has it? does it run here? ─► row `node/ID`      │
+//!                      its turn ◄──────────────────────────────────────┘
+//!                        └─► exec in place, watched ─► proven: file replaced ─► row `node/ID`
+//!                                                  └─► else the old one runs again, and the plan stops
+//! ```
+//!
+//! Invariants: one node at a time, and only while the others can do without it; whatever dies at
+//! whatever step, rows and the files of [`trial`] say how to go on; the installed file is replaced
+//! last, so that any start before finds the old binary. `DESIGN.md` has the reasons.
+//!
+//! Hosts follow once all nodes are done, a few first: `for_hosts` and `host_waves` on nodes, `host` in agents.
+//!
+//! Used by `app`, which ends the node for an exchange, and by `web`, which takes files and shows how far
+//! it is.
+
+pub mod conductor;
+pub mod decide;
+mod exchange;
+pub mod files;
+pub mod for_hosts;
+pub mod host;
+mod host_waves;
+pub mod intake;
+pub mod probe;
+pub mod rows;
+pub mod taker;
+#[cfg(any(test, feature = "test-util"))]
+pub mod testing;
+pub mod trial;
+
+pub use intake::Intake;
+pub use rows::{Build, Plan, Report, State};

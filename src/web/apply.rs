@@ -1,0 +1,125 @@
+//! `POST /api/v1/apply`: a batch of declared objects, all or nothing.
+
+mod answer;
+mod batch;
+
+pub use answer::{Applied, applied};
+pub use batch::{Item, YAML, read, read_json, text};
+
+use super::{
+    change::{self, Author},
+    silenced,
+};
+use crate::{
+    context::INDEX,
+    deps::{Deps, off_runtime},
+    error::Problem,
+    extract::{Opened, Query, Raw, flag, media_type},
+    router::GuardedRouter,
+    routes,
+};
+use axum::{
+    body::Bytes,
+    extract::{FromRequest as _, State},
+    response::{IntoResponse as _, Response},
+};
+use serde::Deserialize;
+use watchkeep_access::{Identity, Policy};
+use watchkeep_admission::{FieldError, Request};
+
+/// A batch is at most this large.
+pub const BATCH_LIMIT_BYTES: usize = 16 * 1024 * 1024;
+
+pub fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add_large(Policy::WriteSome, BATCH_LIMIT_BYTES, routes!(apply))
+}
+
+#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct ApplyQuery {
+    /// `true`: says what would happen, writes nothing.
+    dry_run: Option<String>,
+    /// `true`: keeps the good objects and reports the rest.
+    partial: Option<String>,
+    /// Label selector: objects that fulfil it and are not in the batch are deleted.
+    prune: Option<String>,
+}
+
+/// Apply a batch: all or nothing, or with `partial` all that is good. JSON (an object or a list;
+/// `"delete": true` removes, `"if_match": "REVISION"` is refused when the object is not at that
+/// revision any more) or YAML (any number of documents).
+#[utoipa::path(post, path = "/api/v1/apply", tag = "config", params(ApplyQuery),
+    request_body(content((serde_json::Value = "application/json"), (String = "application/yaml"))),
+    responses((status = 200, description = "Done, or what would be done", body = Applied)))]
+async fn apply(
+    State(front): State<crate::Front>,
+    Opened(deps): Opened,
+    identity: Identity,
+    Query(query): Query<ApplyQuery>,
+    request: axum::extract::Request,
+) -> Result<Response, Problem> {
+    let dry_run = flag("dry_run", query.dry_run.as_deref())?;
+    let partial = flag("partial", query.partial.as_deref())?;
+    let Received { author, mime, body } = receive(&front, identity, request).await?;
+    let (mut batch, parse_errors) = off_runtime(move || batch::parse(&mime, &body)).await??;
+    batch.partial = partial;
+    if let Some(selector) = query.prune.as_deref() {
+        let pruned = batch::prune(&deps.state(), selector, &batch)?;
+        batch.deletes.extend(pruned);
+    }
+    let named = author.request("applied");
+    let batch = Request { puts: batch.puts, deletes: batch.deletes, partial, ..named };
+    carry_out(&deps, &author, batch, parse_errors, dry_run).await
+}
+
+/// A request that changes something, with its body.
+pub struct Received {
+    /// Who sends it.
+    pub author: Author,
+    /// Type of the body.
+    pub mime: String,
+    /// All of it.
+    pub body: Bytes,
+}
+
+/// Reads who sends what; whoever may not say why is refused before the body is read.
+pub async fn receive(
+    front: &crate::Front,
+    identity: Identity,
+    request: axum::extract::Request,
+) -> Result<Received, Problem> {
+    let (parts, body) = request.into_parts();
+    let author = Author::of(identity, &parts)?;
+    let mime = media_type(&parts.headers);
+    let again = axum::extract::Request::from_parts(parts, body);
+    let Raw(body) = Raw::from_request(again, front).await?;
+    Ok(Received { author, mime, body })
+}
+
+/// Writes a batch, or says what it would do. `errors` are those of what could not even be read.
+pub async fn carry_out(
+    deps: &Deps,
+    author: &Author,
+    batch: Request,
+    errors: Vec<FieldError>,
+    dry_run: bool,
+) -> Result<Response, Problem> {
+    if !errors.is_empty() && !dry_run && (!batch.partial || batch.puts.is_empty()) {
+        return Err(change::refused(&errors));
+    }
+    let mut outcome = if dry_run {
+        change::foresee(deps, author, batch).await?
+    } else {
+        let outcome = change::submit(deps, author, batch).await?;
+        Box::pin(silenced::tell(deps, author, &outcome)).await;
+        outcome
+    };
+    outcome.plan.errors.splice(0..0, errors);
+    let index = outcome.written.as_ref().map(|written| written.index.to_string());
+    let answer = axum::Json(applied(deps, dry_run, index.clone(), outcome).await?);
+    Ok(match index {
+        Some(index) => ([(INDEX, index)], answer).into_response(),
+        None => answer.into_response(),
+    })
+}

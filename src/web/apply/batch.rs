@@ -1,0 +1,118 @@
+//! The objects in the body of a request: as JSON or YAML, to be put or deleted.
+
+use crate::{
+    error::Problem,
+    extract::{json, unsupported},
+    list::Selector,
+};
+use serde_json::Value;
+use std::collections::BTreeSet;
+use watchkeep_admission::{
+    Code, Delete, Expect, FieldError, Put, Request,
+    document::{self, Parsed},
+};
+use watchkeep_base::text_file;
+use watchkeep_model::{Kind, Resource, Revision, cluster::DeclaredState, resource::Key};
+
+pub const YAML: [&str; 3] = ["application/yaml", "application/x-yaml", "text/yaml"];
+
+/// The text of a body, whatever program saved the file that it is.
+pub fn text(body: &[u8]) -> Result<String, Problem> {
+    text_file::decode(body.to_vec())
+        .map_err(|error| Problem::malformed(format!("the body cannot be read: {error}")))
+}
+
+/// Reads the body into puts and deletes; what cannot be read comes as errors.
+pub(super) fn parse(mime: &str, body: &[u8]) -> Result<(Request, Vec<FieldError>), Problem> {
+    if YAML.contains(&mime) {
+        let Parsed { puts, errors } = document::parse_yaml(&text(body)?);
+        return Ok((Request { puts, ..Request::default() }, errors));
+    }
+    if mime != "application/json" {
+        return Err(unsupported(mime, "application/json or application/yaml"));
+    }
+    Ok(read_json(json(text(body)?.as_bytes())?))
+}
+
+/// Reads one object or a list of them; `"delete": true` removes.
+pub fn read_json(value: Value) -> (Request, Vec<FieldError>) {
+    let items = match value {
+        Value::Array(items) => items,
+        one => vec![one],
+    };
+    let (mut batch, mut errors) = (Request::default(), Vec::new());
+    for item in items {
+        match read(item) {
+            Ok(Item::Put(put)) => batch.puts.push(*put),
+            Ok(Item::Delete(delete)) => batch.deletes.push(delete),
+            Err(found) => errors.extend(found),
+        }
+    }
+    (batch, errors)
+}
+
+/// One object of a JSON batch.
+pub enum Item {
+    /// Is to be created or replaced.
+    Put(Box<Put>),
+    /// Is to be removed.
+    Delete(Delete),
+}
+
+pub fn read(mut value: Value) -> Result<Item, Vec<FieldError>> {
+    let mut take = |field: &str| value.as_object_mut().and_then(|object| object.remove(field));
+    let delete = take("delete") == Some(Value::Bool(true));
+    let expect = expected(take("if_match"))?;
+    if delete && let Some(object) = value.as_object_mut() {
+        object.entry("spec").or_insert_with(|| Value::Object(serde_json::Map::new()));
+    }
+    let declared = document::parse_value(value)?;
+    if !delete {
+        return Ok(Item::Put(Box::new(Put { expect, ..Put::new(declared) })));
+    }
+    let key = Key { kind: declared.kind, name: declared.name };
+    Ok(Item::Delete(Delete { key, expect }))
+}
+
+fn expected(given: Option<Value>) -> Result<Expect, Vec<FieldError>> {
+    let Some(given) = given else { return Ok(Expect::Any) };
+    let revision = given.as_str().and_then(|text| text.parse().ok());
+    revision.map(|revision| Expect::Revision(Revision(revision))).ok_or_else(|| {
+        let words = "`if_match` must be the revision of the object, as a text of digits";
+        vec![FieldError {
+            path: "if_match".to_owned(),
+            code: Code::BadValue,
+            message: words.to_owned(),
+            line: None,
+            column: None,
+        }]
+    })
+}
+
+/// Objects that fulfil the selector and are not in the batch. An empty selector would delete
+/// everything else there is: refused.
+pub(super) fn prune(
+    state: &DeclaredState,
+    selector: &str,
+    batch: &Request,
+) -> Result<Vec<Delete>, Problem> {
+    if selector.trim().is_empty() {
+        return Err(Problem::bad_query("`prune` needs a label selector: `team=web`"));
+    }
+    let selector = Selector::parse(Some(selector))?;
+    let kept: BTreeSet<Key> = batch
+        .puts
+        .iter()
+        .map(Put::key)
+        .chain(batch.deletes.iter().map(|delete| delete.key.clone()))
+        .collect();
+    let of_config = Kind::ALL.iter().filter(|kind| !is_account(**kind));
+    let objects = of_config.flat_map(|kind| state.of(*kind));
+    let gone = objects.filter(|object| selector.holds(&object.labels)).map(Resource::key);
+    let gone = gone.filter(|key| !kept.contains(key));
+    Ok(gone.map(|key| Delete { key, expect: Expect::Any }).collect())
+}
+
+const fn is_account(kind: Kind) -> bool {
+    matches!(kind, Kind::User | Kind::Token)
+}

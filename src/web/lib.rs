@@ -1,0 +1,190 @@
+//! What all routes of the public server share.
+//!
+//! ```text
+//! listener ─► context (request id, index, problems, log) ─► router ─► guard (who, may they,
+//!                                                     same origin) ─► handler ─► Deps
+//! ```
+//!
+//! Invariants: no route without a declared [`Policy`](watchkeep_access::Policy); no error leaves without a
+//! code and a request id; nothing is served from a path somebody else chose (assets are embedded, the
+//! proxy has an allow-list). It answers from the first moment of a node on: before the cluster
+//! is formed everything that needs the store says 503 and what is waited for.
+//!
+//! The routes are in the `api-*` crates. `app` builds a [`Front`], serves the router of `watchkeep-api` with
+//! [`listener`], and calls [`Front::open`] once the store is there.
+
+pub mod alert_action;
+pub mod apply;
+pub mod auth;
+pub mod brand;
+pub mod cache;
+pub mod change;
+pub mod consul_compat;
+pub mod context;
+pub mod deps;
+pub mod error;
+pub mod extract;
+mod fresh;
+mod guard;
+pub mod history;
+pub mod language;
+pub mod list;
+pub mod listener;
+pub mod notified;
+pub mod origin;
+pub mod own_url;
+pub mod preferences;
+pub mod proxies;
+pub mod route;
+pub mod router;
+pub mod shared;
+pub mod silenced;
+pub mod socket;
+#[cfg(any(test, feature = "test-util"))]
+pub mod testing;
+
+use deps::Deps;
+use error::Problem;
+use std::{
+    any::{Any, TypeId},
+    collections::HashMap,
+    sync::{Arc, Mutex, OnceLock, PoisonError},
+};
+use tokio::sync::watch;
+use watchkeep_access::{audit::refusals::Refusals, late::CatchUp};
+
+/// What the server knows before the cluster is formed.
+#[derive(Debug, Clone)]
+pub struct Settings {
+    /// Version of this binary.
+    pub version: String,
+    /// The public port speaks TLS.
+    pub tls: bool,
+    /// Path prefix with a slash at both ends; `/` for none.
+    pub base_path: String,
+    /// Our own user id: it and root are admins over the socket.
+    pub own_uid: u32,
+    /// Browsers are told to come over TLS alone from now on. Only with a certificate that they
+    /// trust by themselves: with one of the cluster's own CA nobody could click past the warning
+    /// any more, and a new CA would lock everybody out.
+    pub hsts: bool,
+    /// Whose word counts on who a request is from.
+    pub proxies: proxies::Proxies,
+    /// Under which name and logo people meet it.
+    pub brand: brand::Brand,
+    /// Alerts go to the site's own Alertmanager, and none of ours runs.
+    pub own_alertmanager: bool,
+}
+
+impl Settings {
+    /// Name of the session cookie: the stricter one where browsers accept it.
+    #[must_use]
+    pub fn cookie_name(&self) -> &'static str {
+        if self.is_strict() { "__Host-wk" } else { "wk_session" }
+    }
+
+    /// Name of the cookie that lives while somebody is at the OpenID provider's page.
+    #[must_use]
+    pub fn oidc_cookie_name(&self) -> &'static str {
+        if self.is_strict() { "__Host-wk-oidc" } else { "wk_oidc" }
+    }
+
+    /// Name of the cookie by which a browser is known that somebody signed in with before.
+    #[must_use]
+    pub fn device_cookie_name(&self) -> &'static str {
+        if self.is_strict() { auth::STRICT_DEVICE_COOKIE } else { auth::DEVICE_COOKIE }
+    }
+
+    fn is_strict(&self) -> bool {
+        self.tls && self.base_path == "/"
+    }
+}
+
+/// The server's shared state. Cheap to clone.
+#[derive(Clone)]
+pub struct Front {
+    inner: Arc<Inner>,
+}
+
+struct Inner {
+    settings: Settings,
+    formation: watch::Receiver<String>,
+    deps: OnceLock<Deps>,
+    closed: OnceLock<String>,
+    refusals: Arc<Refusals>,
+    late: CatchUp,
+    caches: Mutex<HashMap<TypeId, Arc<dyn Any + Send + Sync>>>,
+}
+
+impl Front {
+    /// A server that knows nothing yet but what formation waits for.
+    #[must_use]
+    pub fn new(settings: Settings, formation: watch::Receiver<String>) -> Self {
+        let inner = Inner {
+            settings,
+            formation,
+            deps: OnceLock::new(),
+            closed: OnceLock::new(),
+            refusals: Arc::default(),
+            late: CatchUp::default(),
+            caches: Mutex::default(),
+        };
+        Self { inner: Arc::new(inner) }
+    }
+
+    /// The cluster is formed and the store open. A second call changes nothing.
+    pub fn open(&self, deps: Deps) {
+        let _ = self.inner.deps.set(deps);
+    }
+
+    /// From now on nothing of the cluster is shown, only why: this node is no member any more.
+    pub fn close(&self, reason: &str) {
+        let _ = self.inner.closed.set(reason.to_owned());
+    }
+
+    /// Settings of the server.
+    #[must_use]
+    pub fn settings(&self) -> &Settings {
+        &self.inner.settings
+    }
+
+    /// Refusals that are on their way into the audit.
+    #[must_use]
+    pub fn refusals(&self) -> &Arc<Refusals> {
+        &self.inner.refusals
+    }
+
+    /// Hears what others have just made before it is refused.
+    pub(crate) fn late(&self) -> &CatchUp {
+        &self.inner.late
+    }
+
+    /// The server's one value of a handler's type, made on first use: this crate need not know the handlers.
+    #[must_use]
+    pub fn cache<T: Any + Default + Send + Sync>(&self) -> Arc<T> {
+        let mut caches = self.inner.caches.lock().unwrap_or_else(PoisonError::into_inner);
+        let cache = caches.entry(TypeId::of::<T>()).or_insert_with(|| Arc::new(T::default()));
+        cache.clone().downcast().expect("stored under the id of its type")
+    }
+
+    /// What formation is doing, for people.
+    #[must_use]
+    pub fn formation(&self) -> String {
+        self.inner.formation.borrow().clone()
+    }
+
+    /// Everything else.
+    ///
+    /// # Errors
+    /// 503 before [`Front::open`] and after [`Front::close`].
+    pub fn deps(&self) -> Result<&Deps, Problem> {
+        let unavailable = axum::http::StatusCode::SERVICE_UNAVAILABLE;
+        if let Some(reason) = self.inner.closed.get() {
+            return Err(Problem::new(unavailable, "WK-2035", reason.clone()));
+        }
+        self.inner.deps.get().ok_or_else(|| {
+            let detail = format!("the cluster is not formed yet: {}", self.formation());
+            Problem::new(unavailable, "WK-2031", detail).retry(1)
+        })
+    }
+}

@@ -1,0 +1,136 @@
+//! Other nodes and their programs, which answer what a test says.
+
+use crate::deps::{Cluster, ReachError, SeenNode};
+use axum::body::Bytes;
+use futures_util::{
+    FutureExt as _, StreamExt as _,
+    future::BoxFuture,
+    stream::{self, BoxStream},
+};
+use serde_json::Value;
+use std::{collections::BTreeMap, sync::Mutex};
+use tokio::sync::watch;
+use watchkeep_model::{
+    NodeId, UnixMs,
+    observed::{ComponentStatus, NodeStatus, ProcessState},
+};
+
+/// What a component on a node answers: status and body; `None` = unreachable.
+type Says = Option<(u16, String)>;
+
+#[derive(Default)]
+pub struct FakeCluster {
+    pub nodes: Mutex<Vec<SeenNode>>,
+    pub says: Mutex<BTreeMap<(u64, String), Says>>,
+    /// By path, before what the component says to everything.
+    answers: Mutex<BTreeMap<(u64, String, String), String>>,
+    pub asked: Mutex<Vec<(u64, String)>>,
+    /// The last question, whole.
+    pub last: Mutex<Option<http::Request<Bytes>>>,
+    changed: Mutex<Option<watch::Sender<u64>>>,
+    follows: Mutex<bool>,
+}
+
+impl FakeCluster {
+    /// What a component answers on one path.
+    pub fn answer(&self, node: u64, component: &str, path: &str, body: &Value) {
+        let key = (node, component.to_owned(), path.to_owned());
+        self.answers.lock().unwrap().insert(key, body.to_string());
+    }
+
+    /// From now on logs that are followed do not end.
+    pub fn follow(&self) {
+        *self.follows.lock().unwrap() = true;
+    }
+
+    pub fn component(&self, node: u64, name: &str, state: ProcessState, says: Says) {
+        let component = ComponentStatus {
+            node: NodeId(node),
+            name: name.into(),
+            version: "1.0".into(),
+            state,
+            pid: Some(1),
+            restarts: 0,
+            since: UnixMs(0),
+            error: None,
+        };
+        let status = NodeStatus {
+            id: NodeId(node),
+            version: "0".into(),
+            level: 1,
+            pid: 1,
+            started: UnixMs(0),
+            at: UnixMs(0),
+            applied_index: 0,
+            state_hashes: Vec::new(),
+            components: vec![component],
+            configs: Vec::new(),
+            faults: Vec::new(),
+            unreached: Vec::new(),
+        };
+        self.nodes.lock().unwrap().push(SeenNode { status, age_ms: node });
+        self.says.lock().unwrap().insert((node, name.into()), says);
+    }
+}
+
+impl Cluster for FakeCluster {
+    fn nodes(&self) -> Vec<SeenNode> {
+        self.nodes.lock().unwrap().clone()
+    }
+
+    fn changed(&self) -> watch::Receiver<u64> {
+        let (sender, receiver) = watch::channel(0);
+        *self.changed.lock().unwrap() = Some(sender);
+        receiver
+    }
+
+    fn forward(
+        &self,
+        node: NodeId,
+        component: &str,
+        request: http::Request<Bytes>,
+    ) -> BoxFuture<'_, Result<http::Response<Bytes>, ReachError>> {
+        self.asked.lock().unwrap().push((node.0, request.uri().to_string()));
+        let says = self.says.lock().unwrap().get(&(node.0, component.to_owned())).cloned();
+        let key = (node.0, component.to_owned(), request.uri().path().to_owned());
+        let answer = self.answers.lock().unwrap().get(&key).cloned();
+        let says = answer.map(|body| Some((200, body))).or(says);
+        *self.last.lock().unwrap() = Some(request);
+        async move {
+            match says.flatten() {
+                None => Err(ReachError::Unreachable(format!("node {node}: connection refused"))),
+                Some((status, body)) => Ok(http::Response::builder()
+                    .status(status)
+                    .header("content-type", "application/json")
+                    .header("set-cookie", "evil=1")
+                    .body(body.into())
+                    .unwrap()),
+            }
+        }
+        .boxed()
+    }
+
+    fn log(
+        &self,
+        _: NodeId,
+        component: &str,
+        tail: usize,
+        follow: bool,
+    ) -> BoxFuture<'_, Result<BoxStream<'static, Result<Bytes, std::io::Error>>, ReachError>> {
+        let component = component.to_owned();
+        let follows = follow && *self.follows.lock().unwrap();
+        async move {
+            if component == "thanos_compact" {
+                let line = br#"{"level":"warn","msg":"retriable error","err":"Access Denied."}"#;
+                return Ok(stream::iter([Ok(Bytes::from_static(line))]).boxed());
+            }
+            if component != "prometheus" {
+                return Err(ReachError::Missing(format!("log of {component}")));
+            }
+            let lines = (0..tail).map(|n| Ok(Bytes::from(format!("line {n}\n"))));
+            let lines = stream::iter(lines.collect::<Vec<_>>());
+            Ok(if follows { lines.chain(stream::pending()).boxed() } else { lines.boxed() })
+        }
+        .boxed()
+    }
+}

@@ -1,0 +1,239 @@
+//! A formed node with a real store, accounts and a cluster that answers what a test says.
+
+use super::{fake_cluster::FakeCluster, fake_notify::FakeNotify, *};
+use crate::deps::{Deps, Installer, Program};
+use futures_util::{FutureExt as _, future::BoxFuture};
+use std::sync::Arc;
+use watchkeep_admission::{Admission, CheckFailure, Checker};
+use watchkeep_base::redact::Secret;
+use watchkeep_egress::outgoing::Lookup;
+use watchkeep_model::{Kind, NodeId, label::Labels, spec::RoleName};
+use watchkeep_peer::data_key::DataKey;
+use watchkeep_region::Regions;
+use watchkeep_scope::{Parts, Projects};
+use watchkeep_store::{
+    Store,
+    command::{Change, Space},
+    testing,
+};
+
+pub const PASSWORD: &str = "correct horse battery";
+
+/// No component is installed: admission checks all that needs none.
+struct NoBuilds;
+
+impl Checker for NoBuilds {
+    fn ground(&self) -> Option<(NodeId, watchkeep_render::NodeFacts)> {
+        None
+    }
+
+    fn check<'a>(
+        &'a self,
+        _: &'a watchkeep_render::Component,
+    ) -> BoxFuture<'a, Result<(), CheckFailure>> {
+        async { Ok(()) }.boxed()
+    }
+}
+
+/// Gives machines a program of three bytes.
+struct FakeInstaller;
+
+impl Installer for FakeInstaller {
+    fn program(&self) -> BoxFuture<'_, std::io::Result<Program>> {
+        async {
+            let mut file = tempfile::tempfile()?;
+            std::io::Write::write_all(&mut file, b"ELF and a bundle")?;
+            std::io::Seek::rewind(&mut file)?;
+            let sha256 = watchkeep_bundle::sum::of_bytes(b"ELF");
+            Ok(Program { file: file.into(), bytes: 3, sha256, arch: "amd64" })
+        }
+        .boxed()
+    }
+
+    fn pin(&self) -> Option<String> {
+        Some("sha256//AbC=".into())
+    }
+}
+
+fn lookup() -> Lookup {
+    Arc::new(|name| Box::pin(async move { Err(format!("{name} is not looked up")) }))
+}
+
+pub struct Site {
+    pub _dir: tempfile::TempDir,
+    pub store: Store,
+    pub front: Front,
+    pub router: Router,
+    pub cluster: Arc<FakeCluster>,
+}
+
+/// One formed node with the accounts `admin`, `olga` (operator) and `vera` (viewer).
+pub async fn site_with(routes: fn(&Front) -> Router) -> Site {
+    let dir = tempfile::tempdir().unwrap();
+    let store = testing::single(dir.path()).await;
+    let cluster = Arc::new(FakeCluster::default());
+    let rows = store.clone();
+    let deps = Deps {
+        node: NodeId(1),
+        store: store.clone(),
+        admission: Admission::new(store.clone(), Arc::new(NoBuilds)),
+        cluster: cluster.clone(),
+        notify: Arc::new(FakeNotify),
+        metadata: watchkeep_observe::metadata::Metadata::default(),
+        metrics: Arc::new(|| "watchkeep_build_info 1\n".into()),
+        ca_hash: "cahash".into(),
+        data_key: DataKey::mint().unwrap().to_base64(),
+        secret_value: Arc::new(move |name| match name {
+            "oidc" => Ok(Secret::new("client secret".to_owned())),
+            _ => {
+                let row = rows.row(Space::Secret, name.as_bytes()).unwrap();
+                let (_, row) = row.ok_or_else(|| format!("there is no secret `{name}`"))?;
+                let row: Value = serde_json::from_slice(&row).unwrap_or_default();
+                let sealed = row["sealed"].as_str().unwrap_or("sealed");
+                Ok(Secret::new(sealed.chars().rev().collect()))
+            }
+        }),
+        installer: Arc::new(FakeInstaller),
+        upgrades: watchkeep_upgrade::testing::intake(dir.path()),
+        lookup: lookup(),
+        regions: Arc::new(Regions::new(store.clone(), Arc::new(|_| Err(String::new())), lookup())),
+        seen: Projects::All,
+        parts: Parts::default(),
+    };
+    let accounts =
+        [("admin", RoleName::Admin), ("olga", RoleName::Operator), ("vera", RoleName::Viewer)];
+    let hash = watchkeep_access::password::hash(&Secret::new(PASSWORD.to_owned())).unwrap();
+    let mut changes = Vec::new();
+    for (user, role) in accounts {
+        let (name, spec) = (user.parse().unwrap(), serde_json::json!({ "role": role }));
+        changes.push(Change::Put { kind: Kind::User, name, labels: Labels::new(), spec });
+        changes.push(Change::PutRow(Space::Credential, user.into(), hash.clone().into()));
+    }
+    deps.write("system", "accounts", Vec::new(), changes).await.unwrap();
+    let front = closed();
+    front.open(deps);
+    let router = routes(&front);
+    Site { _dir: dir, store, front, router, cluster }
+}
+
+/// The same without routes.
+pub async fn bare_site() -> Site {
+    site_with(|_| Router::new()).await
+}
+
+impl Site {
+    /// Puts an object past admission.
+    pub async fn put(&self, kind: Kind, name: &str, spec: Value) -> u64 {
+        let change = Change::Put { kind, name: name.parse().unwrap(), labels: Labels::new(), spec };
+        let deps = self.front.deps().unwrap();
+        deps.write("system", "seed", Vec::new(), vec![change]).await.unwrap().index
+    }
+
+    /// Makes the one node a member that is shown, at 10.9.8.7.
+    pub async fn is_member(&self) {
+        let mut member = watchkeep_peer::testing::member(1, "10.9.8.7:8421".parse().unwrap());
+        member.url = "https://10.9.8.7:8420".into();
+        let row = watchkeep_membership::rows::put_member(&member).unwrap();
+        let deps = self.front.deps().unwrap();
+        deps.write("system", "member", Vec::new(), vec![row]).await.unwrap();
+    }
+
+    /// Signs in and gives the cookie.
+    pub async fn cookie(&self, user: &str) -> String {
+        let answer = self.sign_in(user, PASSWORD, "10.0.0.1").await;
+        assert_eq!(answer.status, StatusCode::CREATED, "{}", String::from_utf8_lossy(&answer.body));
+        answer.header("set-cookie").split(';').next().unwrap().to_owned()
+    }
+
+    pub async fn sign_in(&self, user: &str, password: &str, from: &str) -> Answer {
+        let body = serde_json::json!({ "user": user, "password": password });
+        self.sign_in_with(&body, from).await
+    }
+
+    /// Takes the counters of failed sign-ins away.
+    pub async fn forget_tries(&self) {
+        let rows = self.store.rows(Space::Login, &[], 1000).unwrap();
+        let changes = rows.into_iter().map(|(key, ..)| Change::DeleteRow(Space::Login, key));
+        let deps = self.front.deps().unwrap();
+        deps.write("test", "a minute later", Vec::new(), changes.collect()).await.unwrap();
+    }
+
+    /// Failed sign-ins count from now on: a busy machine may need longer for some of them than they count.
+    pub async fn keep_tries(&self) {
+        let rows = self.store.rows(Space::Login, &[], 1000).unwrap();
+        let changes = rows.into_iter().map(|(key, _, row)| {
+            let mut row: Value = serde_json::from_slice(&row).unwrap();
+            row["from"] = serde_json::to_value(crate::deps::now()).unwrap();
+            Change::PutRow(Space::Login, key, serde_json::to_vec(&row).unwrap().into())
+        });
+        let deps = self.front.deps().unwrap();
+        deps.write("test", "no time passes", Vec::new(), changes.collect()).await.unwrap();
+    }
+
+    /// Signs in with a form of any content.
+    pub async fn sign_in_with(&self, body: &Value, from: &str) -> Answer {
+        self.sign_in_as("", body, from).await
+    }
+
+    /// Signs in with a browser that has a cookie.
+    pub async fn sign_in_from(
+        &self,
+        cookie: &str,
+        user: &str,
+        password: &str,
+        from: &str,
+    ) -> Answer {
+        let body = serde_json::json!({ "user": user, "password": password });
+        self.sign_in_as(cookie, &body, from).await
+    }
+
+    async fn sign_in_as(&self, cookie: &str, body: &Value, from: &str) -> Answer {
+        let mut request = Request::post("/api/v1/session")
+            .header("content-type", "application/json")
+            .header("cookie", cookie)
+            .body(Body::from(body.to_string()))
+            .unwrap();
+        let from = crate::auth::RemoteAddress(from.parse().unwrap());
+        request.extensions_mut().insert(from);
+        send(&self.router, request).await
+    }
+
+    /// A request with a session, as the portal sends it.
+    pub async fn call(&self, cookie: &str, method: &str, path: &str, body: Value) -> Answer {
+        let request = Request::builder()
+            .method(method)
+            .uri(path)
+            .header("host", "mon1:8420")
+            .header("origin", "http://mon1:8420")
+            .header("cookie", cookie)
+            .header("x-wk-request", "1")
+            .header("content-type", "application/json");
+        let body = if body.is_null() { Body::empty() } else { Body::from(body.to_string()) };
+        send(&self.router, request.body(body).unwrap()).await
+    }
+
+    /// As [`Site::call`] without a body, from an address.
+    pub async fn call_from(&self, from: &str, cookie: &str, method: &str, path: &str) -> Answer {
+        let request = Request::builder()
+            .method(method)
+            .uri(path)
+            .header("host", "mon1:8420")
+            .header("origin", "http://mon1:8420")
+            .header("cookie", cookie)
+            .header("x-wk-request", "1");
+        let mut request = request.body(Body::empty()).unwrap();
+        let from = crate::auth::RemoteAddress(from.parse().unwrap());
+        request.extensions_mut().insert(from);
+        send(&self.router, request).await
+    }
+
+    pub async fn bearer(&self, token: &str, method: &str, path: &str, body: Value) -> Answer {
+        let request = Request::builder()
+            .method(method)
+            .uri(path)
+            .header("authorization", format!("Bearer {token}"))
+            .header("content-type", "application/json");
+        let body = if body.is_null() { Body::empty() } else { Body::from(body.to_string()) };
+        send(&self.router, request.body(body).unwrap()).await
+    }
+}

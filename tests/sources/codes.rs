@@ -1,0 +1,58 @@
+//! Codes and their help pages belong together.
+
+use std::{collections::BTreeSet, path::Path};
+use watchkeep_model::language::Language;
+use watchkeep_protocol::codes::{Words, pages};
+
+fn read(dir: &Path, into: &mut String) {
+    for entry in std::fs::read_dir(dir).unwrap() {
+        let path = entry.unwrap().path();
+        if path.is_dir() && !path.ends_with("protocol/codes") {
+            read(&path, into);
+        } else if path.extension().is_some_and(|e| e == "rs") {
+            into.push_str(&std::fs::read_to_string(&path).unwrap());
+        }
+    }
+}
+
+fn used() -> BTreeSet<String> {
+    let mut text = String::new();
+    read(&watchkeep_base::testing::repository_path("src"), &mut text);
+    let pattern = regex::Regex::new(r"WK-[0-9]{4}").unwrap();
+    let examples = ["WK-1234"];
+    let found = pattern.find_iter(&text).map(|found| found.as_str().to_owned());
+    found.filter(|code| !examples.contains(&code.as_str())).collect()
+}
+
+#[test]
+fn every_code_in_the_sources_has_a_help_page() {
+    let pages: BTreeSet<String> = pages().map(|page| page.code.to_owned()).collect();
+    let missing: Vec<String> = used().difference(&pages).cloned().collect();
+    assert!(missing.is_empty(), "codes without a page in src/protocol/codes: {missing:?}");
+}
+
+#[test]
+fn pages_are_sorted_and_unique() {
+    assert!(pages().is_sorted_by(|a, b| a.code < b.code));
+}
+
+/// What is typed, between backticks.
+fn typed(words: &Words) -> BTreeSet<&'static str> {
+    let texts = [words.title, words.meaning, words.advice];
+    texts.into_iter().flat_map(|text| text.split('`').skip(1).step_by(2)).collect()
+}
+
+#[test]
+fn every_page_says_the_same_in_both_languages() {
+    let is_chinese = |text: &str| text.chars().any(|c| ('\u{4e00}'..='\u{9fff}').contains(&c));
+    for page in pages() {
+        let (en, zh) = (page.of(Language::En), page.of(Language::Zh));
+        for text in [en.title, en.meaning, en.advice] {
+            assert!(!text.is_empty() && !is_chinese(text), "{}: not English: {text:?}", page.code);
+        }
+        for text in [zh.title, zh.meaning, zh.advice] {
+            assert!(is_chinese(text), "{}: no Chinese, `.zh(…)`: {text:?}", page.code);
+        }
+        assert_eq!(typed(en), typed(zh), "{}: commands and fields differ", page.code);
+    }
+}

@@ -1,0 +1,41 @@
+//! The built-in dashboards query only metrics that a node has.
+
+use serde_json::Value;
+use watchkeep_dashboard::built_in;
+use watchkeep_model::{language::Language, promql};
+
+/// Every text with the name of its field, and every object.
+fn walk<'v>(value: &'v Value, field: &'v str, see: &mut dyn FnMut(&'v str, &'v Value)) {
+    see(field, value);
+    match value {
+        Value::Array(items) => items.iter().for_each(|item| walk(item, field, see)),
+        Value::Object(fields) => fields.iter().for_each(|(name, value)| walk(value, name, see)),
+        _ => {}
+    }
+}
+
+#[test]
+fn expressions_of_built_in_dashboards_parse_and_ask_for_metrics_that_we_show() {
+    let ours = [
+        include_str!("../../src/app/metrics.rs"),
+        include_str!("../../src/app/metrics/machine.rs"),
+        include_str!("../../src/telemetry/metrics.rs"),
+    ]
+    .concat();
+    let mut n_expressions = 0;
+    for it in built_in::all() {
+        let model = it.model(Language::En);
+        walk(&model, "", &mut |field, value| {
+            let Some(expr) = value.as_str().filter(|_| field == "expr") else { return };
+            let expr = expr.replace("$__rate_interval", "5m").replace("$__range", "6h");
+            assert_eq!(promql::check(&expr), Ok(()), "{}: {expr}", it.name);
+            let words = expr.split(|c: char| !(c.is_ascii_alphanumeric() || c == '_'));
+            for metric in words.filter(|word| word.starts_with("watchkeep_")) {
+                let family = metric.strip_suffix("_total").unwrap_or(metric);
+                assert!(ours.contains(&format!("\"{family}\"")), "{}: {metric}", it.name);
+            }
+            n_expressions += 1;
+        });
+    }
+    assert!(n_expressions > 80, "{n_expressions}");
+}

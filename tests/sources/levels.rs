@@ -1,0 +1,163 @@
+//! Nothing new without a feature level: what the cluster keeps is held against what each release
+//! knew, `tests/data/released/*/known.txt`.
+//!
+//! What fails here would make a node of that release, in the same cluster, stop, pass over a row or
+//! refuse an object. To say from which level on it may be written:
+//!
+//! - a kind, a key space: the number before its name;
+//! - a field or a value of a spec: a line in `model::level::LATER`;
+//! - a field or a value of a private row: `Level 4.` in the comment above it. The level of a release
+//!   where its nodes may pass over it; else whoever writes it asks for the level.
+
+mod rows;
+
+use serde_json::Value;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+    path::Path,
+};
+use watchkeep_admission::schema::schema;
+use watchkeep_model::{
+    Kind,
+    level::{FEATURE_LEVEL, FIRST_RELEASE, LATER},
+};
+use watchkeep_store::command::Space;
+
+/// Ends the line of a field that has to be there.
+const NEEDED: &str = " needed";
+
+/// What is kept → its feature level, where it names one.
+type Known = BTreeMap<String, Option<u32>>;
+
+fn now() -> Known {
+    let mut known = Known::new();
+    for kind in Kind::ALL {
+        known.insert(format!("kind {kind}"), Some(kind.since_level()));
+        for path in spec_paths(*kind) {
+            let since = level_of(*kind, &path).unwrap_or_else(|| kind.since_level());
+            let since = (since > FIRST_RELEASE).then_some(since);
+            known.insert(format!("spec {kind} {path}"), since);
+        }
+    }
+    for space in Space::ALL {
+        let line = format!("space {} {space:?}", *space as u8);
+        known.insert(line, Some(space.since_level()));
+    }
+    known.extend(rows::rows());
+    known
+}
+
+fn level_of(kind: Kind, path: &str) -> Option<u32> {
+    let path = path.trim_end_matches(NEEDED);
+    let covers = |all: &str| {
+        // What is said of no variant is meant of all.
+        let is_of_all = path.starts_with('(') && !all.starts_with('(');
+        let path = path.split_once(")/").filter(|_| is_of_all).map_or(path, |(_, of)| of);
+        path.strip_prefix(all).is_some_and(|rest| matches!(rest.chars().next(), None | Some('/')))
+    };
+    // A variant may have got a field after it came.
+    let all = LATER.iter().filter(|later| later.kind == kind && covers(later.path));
+    all.map(|later| later.since).max()
+}
+
+/// Fields and values that a spec may have, as [`LATER`] writes them.
+fn spec_paths(kind: Kind) -> BTreeSet<String> {
+    let schema = schema(kind);
+    let mut paths = BTreeSet::new();
+    walk(&schema, &schema["properties"]["spec"], "", &mut Vec::new(), &mut paths);
+    paths
+}
+
+fn walk<'a>(
+    root: &'a Value,
+    schema: &'a Value,
+    at: &str,
+    within: &mut Vec<&'a str>,
+    paths: &mut BTreeSet<String>,
+) {
+    let join = |step: &str| if at.is_empty() { step.to_owned() } else { format!("{at}/{step}") };
+    if let Some(name) = schema["$ref"].as_str() {
+        let name = name.rsplit('/').next().unwrap();
+        if !within.contains(&name) {
+            within.push(name);
+            walk(root, &root["$defs"][name], at, within, paths);
+            within.pop();
+        }
+    }
+    for (name, field) in schema["properties"].as_object().into_iter().flatten() {
+        paths.insert(join(name));
+        walk(root, field, &join(name), within, paths);
+    }
+    let needed = schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    paths.extend(needed.map(|name| format!("{}{NEEDED}", join(name))));
+    for inner in ["items", "additionalProperties"] {
+        if schema[inner].is_object() {
+            walk(root, &schema[inner], &join("*"), within, paths);
+        }
+    }
+    let values = schema["enum"].as_array().into_iter().flatten().chain([&schema["const"]]);
+    paths.extend(values.filter_map(Value::as_str).map(|value| join(&format!("={value}"))));
+    for variant in
+        ["allOf", "anyOf", "oneOf"].iter().filter_map(|of| schema[*of].as_array()).flatten()
+    {
+        let fields = variant["properties"].as_object().into_iter().flatten();
+        let tag = fields.filter_map(|(name, field)| Some((name, field["const"].as_str()?))).next();
+        match tag {
+            Some((name, value)) => {
+                let variant_at = join(&format!("({name}={value})"));
+                paths.insert(variant_at.clone());
+                walk(root, variant, &variant_at, within, paths);
+            }
+            None => walk(root, variant, at, within, paths),
+        }
+    }
+}
+
+/// Whether the line is of a field that had to be there, and from a later level on has not.
+fn may_be_absent(line: &str) -> bool {
+    let field = line.strip_prefix("spec ").and_then(|line| line.strip_suffix(NEEDED));
+    let Some((kind, path)) = field.and_then(|field| field.split_once(' ')) else { return false };
+    let (above, name) = path.rsplit_once('/').map_or(("", path), |(above, name)| (above, name));
+    let absent = if above.is_empty() { format!("-{name}") } else { format!("{above}/-{name}") };
+    LATER.iter().any(|later| later.kind.singular() == kind && later.path == absent)
+}
+
+/// Releases, and the highest feature level that each of them can read.
+const RELEASES: &[(&str, u32)] = &[("15dac02", FIRST_RELEASE), ("c4c2012", 3), ("2591dfb", 4)];
+
+#[test]
+fn whatever_came_after_a_release_names_its_feature_level() {
+    let now = now();
+    let mut wrong = Vec::new();
+    for (release, level) in RELEASES {
+        let path = format!("tests/data/released/{release}/known.txt");
+        let path = watchkeep_base::testing::repository_path(&path);
+        // `scripts/fix --bless` writes the list of a new release, and never changes an older one.
+        if !path.exists() && std::env::var_os("BLESS").is_some() {
+            let lines: String = now.keys().map(|what| format!("{what}\n")).collect();
+            watchkeep_base::atomic_file::write(&path, lines.as_bytes(), 0o644).unwrap();
+        }
+        let known = fs::read_to_string(path).unwrap();
+        let known: BTreeSet<&str> = known.lines().collect();
+        let later = level + 1..=FEATURE_LEVEL;
+        for (what, since) in &now {
+            let is_row = what.starts_with("row ");
+            let named =
+                since.is_some_and(|since| later.contains(&since) || is_row && since == *level);
+            if !known.contains(what.as_str()) && !named {
+                wrong.push(format!("{what}: {release} does not know it, and it names no level"));
+            }
+            if known.contains(what.as_str()) && since.is_some_and(|since| since > *level) {
+                wrong.push(format!("{what}: {release} knows it at level {level}"));
+            }
+        }
+        let gone = known.iter().filter(|what| !now.contains_key(**what) && !may_be_absent(what));
+        wrong.extend(gone.map(|what| format!("{what}: gone, but {release} may have stored it")));
+    }
+    assert!(
+        wrong.is_empty(),
+        "{}\nThe head of tests/sources/levels.rs says how to name a level.",
+        wrong.join("\n")
+    );
+}

@@ -1,0 +1,291 @@
+//! Fields and variants of the types that private rows hold, read from the sources: most are private
+//! to the module that writes them.
+
+use std::{collections::BTreeSet, fs, path::Path};
+use watchkeep_model::level::FIRST_RELEASE;
+
+/// What a row is called here, the file of its type below `src`, and the type.
+const ROWS: &[(&str, &str, &str)] = &[
+    ("session-outside", "access/outside.rs", "Person"),
+    ("session-provider", "access/outside.rs", "Provider"),
+    ("own", "access/own.rs", "Kept"),
+    ("second-factor", "access/second.rs", "Row"),
+    ("session", "access/session.rs", "Row"),
+    ("session-grounds", "access/session.rs", "Grounds"),
+    ("sign-in-count", "access/throttle.rs", "Count"),
+    ("token-use", "access/token_use.rs", "Use"),
+    ("built-in-rules", "admission/built_in/keeper.rs", "Delivered"),
+    ("fault", "admission/kept_fault.rs", "KeptFault"),
+    ("bundle", "bundle/library.rs", "Accepted"),
+    ("bundle-arch", "bundle/manifest.rs", "Arch"),
+    ("bundle-bind", "bundle/manifest.rs", "TreeBind"),
+    ("bundle-install", "bundle/manifest.rs", "Install"),
+    ("bundle-item", "bundle/manifest.rs", "Item"),
+    ("bundle-left", "bundle/left.rs", "Left"),
+    ("bundle-kind", "bundle/manifest.rs", "ItemKind"),
+    ("bundle-package", "bundle/manifest.rs", "DebianPackage"),
+    ("bundle-source", "bundle/manifest.rs", "Source"),
+    ("source-ask", "discovery/rows.rs", "Ask"),
+    ("source-held", "discovery/rows.rs", "Held"),
+    ("source-pull", "discovery/rows.rs", "Pull"),
+    ("level", "membership/level.rs", "Pace"),
+    ("level-binary", "membership/level.rs", "Binary"),
+    ("member", "model/cluster.rs", "Member"),
+    ("meta", "model/cluster.rs", "ClusterMeta"),
+    ("ports", "model/cluster.rs", "Ports"),
+    ("preferences-language", "model/language.rs", "Language"),
+    ("join-token", "model/standing.rs", "JoinToken"),
+    ("standing", "model/standing.rs", "Standing"),
+    ("shards", "model/shard.rs", "Settled"),
+    ("alert-status", "channel/alert.rs", "Status"),
+    ("episode-alert", "channel/alert.rs", "Alert"),
+    ("episode", "notify/book.rs", "Episode"),
+    ("episode-told", "notify/book.rs", "Told"),
+    ("delivering", "notify/deliver.rs", "Lease"),
+    ("delivery", "notify/delivery.rs", "Delivery"),
+    ("delivery-about", "channel/message.rs", "About"),
+    ("delivery-attempt", "notify/delivery.rs", "Attempt"),
+    ("delivery-class", "channel/outcome.rs", "Class"),
+    ("delivery-item", "channel/message.rs", "Item"),
+    ("delivery-not-told", "notify/in_person.rs", "NotTold"),
+    ("delivery-outcome", "channel/outcome.rs", "Outcome"),
+    ("delivery-person", "notify/in_person.rs", "InPerson"),
+    ("delivery-why-not", "notify/in_person.rs", "WhyNot"),
+    ("episode-span", "notify/episode.rs", "Span"),
+    ("receipt", "notify/receipt.rs", "Receipt"),
+    ("receipt-alert", "notify/receipt.rs", "Named"),
+    ("receipt-state", "notify/receipt.rs", "State"),
+    ("secret", "notify/secret.rs", "Row"),
+    ("secret-giver", "model/secret.rs", "Giver"),
+    ("alert-head", "observe/rules/log.rs", "Head"),
+    ("alert-fired", "observe/rules/log/fired.rs", "Fired"),
+    ("alert-change", "observe/rules/log/row.rs", "Row"),
+    ("alert-state", "observe/rules/seen.rs", "State"),
+    ("alert-known", "observe/rules/track.rs", "Known"),
+    ("turn", "reconcile/turn.rs", "Row"),
+    ("region-handed", "region/hand_down.rs", "Handed"),
+    ("draft", "api-config/drafts.rs", "DraftContent"),
+    ("preferences", "web/preferences.rs", "Preferences"),
+    ("preferences-home", "web/preferences.rs", "Home"),
+    ("service-check", "api-hosts/consul/checks.rs", "Check"),
+    ("service-status", "api-hosts/consul/checks.rs", "Status"),
+];
+
+/// Sources that write rows. Who writes a new type of row lists it above, and its file here; a row
+/// that the first release never reads may do without the former.
+const WRITERS: &[&str] = &[
+    "access/own.rs",
+    "access/second.rs",
+    "access/session.rs",
+    "access/throttle.rs",
+    "access/token.rs",
+    "access/token_use.rs",
+    "access/wall.rs",
+    "admission/built_in/keeper.rs",
+    "admission/kept_fault.rs",
+    "admission/plan/command.rs",
+    "admission/versions.rs",
+    "agent/service/central.rs",
+    "agent/service/deploy.rs",
+    "agent/service/renew.rs",
+    "agent/service/reports.rs",
+    "api-accounts/users.rs",
+    "api-cluster/first_steps.rs",
+    "api-hosts/consul/checks.rs",
+    "api-hosts/deployments.rs",
+    "api-hosts/renewals.rs",
+    "app/boot.rs",
+    "app/first.rs",
+    "app/restore.rs",
+    "app/share.rs",
+    "discovery/found.rs",
+    "discovery/rows.rs",
+    "membership/level.rs",
+    "membership/rows.rs",
+    "notify/attempt.rs",
+    "notify/book.rs",
+    "notify/care.rs",
+    "notify/deliver.rs",
+    "notify/draft.rs",
+    "notify/ending.rs",
+    "notify/escalate.rs",
+    "notify/failing_template.rs",
+    "notify/heartbeat/kept.rs",
+    "notify/heartbeat/tell.rs",
+    "notify/local/hand_over.rs",
+    "notify/merge.rs",
+    "notify/news.rs",
+    "notify/overlay.rs",
+    "notify/push.rs",
+    "notify/put_back.rs",
+    "notify/secret.rs",
+    "notify/spool.rs",
+    "notify/together.rs",
+    "notify/trial.rs",
+    "notify/waiting.rs",
+    "observe/rules/log/row.rs",
+    "reconcile/safety/refused/two_leaders.rs",
+    "reconcile/spread.rs",
+    "reconcile/turn.rs",
+    "region/hand_down.rs",
+    "upgrade/rows.rs",
+];
+
+/// Types without parts of their own that change, and `Cause`, which reads what it does not know as one
+/// of its own.
+const PLAIN: &[&str] = &[
+    "Arc",
+    "BTreeMap",
+    "BTreeSet",
+    "Box",
+    "Cause",
+    "DeliveryId",
+    "Fingerprint",
+    "IpAddr",
+    "Labels",
+    "Map",
+    "Name",
+    "NodeId",
+    "Option",
+    "Revision",
+    "String",
+    "UnixMs",
+    "Value",
+    "Vec",
+];
+
+/// One field, variant or field of a variant.
+struct Part {
+    name: String,
+    /// The level that the comment above it names.
+    since: Option<u32>,
+    /// Types that it names.
+    types: Vec<String>,
+}
+
+/// Every part of every row, with the level that it names.
+pub(super) fn rows() -> Vec<(String, Option<u32>)> {
+    let root = watchkeep_base::testing::repository_path("src");
+    let listed: BTreeSet<&str> =
+        ROWS.iter().map(|(_, _, name)| *name).chain(PLAIN.iter().copied()).collect();
+    let mut found = Vec::new();
+    for (row, file, name) in ROWS {
+        let text = fs::read_to_string(root.join(file)).unwrap_or_default();
+        let parts = parts(&text, name);
+        assert!(!parts.is_empty(), "{file} has no {name} any more: correct ROWS");
+        for part in parts {
+            let unlisted = part.types.iter().find(|inner| !listed.contains(inner.as_str()));
+            assert_eq!(unlisted, None, "{row}.{} holds it: list that type in ROWS, too", part.name);
+            // Written beside those of the first release: see `model::cluster`.
+            let since = part.since.or((*name == "Ports").then_some(FIRST_RELEASE));
+            found.push((format!("row {row} {}", part.name), since));
+        }
+    }
+    found
+}
+
+/// The parts of a struct with named fields, or of an enum, as rustfmt writes them.
+fn parts(text: &str, name: &str) -> Vec<Part> {
+    let is_head = |line: &&str| {
+        let line = unpublished(line);
+        let rest = line.strip_prefix("struct ").or_else(|| line.strip_prefix("enum "));
+        rest.and_then(|rest| rest.strip_prefix(name))
+            .is_some_and(|rest| rest.starts_with([' ', '<']) && rest.ends_with('{'))
+    };
+    let body =
+        text.lines().skip_while(|line| !is_head(line)).skip(1).take_while(|line| *line != "}");
+    let (mut parts, mut variant, mut said) = (Vec::new(), String::new(), String::new());
+    let mut is_kept = true;
+    for line in body {
+        let (depth, code) = (line.len() - line.trim_start().len(), unpublished(line.trim_start()));
+        if code.starts_with("///") {
+            said.push_str(code);
+            continue;
+        }
+        is_kept &= code != "#[serde(skip)]";
+        let end = code.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(code.len());
+        let (word, rest) = code.split_at(end);
+        let is_field = !word.is_empty() && rest.starts_with(": ");
+        let is_variant = depth == 4 && !is_field && word.starts_with(char::is_uppercase);
+        let part = match depth {
+            4 if is_variant => {
+                word.clone_into(&mut variant);
+                word.to_owned()
+            }
+            4 if is_field => word.to_owned(),
+            8 if is_field && !variant.is_empty() => format!("{variant}.{word}"),
+            _ => continue,
+        };
+        if std::mem::replace(&mut is_kept, true) {
+            parts.push(Part { name: part, since: level(&said), types: types(rest) });
+        }
+        said.clear();
+    }
+    parts
+}
+
+fn unpublished(code: &str) -> &str {
+    match code.strip_prefix("pub") {
+        Some(rest) if rest.starts_with('(') => rest.split_once(") ").map_or(code, |(_, rest)| rest),
+        Some(rest) => rest.trim_start(),
+        None => code,
+    }
+}
+
+/// Of `Level 3.` in a comment.
+fn level(said: &str) -> Option<u32> {
+    let (_, rest) = said.split_once("Level ")?;
+    rest.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()
+}
+
+fn types(text: &str) -> Vec<String> {
+    let words = text.split(|c: char| !c.is_alphanumeric() && c != '_');
+    // One letter is a parameter.
+    words
+        .filter(|it| it.starts_with(char::is_uppercase) && it.len() > 1)
+        .map(str::to_owned)
+        .collect()
+}
+
+#[test]
+fn every_source_that_writes_rows_is_known() {
+    let root = watchkeep_base::testing::repository_path("src");
+    let mut folders = vec![root.clone()];
+    let mut writers = BTreeSet::new();
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(folder).unwrap() {
+            let path = entry.unwrap().path();
+            let file = path.strip_prefix(&root).unwrap().to_str().unwrap().to_owned();
+            if file.contains("test") || file.starts_with("store") {
+                continue;
+            }
+            if path.is_dir() {
+                folders.push(path);
+                continue;
+            }
+            let text = fs::read_to_string(&path).unwrap_or_default();
+            let code = text.split("#[cfg(test)]\nmod tests").next().unwrap_or_default();
+            if code.contains("PutRow(") {
+                writers.insert(file);
+            }
+        }
+    }
+    let listed: BTreeSet<String> = WRITERS.iter().map(|file| (*file).to_owned()).collect();
+    let unknown: Vec<&String> = writers.difference(&listed).collect();
+    assert!(unknown.is_empty(), "{unknown:?}: see WRITERS in tests/sources/levels/rows.rs");
+}
+
+#[test]
+fn parts_and_their_levels_are_read_as_they_are_written() {
+    let text = "struct Rows {\n}\n/// X.\npub(crate) struct Row<T> {\n    /// A.\n    #[serde(default)]\n    \
+                pub(super) a: Option<Kept>,\n    /// B. Level 3.\n    b: T,\n    \
+                #[serde(skip)]\n    c: T,\n}\nenum E {\n    /// C.\n    C,\n    \
+                /// D. Level 4.\n    D {\n        /// E.\n        e: u8,\n    },\n}\n";
+    let read = |name: &str| {
+        let parts = parts(text, name).into_iter();
+        parts.map(|part| (part.name, part.since, part.types.join(" "))).collect::<Vec<_>>()
+    };
+    let part = |name: &str, since, types: &str| (name.to_owned(), since, types.to_owned());
+    assert_eq!(read("Row"), [part("a", None, "Option Kept"), part("b", Some(3), "")]);
+    assert_eq!(read("E"), [part("C", None, ""), part("D", Some(4), ""), part("D.e", None, "")]);
+}
