@@ -4,7 +4,7 @@
 //!
 //! What a client may connect to is its owner's affair; redirects and proxies are, too.
 
-use super::own_certificate::Declared;
+use super::own_certificate::DeclaredRoots;
 use reqwest::{Certificate, Client, ClientBuilder};
 use rustls::{ClientConfig, RootCertStore, crypto::ring};
 use rustls_pki_types::{CertificateDer, pem::PemObject as _};
@@ -89,7 +89,7 @@ pub fn config_for(pem: &str) -> Result<ClientConfig, String> {
         return Err("there is no certificate in it".to_owned());
     }
     let provider = Arc::new(ring::default_provider());
-    let declared = Declared::new(certificates, roots.clone(), provider)?;
+    let declared = DeclaredRoots::new(certificates, roots.clone(), provider)?;
     let mut config = config(roots);
     config.dangerous().set_certificate_verifier(Arc::new(declared));
     Ok(config)

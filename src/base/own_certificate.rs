@@ -18,12 +18,12 @@ use std::sync::Arc;
 
 /// Believes whom the declared certificates have signed, and those that they are of.
 #[derive(Debug)]
-pub(super) struct Declared {
+pub(super) struct DeclaredRoots {
     certificates: Vec<CertificateDer<'static>>,
     signed: Arc<WebPkiServerVerifier>,
 }
 
-impl Declared {
+impl DeclaredRoots {
     /// `roots` are the same `certificates`, as webpki has them.
     pub(super) fn new(
         certificates: Vec<CertificateDer<'static>>,
@@ -35,7 +35,7 @@ impl Declared {
     }
 }
 
-impl ServerCertVerifier for Declared {
+impl ServerCertVerifier for DeclaredRoots {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,

@@ -20,7 +20,7 @@ use tokio::{
 use tokio_rustls::LazyConfigAcceptor;
 use tower::ServiceExt;
 use tracing::{debug, warn};
-use watchkeep_base::{places::Place, shutdown::Shutdown};
+use watchkeep_base::{connection_quota::Permit, shutdown::Shutdown};
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
@@ -65,7 +65,7 @@ async fn connection(
     from: SocketAddr,
     listeners: &Listeners,
     shutdown: &Shutdown,
-    place: Place,
+    place: Permit,
 ) -> io::Result<()> {
     tcp.set_nodelay(true)?;
     let acceptor = LazyConfigAcceptor::new(rustls::server::Acceptor::default(), tcp);

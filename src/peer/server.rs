@@ -21,7 +21,7 @@ use std::{
 use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::server::TlsStream;
 use watchkeep_base::{
-    places::{Place, Places},
+    connection_quota::{ConnectionQuota, Permit},
     shutdown::Shutdown,
 };
 use watchkeep_model::rpc::Service;
@@ -73,14 +73,14 @@ pub(super) struct Listeners {
     pub(super) members: RwLock<Option<Arc<MemberSide>>>,
     pub(super) hosts: RwLock<Option<Arc<HostSide>>>,
     addresses: RwLock<Option<IsMember>>,
-    strangers: Places,
-    known: Places,
-    pub(super) newcomers: Places,
+    strangers: ConnectionQuota,
+    known: ConnectionQuota,
+    pub(super) newcomers: ConnectionQuota,
 }
 
 impl Listeners {
     /// A place to shake hands in.
-    pub(super) fn handshake(&self, from: IpAddr) -> Option<Place> {
+    pub(super) fn handshake(&self, from: IpAddr) -> Option<Permit> {
         if read(&self.addresses).is_some_and(|is_member| is_member(from.to_canonical())) {
             return self.known.take(from, usize::MAX, MEMBER_HANDSHAKES);
         }

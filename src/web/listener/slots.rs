@@ -3,7 +3,7 @@
 
 use crate::proxies::Proxies;
 use std::net::IpAddr;
-use watchkeep_base::places::{Place, Places};
+use watchkeep_base::connection_quota::{ConnectionQuota, Permit};
 
 /// How many connections there may be at the same time.
 #[derive(Debug, Clone, Copy)]
@@ -28,16 +28,16 @@ impl Default for Limits {
 pub(super) struct Slots {
     limits: Limits,
     proxies: Proxies,
-    places: Places,
+    places: ConnectionQuota,
 }
 
 impl Slots {
     pub(super) fn new(limits: Limits, proxies: Proxies) -> Self {
-        Self { limits, proxies, places: Places::default() }
+        Self { limits, proxies, places: ConnectionQuota::default() }
     }
 
     /// A place for a connection from there; `None` when that source, or the port, has no more.
-    pub(super) fn take(&self, from: IpAddr) -> Option<Place> {
+    pub(super) fn take(&self, from: IpAddr) -> Option<Permit> {
         let limits = &self.limits;
         let open = limits.all - limits.spare;
         let (all, own) = match from.to_canonical() {
@@ -57,7 +57,7 @@ mod tests {
     fn some_places_are_this_machines_and_a_proxy_brings_many_people() {
         let limits = Limits { all: 6, spare: 2, source: 2, loopback: 3 };
         let slots = Slots::new(limits, Proxies::parse(&["10.9.0.0/16"]).unwrap());
-        let take = |from: &str, times: usize| -> Vec<Place> {
+        let take = |from: &str, times: usize| -> Vec<Permit> {
             (0..times).filter_map(|_| slots.take(from.parse().unwrap())).collect()
         };
         assert_eq!(take("10.0.0.1", 10).len(), 2);

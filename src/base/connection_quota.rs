@@ -9,25 +9,25 @@ use std::{
 
 /// Counts places. Cheap to clone.
 #[derive(Debug, Clone, Default)]
-pub struct Places(Arc<Mutex<Held>>);
+pub struct ConnectionQuota(Arc<Mutex<Counts>>);
 
 #[derive(Debug, Default)]
-struct Held {
+struct Counts {
     all: usize,
     sources: HashMap<IpAddr, usize>,
 }
 
 /// One place; free again once dropped.
 #[derive(Debug)]
-pub struct Place {
-    held: Arc<Mutex<Held>>,
+pub struct Permit {
+    held: Arc<Mutex<Counts>>,
     source: IpAddr,
 }
 
-impl Places {
+impl ConnectionQuota {
     /// A place for somebody there; `None` when `all` are taken, or their source has `own`.
     #[must_use]
-    pub fn take(&self, from: IpAddr, all: usize, own: usize) -> Option<Place> {
+    pub fn take(&self, from: IpAddr, all: usize, own: usize) -> Option<Permit> {
         let source = source(from);
         let mut held = lock(&self.0);
         let has = held.sources.get(&source).copied().unwrap_or_default();
@@ -36,11 +36,11 @@ impl Places {
         }
         held.all += 1;
         held.sources.insert(source, has + 1);
-        Some(Place { held: Arc::clone(&self.0), source })
+        Some(Permit { held: Arc::clone(&self.0), source })
     }
 }
 
-impl Drop for Place {
+impl Drop for Permit {
     fn drop(&mut self) {
         let mut held = lock(&self.held);
         held.all -= 1;
@@ -53,7 +53,7 @@ impl Drop for Place {
     }
 }
 
-fn lock(held: &Mutex<Held>) -> MutexGuard<'_, Held> {
+fn lock(held: &Mutex<Counts>) -> MutexGuard<'_, Counts> {
     held.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -70,13 +70,13 @@ fn source(address: IpAddr) -> IpAddr {
 mod tests {
     use super::*;
 
-    fn take(places: &Places, from: &str, times: usize) -> Vec<Place> {
+    fn take(places: &ConnectionQuota, from: &str, times: usize) -> Vec<Permit> {
         (0..times).filter_map(|_| places.take(from.parse().unwrap(), 4, 2)).collect()
     }
 
     #[test]
     fn one_source_does_not_take_what_others_need_and_gives_back_what_it_had() {
-        let places = Places::default();
+        let places = ConnectionQuota::default();
         let first = take(&places, "10.0.0.1", 5);
         assert_eq!(first.len(), 2);
         assert_eq!(take(&places, "::ffff:10.0.0.1", 1).len(), 0, "the same address");
@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn a_network_of_ipv6_is_one_source() {
-        let places = Places::default();
+        let places = ConnectionQuota::default();
         let _held = take(&places, "2001:db8::1", 2);
         assert_eq!(take(&places, "2001:db8::ffff:1", 1).len(), 0);
         assert_eq!(take(&places, "2001:db8:0:1::1", 1).len(), 1);
