@@ -10,7 +10,7 @@ use watchkeep_model::{
     Kind, UnixMs,
     resource::Key,
     wall_clock,
-    wording::{self, About},
+    wording::{self, TemplateAlert},
 };
 use watchkeep_notify::{
     link::zone,
@@ -197,7 +197,7 @@ async fn preview_message(
         Ok(at) => wall_clock::written(at, zone(&deps.whole()).as_ref()),
         Err(_) => since,
     };
-    let about = About { status, since: &since, labels: &labels, annotations: &annotations };
+    let about = TemplateAlert { status, since: &since, labels: &labels, annotations: &annotations };
     let filled = wording::check(&template).and_then(|()| wording::fill(&template, about));
     axum::Json(match filled {
         Ok(text) => TemplatePreview { text, error: None },

@@ -5,7 +5,7 @@ use watchkeep_access::{Identity, Policy};
 use watchkeep_model::{
     Kind, Resource, UnixMs,
     cluster::DeclaredState,
-    rotation::{Day, Turn},
+    rotation::{Day, OnCallShift},
     spec::{Contact, Rotation},
     wall_clock,
 };
@@ -146,7 +146,7 @@ async fn on_call_list(
     Ok(axum::Json(OnCallList { at: at.to_string(), items }))
 }
 
-fn turn(state: &DeclaredState, turn: &Turn<'_>) -> OnCallTurn {
+fn turn(state: &DeclaredState, turn: &OnCallShift<'_>) -> OnCallTurn {
     OnCallTurn {
         contact: turn.contact.to_owned(),
         title: called(state, turn.contact),

@@ -8,7 +8,7 @@ use std::{
 use watchkeep_admission::programs;
 use watchkeep_model::{
     Resource,
-    host::{Kept, Needs, Obstacle},
+    host::{Needs, Obstacle, StoredHost},
     spec::{Exporter, HOST_EXPORTER, Host},
 };
 use watchkeep_observe::prometheus::{self, Question};
@@ -58,7 +58,7 @@ pub(super) async fn checked(
     let check = |host: &Resource| -> Result<DeploymentHost, Problem> {
         let agent = host.spec_as::<Host>().map(|it| it.agent).unwrap_or_default();
         let row = deps.store.row(Space::Host, agent.as_bytes())?;
-        let kept: Option<Kept> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
+        let kept: Option<StoredHost> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
         let report = kept.map(|kept| kept.report).unwrap_or_default();
         let obstacle = |it: &Obstacle| DeploymentObstacle {
             what: it.word().to_owned(),

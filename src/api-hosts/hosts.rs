@@ -16,7 +16,7 @@ use watchkeep_discovery::REFUSED;
 use watchkeep_model::{
     Kind, Resource,
     cluster::{DeclaredState, Member},
-    host::{Choice, Disk, ExporterReport, HostFault, Kept, Wrong, node_row, wrong},
+    host::{Choice, Disk, ExporterReport, HostFault, StoredHost, Wrong, node_row, wrong},
     shard::Shard,
     spec::{Exporter, HOST_EXPORTER, Host, RoleName},
 };
@@ -86,7 +86,7 @@ pub struct With<'a> {
 pub(crate) struct Reports {
     /// The index as of which they were read.
     index: u64,
-    kept: BTreeMap<String, Kept>,
+    kept: BTreeMap<String, StoredHost>,
     /// Machine id → names of the hosts that have it.
     machines: BTreeMap<String, Vec<String>>,
 }
@@ -140,7 +140,7 @@ impl Look {
         With { object, observed }
     }
 
-    fn host(&self, object: &Resource, kept: &Kept) -> ObservedHost {
+    fn host(&self, object: &Resource, kept: &StoredHost) -> ObservedHost {
         let (name, report) = (object.name.as_str(), kept.report.clone());
         let same = self.reports.machines.get(&report.machine).into_iter().flatten();
         let same: Vec<&str> = same.map(String::as_str).filter(|other| *other != name).collect();
@@ -174,7 +174,7 @@ impl Look {
     fn on_hosts(&self, object: &Resource, spec: &Exporter) -> OnHosts {
         let choice = Choice::of(spec);
         let hosts = self.state.of(Kind::Host).filter(|host| choice.takes(host));
-        let does = |kept: &Kept| {
+        let does = |kept: &StoredHost| {
             let said = kept.report.exporters.get(object.name.as_str())?.clone();
             let report = ExporterReport { log: Vec::new(), ..said };
             Some(ObservedExporter::new(report, self.reads_logs))
@@ -221,7 +221,7 @@ impl Reports {
         let parse = |key: &[u8], row: &[u8]| {
             Some((str::from_utf8(key).ok()?.to_owned(), serde_json::from_slice(row).ok()?))
         };
-        let kept: BTreeMap<String, Kept> =
+        let kept: BTreeMap<String, StoredHost> =
             rows.filter_map(|(key, _, row)| parse(&key, &row)).collect();
         let mut found = Self { index, kept, machines: BTreeMap::new() };
         for host in deps.whole().of(Kind::Host) {
@@ -234,7 +234,7 @@ impl Reports {
     }
 
     /// What a declared host has said.
-    pub(super) fn of(&self, host: &Resource) -> Option<&Kept> {
+    pub(super) fn of(&self, host: &Resource) -> Option<&StoredHost> {
         self.kept.get(&host.spec_as::<Host>().ok()?.agent)
     }
 }

@@ -14,8 +14,8 @@ use watchkeep_model::{
     cluster::DeclaredState,
     deployment::{Deployment, Outcome, Phase},
     host::ExporterReport,
-    renewal::{Failed, Next, Renewal, does},
     spec::{Exporter, RoleName},
+    version_rollout::{Failed, Next, VersionRollout, does},
 };
 use watchkeep_store::{
     StoreError,
@@ -90,7 +90,7 @@ pub(super) fn all(
     let mut found = BTreeMap::new();
     for (key, _, row) in deps.store.rows(Space::Renewal, b"", ROWS)? {
         let Ok(program) = str::from_utf8(&key) else { continue };
-        let Ok(renewal) = serde_json::from_slice::<Renewal>(&row) else { continue };
+        let Ok(renewal) = serde_json::from_slice::<VersionRollout>(&row) else { continue };
         let Some(mut seen) = observed(&state, reports, program, renewal) else { continue };
         if !reads_logs {
             seen.failed.clear();
@@ -104,7 +104,7 @@ fn observed(
     state: &DeclaredState,
     reports: &Reports,
     program: &str,
-    renewal: Renewal,
+    renewal: VersionRollout,
 ) -> Option<ObservedRenewal> {
     let before = renewal.steady;
     let Some(next) = renewal.next else {
@@ -161,20 +161,20 @@ async fn steer_renewal(
     let missing = || Problem::missing(format!("newer version of {program} on its way to hosts"));
     let (revision, row) =
         deps.store.row(Space::Renewal, program.as_bytes())?.ok_or_else(missing)?;
-    let renewal: Renewal = serde_json::from_slice(&row).map_err(|_| missing())?;
+    let renewal: VersionRollout = serde_json::from_slice(&row).map_err(|_| missing())?;
     let mut next = renewal.next.clone().ok_or_else(missing)?;
     let (after, mut changes, why, verb) = match action.as_str() {
         "stop" | "resume" => {
             next.way.phase = if action == "stop" { Phase::Stopped } else { Phase::Going };
             next.way.since = now();
             let why = format!("{program} {}: {action}", next.version);
-            (Renewal { next: Some(next), ..renewal }, Vec::new(), why, Verb::Change)
+            (VersionRollout { next: Some(next), ..renewal }, Vec::new(), why, Verb::Change)
         }
         "undo" => {
             let goal = Goal::Version(renewal.steady.clone());
             let (_, left) = versions::go(&deps.store, &program, &goal).map_err(no_way)?;
             let why = format!("{program} {} instead of {}", renewal.steady, next.version);
-            (Renewal::settled(renewal.steady), left, why, Verb::BundleBack)
+            (VersionRollout::settled(renewal.steady), left, why, Verb::BundleBack)
         }
         _ => return Err(Problem::missing("such action; there are stop, resume and undo")),
     };

@@ -1,9 +1,9 @@
 use super::*;
-use watchkeep_model::audit::{End, GENESIS, line, link};
+use watchkeep_model::audit::{ChainEnd, GENESIS, line, link};
 
 /// An export of five records, and what its head is.
 fn exported(dir: &Path) -> (PathBuf, Vec<String>, String) {
-    let anchor = End { seq: 0, hash: GENESIS };
+    let anchor = ChainEnd { seq: 0, hash: GENESIS };
     let mut lines = vec![serde_json::to_string(&AuditFileHead::new("c", anchor)).unwrap()];
     let mut last = GENESIS;
     for seq in 1..=5 {

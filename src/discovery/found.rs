@@ -13,8 +13,8 @@ use std::{
 use watchkeep_admission::{Admission, Expect, Put, Request};
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{
-    Kind, Name, Resource, cluster::DeclaredState, host::Kept, language::Language, name::NameError,
-    spec::Host,
+    Kind, Name, Resource, cluster::DeclaredState, host::StoredHost, language::Language,
+    name::NameError, spec::Host,
 };
 use watchkeep_pack::{FieldKind, Found, Given, Monitored};
 use watchkeep_render as render;
@@ -117,7 +117,7 @@ impl Finder {
         for host in state.of(Kind::Host) {
             let agent = host.spec_as::<Host>()?.agent;
             let Some((_, row)) = self.store.row(Space::Host, agent.as_bytes())? else { continue };
-            let Ok(kept) = serde_json::from_slice::<Kept>(&row) else { continue };
+            let Ok(kept) = serde_json::from_slice::<StoredHost>(&row) else { continue };
             for found in monitored.missing(host, &kept.report.listening) {
                 let is_wanted = packs.iter().any(|pack| pack == found.pack.name.as_str());
                 let key = key(&host.name, &found);

@@ -115,7 +115,6 @@ pub struct Note {
     pub at: UnixMs,
     /// Account, `token/NAME`, `local/UID`, `node/ID`, `system`; empty for nobody known.
     pub actor: String,
-    /// What.
     pub verb: Verb,
     /// How it ended.
     pub outcome: Ending,
@@ -193,10 +192,9 @@ impl Note {
 
 /// What the store saw of one object.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Touched {
+pub struct ObjectChange {
     /// Its kind.
     pub kind: String,
-    /// Its name.
     pub name: String,
     /// Its revision before; none = it was created.
     pub before: Option<String>,
@@ -213,7 +211,7 @@ pub struct Record {
     pub index: u64,
     /// What it changed, at most [`OBJECTS_MAX`].
     #[serde(default)]
-    pub objects: Vec<Touched>,
+    pub objects: Vec<ObjectChange>,
     /// How many objects it changed.
     #[serde(default)]
     pub n_objects: u64,
@@ -230,7 +228,7 @@ pub fn link(previous: &Hash, text: &[u8]) -> Hash {
 
 /// One end of the chain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct End {
+pub struct ChainEnd {
     /// Position.
     pub seq: u64,
     /// Hash of the record there.
@@ -255,27 +253,26 @@ pub fn parse_hex(text: &str) -> Option<Hash> {
 pub struct Broken {
     /// The first record that does not fit.
     pub seq: u64,
-    /// Why.
     pub reason: String,
 }
 
 /// Follows a chain from its anchor.
 #[derive(Debug, Clone)]
 pub struct Walk {
-    at: End,
+    at: ChainEnd,
     n_records: u64,
 }
 
 impl Walk {
     /// Begins behind `anchor`.
     #[must_use]
-    pub const fn from(anchor: End) -> Self {
+    pub const fn from(anchor: ChainEnd) -> Self {
         Self { at: anchor, n_records: 0 }
     }
 
     /// The last record that fitted.
     #[must_use]
-    pub const fn end(&self) -> End {
+    pub const fn end(&self) -> ChainEnd {
         self.at
     }
 
@@ -304,7 +301,7 @@ impl Walk {
         if link(&self.at.hash, text.as_bytes()) != *hash {
             return broken("its hash is not that of its text after the record before it".into());
         }
-        self.at = End { seq: wanted, hash: *hash };
+        self.at = ChainEnd { seq: wanted, hash: *hash };
         self.n_records += 1;
         Ok(())
     }
@@ -326,16 +323,16 @@ pub struct AuditFileHead {
 impl AuditFileHead {
     /// Of an export of `cluster` that begins behind `anchor`.
     #[must_use]
-    pub fn new(cluster: &str, anchor: End) -> Self {
+    pub fn new(cluster: &str, anchor: ChainEnd) -> Self {
         let (format, hash) = (EXPORT_FORMAT.to_owned(), hex(&anchor.hash));
         Self { format, cluster: cluster.to_owned(), seq: anchor.seq, hash }
     }
 
     /// Where the chain begins; none if this is no such file.
     #[must_use]
-    pub fn anchor(&self) -> Option<End> {
+    pub fn anchor(&self) -> Option<ChainEnd> {
         let hash = parse_hex(&self.hash).filter(|_| self.format == EXPORT_FORMAT)?;
-        Some(End { seq: self.seq, hash })
+        Some(ChainEnd { seq: self.seq, hash })
     }
 }
 

@@ -12,8 +12,8 @@ fn chain(n: u64) -> Vec<(Hash, String)> {
     made
 }
 
-fn walk(records: &[(Hash, String)]) -> Result<End, Broken> {
-    let mut walk = Walk::from(End { seq: 0, hash: GENESIS });
+fn walk(records: &[(Hash, String)]) -> Result<ChainEnd, Broken> {
+    let mut walk = Walk::from(ChainEnd { seq: 0, hash: GENESIS });
     records.iter().try_for_each(|(hash, text)| walk.step(hash, text))?;
     Ok(walk.end())
 }
@@ -21,7 +21,7 @@ fn walk(records: &[(Hash, String)]) -> Result<End, Broken> {
 #[test]
 fn a_chain_holds_until_one_byte_is_changed_or_one_record_is_gone_or_moved() {
     let good = chain(5);
-    assert_eq!(walk(&good).unwrap(), End { seq: 5, hash: good[4].0 });
+    assert_eq!(walk(&good).unwrap(), ChainEnd { seq: 5, hash: good[4].0 });
     for at in 0..5 {
         let mut changed = good.clone();
         changed[at].1 = changed[at].1.replace("ann", "bob");
@@ -47,7 +47,7 @@ fn a_chain_holds_until_one_byte_is_changed_or_one_record_is_gone_or_moved() {
 #[test]
 fn a_chain_is_followed_from_where_it_was_cut_off() {
     let all = chain(6);
-    let mut walk = Walk::from(End { seq: 3, hash: all[2].0 });
+    let mut walk = Walk::from(ChainEnd { seq: 3, hash: all[2].0 });
     all[3..].iter().try_for_each(|(hash, text)| walk.step(hash, text)).unwrap();
     assert_eq!((walk.end().seq, walk.n_records()), (6, 3));
 }
@@ -86,7 +86,7 @@ fn an_export_reads_as_it_was_written() {
         assert!(serde_json::from_str::<serde_json::Value>(&line).is_ok());
         assert_eq!(parse_line(line.trim_end()), Some((hash, text.as_str())));
     }
-    let anchor = End { seq: 9, hash: link(&GENESIS, b"x") };
+    let anchor = ChainEnd { seq: 9, hash: link(&GENESIS, b"x") };
     assert_eq!(AuditFileHead::new("c", anchor).anchor(), Some(anchor));
     assert_eq!(parse_line(r#"{"record":{}}"#), None);
 }

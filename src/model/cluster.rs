@@ -92,7 +92,6 @@ impl Default for Ports {
 /// A member of the cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Member {
-    /// Who.
     pub id: NodeId,
     /// For people: the entry of `--cluster`, or the host name.
     pub name: String,

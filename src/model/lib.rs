@@ -26,7 +26,6 @@ pub mod promql;
 pub mod quiet_hours;
 pub mod re2;
 pub mod reference;
-pub mod renewal;
 pub mod resource;
 pub mod rotation;
 pub mod rpc;
@@ -37,6 +36,7 @@ pub mod standing;
 pub mod threshold;
 pub mod time;
 pub mod time_interval;
+pub mod version_rollout;
 pub mod wall_clock;
 pub mod wording;
 

@@ -185,7 +185,6 @@ impl StateHash {
 /// All that one node tells the others about itself.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct NodeStatus {
-    /// Who.
     pub id: NodeId,
     /// Version of its binary.
     pub version: String,
@@ -211,13 +210,12 @@ pub struct NodeStatus {
     pub faults: Vec<Fault>,
     /// Members that no connection from there comes to.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub unreached: Vec<Unreached>,
+    pub unreached: Vec<UnreachableMember>,
 }
 
 /// A member that another one cannot reach.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Unreached {
-    /// Who.
+pub struct UnreachableMember {
     pub node: NodeId,
     /// Where it was tried, `address:port`.
     pub address: String,

@@ -25,7 +25,6 @@ pub enum CallError {
     Unreachable {
         /// Who was called.
         to: NodeId,
-        /// Why.
         reason: String,
         /// The request had left: outcome unknown.
         sent: bool,

@@ -152,7 +152,6 @@ pub enum Standing {
     },
     /// Taken out. Kept for ever, so that the id never comes back.
     Removed {
-        /// When.
         at: UnixMs,
         /// Who wanted it.
         by: String,

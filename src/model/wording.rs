@@ -20,7 +20,7 @@ const FILLED: usize = 1_000;
 
 /// What a template knows of an alert, by these names.
 #[derive(Debug, Clone, Copy)]
-pub struct About<'a> {
+pub struct TemplateAlert<'a> {
     /// `firing` or `resolved`.
     pub status: &'a str,
     /// When it began, with its zone.
@@ -54,9 +54,9 @@ const fn is_unknown(kind: ErrorKind) -> bool {
 ///
 /// # Errors
 /// The first fault.
-pub fn fill(template: &str, about: About<'_>) -> Result<String, Fault> {
+pub fn fill(template: &str, about: TemplateAlert<'_>) -> Result<String, Fault> {
     allowed(template, LONGEST, None)?;
-    let About { status, since, labels, annotations } = about;
+    let TemplateAlert { status, since, labels, annotations } = about;
     let (labels, annotations) = (texts(labels), texts(annotations));
     let known = context! { status, since, labels, annotations };
     let environment = environment(UndefinedBehavior::SemiStrict);
@@ -83,7 +83,7 @@ mod tests {
         let since = "2023-11-14 22:13:20 UTC";
         fill(
             template,
-            About { status: "firing", since, labels: &labels, annotations: &annotations },
+            TemplateAlert { status: "firing", since, labels: &labels, annotations: &annotations },
         )
     }
 

@@ -18,7 +18,7 @@ use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     rpc::CallError,
-    spec::{Channel, channel::End},
+    spec::{Channel, channel::Endpoint},
 };
 
 /// One try to connect.
@@ -49,7 +49,7 @@ pub(super) async fn is_open(
 ) -> bool {
     let declared: Option<Channel> =
         state.get(Kind::Channel, channel).and_then(|it| it.spec_as().ok());
-    if matches!(declared.as_ref().map(Channel::end), Some(End::Silent(..))) {
+    if matches!(declared.as_ref().map(Channel::end), Some(Endpoint::Silent(..))) {
         return false;
     }
     let guard = Guard::of(state);
@@ -114,9 +114,9 @@ fn end_of(channel: &Channel, secrets: &SecretValue, guard: &Guard) -> Option<(St
         Some((url.host_str()?.to_owned(), url.port_or_known_default()?))
     };
     match channel.end() {
-        End::Url(url) => of_url(url),
-        End::Secret(name) => of_url(secrets(name).ok()?.expose()),
-        End::Server(host, port) => Some((host.to_owned(), port)),
-        End::Silent(..) | End::Here => None,
+        Endpoint::Url(url) => of_url(url),
+        Endpoint::Secret(name) => of_url(secrets(name).ok()?.expose()),
+        Endpoint::Server(host, port) => Some((host.to_owned(), port)),
+        Endpoint::Silent(..) | Endpoint::Here => None,
     }
 }

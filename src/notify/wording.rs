@@ -11,7 +11,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     spec::Receiver,
     wall_clock,
-    wording::{self, About, Fault},
+    wording::{self, Fault, TemplateAlert},
 };
 
 /// A message about more is a list of names.
@@ -43,7 +43,7 @@ fn filled(template: &str, alert: &Shown) -> Result<String, Fault> {
     };
     let since = wall_clock::written(alert.starts_at, alert.ours.place.as_ref());
     let (labels, annotations) = (&alert.labels, &alert.annotations);
-    wording::fill(template, About { status, since: &since, labels, annotations })
+    wording::fill(template, TemplateAlert { status, since: &since, labels, annotations })
 }
 
 #[cfg(test)]

@@ -18,7 +18,7 @@ use redb::ReadableTable;
 use std::io;
 use watchkeep_model::{
     Resource, Revision,
-    audit::{End, GENESIS, Hash, Note, OBJECTS_MAX, Touched, Verb, link},
+    audit::{ChainEnd, GENESIS, Hash, Note, OBJECTS_MAX, ObjectChange, Verb, link},
     cluster::{AUDIT_LEVEL, DeclaredState},
     resource::Key,
 };
@@ -44,16 +44,16 @@ pub struct AuditRow {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AuditEnds {
     /// Before the first record that is kept.
-    pub anchor: End,
+    pub anchor: ChainEnd,
     /// The newest record; equal to the anchor when there is none.
-    pub head: End,
+    pub head: ChainEnd,
 }
 
 /// What one command has to say, gathered while it is applied.
 #[derive(Default)]
 pub(super) struct Notes {
     said: Vec<NoteText>,
-    touched: Vec<Touched>,
+    touched: Vec<ObjectChange>,
     n_objects: u64,
     about_objects: bool,
 }
@@ -76,7 +76,7 @@ impl Notes {
     ) {
         self.n_objects += 1;
         if self.touched.len() < OBJECTS_MAX {
-            self.touched.push(Touched {
+            self.touched.push(ObjectChange {
                 kind: key.kind.to_string(),
                 name: key.name.to_string(),
                 before: before.map(|object| object.revision.to_string()),
@@ -118,7 +118,7 @@ pub(super) fn record(
 fn link_on(
     tables: &mut Tables<'_>,
     index: u64,
-    (touched, n_objects): (Vec<Touched>, u64),
+    (touched, n_objects): (Vec<ObjectChange>, u64),
     said: &NoteText,
 ) -> io::Result<[u8; 9]> {
     let head = head(&tables.rows)?;
@@ -173,7 +173,7 @@ fn put(tables: &mut Tables<'_>, key: &[u8], revision: u64, value: &[u8]) -> io::
 fn text(
     seq: u64,
     index: u64,
-    touched: &[Touched],
+    touched: &[ObjectChange],
     n_objects: u64,
     said: &NoteText,
 ) -> io::Result<String> {
@@ -191,16 +191,16 @@ fn key_of(seq: u64) -> [u8; 9] {
     key
 }
 
-fn anchor(rows: &impl ReadableTable<&'static [u8], &'static [u8]>) -> io::Result<End> {
+fn anchor(rows: &impl ReadableTable<&'static [u8], &'static [u8]>) -> io::Result<ChainEnd> {
     let Some(row) = rows.get(row_key(Space::Audit, ANCHOR).as_slice()).map_err(io_error)? else {
-        return Ok(End { seq: 0, hash: GENESIS });
+        return Ok(ChainEnd { seq: 0, hash: GENESIS });
     };
     let value = parse_row(row.value())?.1;
     let (seq, hash) = value.split_first_chunk::<8>().ok_or_else(malformed)?;
-    Ok(End { seq: u64::from_be_bytes(*seq), hash: hash.try_into().map_err(|_| malformed())? })
+    Ok(ChainEnd { seq: u64::from_be_bytes(*seq), hash: hash.try_into().map_err(|_| malformed())? })
 }
 
-fn head(rows: &impl ReadableTable<&'static [u8], &'static [u8]>) -> io::Result<End> {
+fn head(rows: &impl ReadableTable<&'static [u8], &'static [u8]>) -> io::Result<ChainEnd> {
     let (from, to) = bounds(0, u64::MAX);
     let mut newest = rows.range(from.as_slice()..=to.as_slice()).map_err(io_error)?;
     match newest.next_back() {
@@ -208,7 +208,7 @@ fn head(rows: &impl ReadableTable<&'static [u8], &'static [u8]>) -> io::Result<E
         Some(row) => {
             let (key, value) = row.map_err(io_error)?;
             let hash = hash_of(&parse_row(value.value())?.1)?;
-            Ok(End { seq: seq_of(key.value())?, hash })
+            Ok(ChainEnd { seq: seq_of(key.value())?, hash })
         }
     }
 }

@@ -26,7 +26,7 @@ use tokio::{
 use tokio_util::io::ReaderStream;
 use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain};
 use watchkeep_bundle::{embed, sum};
-use watchkeep_model::{HostId, Revision, UnixMs, host::Kept};
+use watchkeep_model::{HostId, Revision, UnixMs, host::StoredHost};
 use watchkeep_store::{Store, StoreError, command::Space};
 
 /// `GET`: the program that hosts are to run, as a [`Build`]; nothing where they go on as they are.
@@ -165,7 +165,7 @@ fn told(store: &Store, plan: &Plan, now: UnixMs) -> Result<Told, StoreError> {
     }
     let host = |(key, _, row): (Bytes, Revision, Bytes)| {
         let host: HostId = str::from_utf8(&key).ok()?.parse().ok()?;
-        let kept: Kept = serde_json::from_slice(&row).ok()?;
+        let kept: StoredHost = serde_json::from_slice(&row).ok()?;
         kept.may_be_on(now).then(|| (host, kept.report.version == plan.to.version))
     };
     let hosts = store.rows(Space::Host, b"", ROWS)?.into_iter().filter_map(host).collect();
@@ -250,7 +250,7 @@ mod tests {
         let store = testing::single(dir.path()).await;
         let says = async |hosts: std::ops::Range<u128>, version: &str| {
             let report = Report { version: version.to_owned(), ..Report::default() };
-            let kept = Kept::after(None, report, [10, 0, 0, 1].into(), UnixMs(1));
+            let kept = StoredHost::after(None, report, [10, 0, 0, 1].into(), UnixMs(1));
             let row = Bytes::from(serde_json::to_vec(&kept.unwrap()).unwrap());
             let put = |n| Change::PutRow(Space::Host, HostId(n).to_string().into(), row.clone());
             let puts = hosts.map(put).collect();

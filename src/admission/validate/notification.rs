@@ -8,7 +8,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     spec::{
         Channel, Contact, MailTls, Receiver,
-        channel::{End, Mail, Syslog, Webhook},
+        channel::{Endpoint, Mail, Syslog, Webhook},
     },
     wall_clock, wording,
 };
@@ -20,7 +20,7 @@ const SECRET_HEADERS: [&str; 4] = ["authorization", "proxy-authorization", "cook
 const CA_MAX_BYTES: usize = 64 * 1024;
 
 pub(super) fn channel(channel: &Channel, state: &DeclaredState, findings: &mut Findings) {
-    if let End::Url(url) = channel.end() {
+    if let Endpoint::Url(url) = channel.end() {
         findings.check("url", Code::Url, check_url(url));
     }
     for (path, right) in channel.faults() {

@@ -32,7 +32,7 @@ use watchkeep_bundle::{Arch, Item};
 use watchkeep_membership as membership;
 use watchkeep_model::{
     Kind, NodeId, Resource, UnixMs,
-    host::{ExporterReport, Kept, Report, node_row},
+    host::{ExporterReport, Report, StoredHost, node_row},
     process::RunAs,
     shard::Shard,
     spec::Exporter,
@@ -268,11 +268,12 @@ impl Central {
     async fn keep(&self, exporters: BTreeMap<String, ExporterReport>) -> anyhow::Result<()> {
         let key = node_row(self.node);
         let known = self.store.row(Space::Host, key.as_bytes())?;
-        let known: Option<Kept> = known.and_then(|(_, row)| serde_json::from_slice(&row).ok());
+        let known: Option<StoredHost> =
+            known.and_then(|(_, row)| serde_json::from_slice(&row).ok());
         let version = env!("CARGO_PKG_VERSION").to_owned();
         let report = Report { version, exporters, ..Report::default() }.bounded();
         let (from, now) = (IpAddr::V4(Ipv4Addr::LOCALHOST), UnixMs(now_unix_ms()));
-        if let Some(kept) = Kept::after(known.as_ref(), report, from, now) {
+        if let Some(kept) = StoredHost::after(known.as_ref(), report, from, now) {
             let put = Change::PutRow(Space::Host, key.into(), serde_json::to_vec(&kept)?.into());
             let actor = format!("node/{}", self.node);
             let write = membership::command(actor, String::new(), Vec::new(), vec![put])?;

@@ -11,7 +11,7 @@ use watchkeep_model::{
     Kind, Name, Resource, Revision, UnixMs,
     cluster::DeclaredState,
     deployment::{Deployment, Outcome, Phase, Step, with_hosts},
-    host::{ExporterState, Kept},
+    host::{ExporterState, StoredHost},
     spec::Host,
 };
 use watchkeep_store::{
@@ -121,7 +121,7 @@ fn outcome(store: &Store, state: &DeclaredState, host: &Name, exporter: &str) ->
     let host = state.get(Kind::Host, host.as_str()).and_then(|it| it.spec_as::<Host>().ok());
     let Some(host) = host else { return Outcome::Fails };
     let row = store.row(Space::Host, host.agent.as_bytes()).ok().flatten();
-    let kept: Option<Kept> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
+    let kept: Option<StoredHost> = row.and_then(|(_, row)| serde_json::from_slice(&row).ok());
     match kept.and_then(|kept| Some(kept.report.exporters.get(exporter)?.state)) {
         Some(ExporterState::Running) => Outcome::Runs,
         Some(ExporterState::Failing) => Outcome::Fails,
@@ -152,7 +152,7 @@ mod tests {
         let report = ExporterReport { state, ..ExporterReport::default() };
         let exporters = [("x".to_owned(), report)].into();
         let report = Report { exporters, ..Report::default() };
-        let kept = Kept::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
+        let kept = StoredHost::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
         let key = HostId(n.into()).to_string();
         let row = serde_json::to_vec(&kept).unwrap();
         write(store, vec![Change::PutRow(Space::Host, key.into(), row.into())]).await;

@@ -1,4 +1,4 @@
-//! Brings newer versions of the programs that hosts run to them wave by wave: see [`Renewal`]. Runs on every node;
+//! Brings newer versions of the programs that hosts run to them wave by wave: see [`VersionRollout`]. Runs on every node;
 //! acts on the leader.
 //!
 //! Invariant: a step is one write, which holds only if nobody has taken another one since.
@@ -14,9 +14,9 @@ use watchkeep_model::{
     audit::{Note, Verb},
     cluster::DeclaredState,
     deployment::Outcome,
-    host::{Choice, ExporterReport, Kept, Report},
-    renewal::{Course, Failed, Renewal, Word, course, does, word},
+    host::{Choice, ExporterReport, Report, StoredHost},
     spec::{Exporter, HOST_EXPORTER, Host},
+    version_rollout::{Course, Failed, VersionRollout, Word, course, does, word},
 };
 use watchkeep_store::{
     Store, StoreError,
@@ -147,7 +147,8 @@ impl Program<'_> {
         now: UnixMs,
     ) -> anyhow::Result<Option<Command>> {
         let row = self.store.row(Space::Renewal, self.name.as_bytes())?;
-        let known = row.as_ref().and_then(|(_, row)| serde_json::from_slice::<Renewal>(row).ok());
+        let known =
+            row.as_ref().and_then(|(_, row)| serde_json::from_slice::<VersionRollout>(row).ok());
         let (mut versions, mut machines) = (Vec::new(), Vec::new());
         for item in items.iter().filter(|item| item.name.as_str() == self.name) {
             // What was taken back a moment ago may still be on offer.
@@ -196,7 +197,7 @@ impl Program<'_> {
                 let note = note.about(format!("component/{}", self.name));
                 let mut changes = take_back(&broken)?;
                 let failed = Some(self.failed(&broken, now));
-                let settled = Renewal { failed, ..Renewal::settled(broken.steady) };
+                let settled = VersionRollout { failed, ..VersionRollout::settled(broken.steady) };
                 changes.extend([self.put(&settled)?, (&note).into()]);
                 (why, changes)
             }
@@ -206,7 +207,7 @@ impl Program<'_> {
         Ok(Some(membership::command(ACTOR.to_owned(), why, vec![same], changes)?))
     }
 
-    fn put(&self, renewal: &Renewal) -> serde_json::Result<Change> {
+    fn put(&self, renewal: &VersionRollout) -> serde_json::Result<Change> {
         let row = serde_json::to_vec(renewal)?.into();
         Ok(Change::PutRow(Space::Renewal, self.name.to_owned().into(), row))
     }
@@ -234,7 +235,7 @@ impl Program<'_> {
         word((said.as_slice(), has_trouble), version, (since, kept.at, now))
     }
 
-    fn kept(&self, host: &Resource) -> Option<Kept> {
+    fn kept(&self, host: &Resource) -> Option<StoredHost> {
         let agent = host.spec_as::<Host>().map(|host| host.agent).unwrap_or_default();
         let row = self.store.row(Space::Host, agent.as_bytes()).ok().flatten();
         row.and_then(|(_, row)| serde_json::from_slice(&row).ok())

@@ -35,7 +35,7 @@ fn says_on(arch: &str, n: u8, version: &str, state: ExporterState, at: UnixMs) -
     let x = ExporterReport { state, version, error, ..ExporterReport::default() };
     let (arch, exporters) = (arch.to_owned(), [("x".to_owned(), x)].into());
     let report = Report { arch, exporters, ..Report::default() };
-    let kept = Kept::after(None, report, [10, 0, 0, n].into(), at).unwrap();
+    let kept = StoredHost::after(None, report, [10, 0, 0, n].into(), at).unwrap();
     let row = serde_json::to_vec(&kept).unwrap();
     Change::PutRow(Space::Host, HostId(n.into()).to_string().into(), row.into())
 }
@@ -111,7 +111,7 @@ async fn a_version_that_fails_on_the_first_host_is_left_by_all() {
         look(&store, items, &take_back, UnixMs(minutes * 60_000)).await.unwrap();
         all(&store).unwrap()["x"].clone()
     };
-    assert_eq!(after(&["1"], 1).await, Renewal::settled("1".into()));
+    assert_eq!(after(&["1"], 1).await, VersionRollout::settled("1".into()));
     let begun = after(&["2", "1"], 2).await;
     let reached: Vec<_> = begun.reached().map(|(host, version)| (host.as_str(), version)).collect();
     assert_eq!(reached, [("h1", "2")]);
@@ -121,7 +121,7 @@ async fn a_version_that_fails_on_the_first_host_is_left_by_all() {
         at: UnixMs(3 * 60_000),
         hosts: [("h1".to_owned(), "no such flag".to_owned())].into(),
     };
-    let settled = Renewal { failed: Some(failed), ..Renewal::settled("1".into()) };
+    let settled = VersionRollout { failed: Some(failed), ..VersionRollout::settled("1".into()) };
     assert_eq!(after(&["2", "1"], 3).await, settled);
     assert_eq!(after(&["2", "1"], 4).await, settled, "nobody tries it again by itself");
     store.close().await.unwrap();

@@ -8,7 +8,7 @@ use watchkeep_base::clock::now_unix_ms;
 use watchkeep_membership as membership;
 use watchkeep_model::{
     HostId, UnixMs,
-    host::{Kept, Report, node_row},
+    host::{Report, StoredHost, node_row},
 };
 use watchkeep_peer::host::From;
 use watchkeep_store::{
@@ -56,11 +56,11 @@ async fn keep(
     let key = key(host);
     let now = UnixMs(now_unix_ms());
     let known = store.row(Space::Host, &key)?;
-    let known: Option<Kept> = known.and_then(|(_, row)| serde_json::from_slice(&row).ok());
+    let known: Option<StoredHost> = known.and_then(|(_, row)| serde_json::from_slice(&row).ok());
     if known.as_ref().is_some_and(|known| now.since(known.at) < AT_MOST_EVERY_MS) {
         return Ok(StatusCode::TOO_MANY_REQUESTS);
     }
-    if let Some(kept) = Kept::after(known.as_ref(), report, from, now) {
+    if let Some(kept) = StoredHost::after(known.as_ref(), report, from, now) {
         let put = Change::PutRow(Space::Host, key, serde_json::to_vec(&kept)?.into());
         let write =
             membership::command(format!("host/{host}"), String::new(), Vec::new(), vec![put]);
@@ -104,7 +104,7 @@ mod tests {
     use watchkeep_model::{Kind, label::Labels};
     use watchkeep_store::testing;
 
-    fn kept(store: &Store, host: HostId) -> Option<Kept> {
+    fn kept(store: &Store, host: HostId) -> Option<StoredHost> {
         let (_, row) = store.row(Space::Host, &key(host)).unwrap()?;
         Some(serde_json::from_slice(&row).unwrap())
     }

@@ -17,8 +17,8 @@ use watchkeep_model::{
     HostId, Kind, Name, Resource,
     cluster::DeclaredState,
     host::Choice,
-    renewal::Renewal,
     spec::{Exporter, Host},
+    version_rollout::VersionRollout,
 };
 use watchkeep_store::{Event, Store, command::Space};
 
@@ -37,7 +37,7 @@ pub struct Entry {
 }
 
 /// How newer versions of programs come to hosts, by program.
-pub(super) type Renewals = BTreeMap<String, Renewal>;
+pub(super) type Renewals = BTreeMap<String, VersionRollout>;
 
 /// The hosts that are declared.
 pub(super) fn hosts(state: &DeclaredState) -> BTreeSet<HostId> {
@@ -134,7 +134,7 @@ mod tests {
         UnixMs,
         deployment::{Deployment, Phase},
         fixture,
-        renewal::Next,
+        version_rollout::Next,
     };
 
     #[test]
@@ -158,7 +158,8 @@ mod tests {
         };
         let next = Some(Next { version: "2".into(), way });
         let renewals: Renewals =
-            [("x".to_owned(), Renewal { next, ..Renewal::settled("1".into()) })].into();
+            [("x".to_owned(), VersionRollout { next, ..VersionRollout::settled("1".into()) })]
+                .into();
         let roll = of(&state, &renewals, &open);
         let told = |id| roll[&HostId(id)].orders.keys().cloned().collect::<Vec<_>>();
         assert_eq!((told(1), told(2)), (vec!["mysql".to_owned()], vec![]));

@@ -7,7 +7,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     spec::{
         Channel, Contact, Receiver, Team,
-        channel::{End, People},
+        channel::{Endpoint, People},
     },
 };
 use watchkeep_notify::{on_call, way::Way};
@@ -140,8 +140,10 @@ fn reached_by(state: &DeclaredState, way: Way) -> Option<ReachedChannel> {
 fn reached(state: &DeclaredState, name: String, channel: &Channel) -> ReachedChannel {
     let to = match (channel.people(), channel.end()) {
         (Some(people), _) => masked_recipients(state, &people),
-        (_, End::Url(url)) => vec![masked_url(url)],
-        (_, End::Server(host, port) | End::Silent(host, port)) => vec![format!("{host}:{port}")],
+        (_, Endpoint::Url(url)) => vec![masked_url(url)],
+        (_, Endpoint::Server(host, port) | Endpoint::Silent(host, port)) => {
+            vec![format!("{host}:{port}")]
+        }
         // Where a secret address leads is not told.
         _ => Vec::new(),
     };

@@ -107,7 +107,7 @@ mod tests {
     use watchkeep_model::{
         NodeId, UnixMs,
         fixture::member,
-        observed::{NodeStatus, Unreached},
+        observed::{NodeStatus, UnreachableMember},
     };
 
     /// Of three nodes the second is asked: how long ago it heard of the others, and to whom it gets no
@@ -127,7 +127,7 @@ mod tests {
             faults: Vec::new(),
             unreached: Vec::new(),
         };
-        let to = |id: &u64| Unreached {
+        let to = |id: &u64| UnreachableMember {
             node: NodeId(*id),
             address: "10.0.0.9:8421".into(),
             since: UnixMs(0),

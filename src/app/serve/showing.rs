@@ -24,7 +24,7 @@ use watchkeep_health::Replicas;
 use watchkeep_model::{
     UnixMs,
     cluster::Member,
-    observed::{NodeStatus, Unreached},
+    observed::{NodeStatus, UnreachableMember},
 };
 use watchkeep_peer::{
     self as peer,
@@ -142,10 +142,10 @@ impl Node {
 }
 
 /// Members that no connection comes to for longer than it takes one to start again.
-fn unreached(client: &PeerClient) -> Vec<Unreached> {
+fn unreached(client: &PeerClient) -> Vec<UnreachableMember> {
     const FOR: Duration = Duration::from_secs(10);
     let lasting = client.unreached().into_iter().filter(|it| it.since.elapsed() >= FOR);
-    let tell = |it: peer::Unreached| Unreached {
+    let tell = |it: peer::Unreached| UnreachableMember {
         node: it.node,
         address: it.address.to_string(),
         since: UnixMs(now_unix_ms().saturating_sub(millis(it.since.elapsed()))),

@@ -197,7 +197,7 @@ pub fn node_row(node: NodeId) -> String {
 
 /// What the store keeps of a host, under its id.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Kept {
+pub struct StoredHost {
     /// When it was heard.
     pub at: UnixMs,
     /// From where.
@@ -223,7 +223,7 @@ pub struct Life {
     pub at: UnixMs,
 }
 
-impl Kept {
+impl StoredHost {
     /// Whether the host may be on: one that is says something in time, however quiet it is.
     #[must_use]
     pub fn may_be_on(&self, now: UnixMs) -> bool {
@@ -299,9 +299,10 @@ mod tests {
             let one = ExporterReport { scraped: scraped.map(UnixMs), ..ExporterReport::default() };
             Report { exporters: [("mysql".to_owned(), one)].into(), ..report(life, 500) }
         };
-        let mut kept = Kept::after(None, report("a", None), from, UnixMs(1)).unwrap();
+        let mut kept = StoredHost::after(None, report("a", None), from, UnixMs(1)).unwrap();
         for (life, said, known) in [("a", Some(5), 5), ("b", None, 5), ("b", Some(9), 5)] {
-            if let Some(now) = Kept::after(Some(&kept), report(life, said), from, UnixMs(10)) {
+            if let Some(now) = StoredHost::after(Some(&kept), report(life, said), from, UnixMs(10))
+            {
                 kept = now;
             }
             assert_eq!(kept.report.exporters["mysql"].scraped, Some(UnixMs(known)));
@@ -311,8 +312,9 @@ mod tests {
     #[test]
     fn a_quiet_host_is_written_once_an_hour() {
         let from = [10, 0, 0, 1].into();
-        let kept =
-            |known: Option<&Kept>, ms| Kept::after(known, report("a", 500), from, UnixMs(ms));
+        let kept = |known: Option<&StoredHost>, ms| {
+            StoredHost::after(known, report("a", 500), from, UnixMs(ms))
+        };
         let first = kept(None, 1).unwrap();
         assert_eq!(kept(Some(&first), REFRESH_MS), None);
         assert_eq!(kept(Some(&first), REFRESH_MS + 1).unwrap().at.0, REFRESH_MS + 1);
@@ -323,9 +325,9 @@ mod tests {
         let mut kept = None;
         let mut hear = |life: &str, at: u64| {
             let from = [10, 0, 0, u8::from(life == "b")].into();
-            let next = Kept::after(kept.as_ref(), report(life, 500), from, UnixMs(at));
+            let next = StoredHost::after(kept.as_ref(), report(life, 500), from, UnixMs(at));
             kept = next.or(kept.take());
-            kept.as_ref().and_then(|kept: &Kept| kept.twin.as_ref().map(|it| it.life.clone()))
+            kept.as_ref().and_then(|kept: &StoredHost| kept.twin.as_ref().map(|it| it.life.clone()))
         };
         assert_eq!(hear("0", 0), None);
         assert_eq!(hear("a", 1), None, "it was started again");

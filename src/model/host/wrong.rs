@@ -1,6 +1,6 @@
 //! What somebody should look at on a host, from what its agent said.
 
-use super::{Disk, Kept, is_off};
+use super::{Disk, StoredHost, is_off};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -42,7 +42,7 @@ pub struct Wrong {
 /// Everything that is wrong with a host, the worst first. `same` are the other hosts with its machine
 /// id.
 #[must_use]
-pub fn wrong(kept: &Kept, same: &[&str]) -> Vec<Wrong> {
+pub fn wrong(kept: &StoredHost, same: &[&str]) -> Vec<Wrong> {
     let report = &kept.report;
     let mut found = Vec::new();
     let mut add = |what, about: &str, value, message| {
@@ -117,11 +117,11 @@ fn bytes(n: u64) -> String {
 mod tests {
     use super::{super::*, *};
 
-    fn kept(report: Report) -> Kept {
-        Kept { at: UnixMs(1), from: [10, 0, 0, 1].into(), report, before: None, twin: None }
+    fn kept(report: Report) -> StoredHost {
+        StoredHost { at: UnixMs(1), from: [10, 0, 0, 1].into(), report, before: None, twin: None }
     }
 
-    fn said(kept: &Kept, same: &[&str]) -> Vec<(HostFault, String)> {
+    fn said(kept: &StoredHost, same: &[&str]) -> Vec<(HostFault, String)> {
         wrong(kept, same).into_iter().map(|it| (it.what, it.message)).collect()
     }
 
@@ -150,7 +150,7 @@ mod tests {
             ..Report::default()
         };
         let twin = Life { life: "x".into(), from: [10, 0, 0, 9].into(), at: UnixMs(1) };
-        let found = said(&Kept { twin: Some(twin), ..kept(report) }, &["db-2", "db-3"]);
+        let found = said(&StoredHost { twin: Some(twin), ..kept(report) }, &["db-2", "db-3"]);
         let wanted = [
             (HostFault::Agent, "no space left"),
             (HostFault::SameKey, "10.0.0.9"),

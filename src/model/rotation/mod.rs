@@ -66,8 +66,7 @@ pub struct Day<'a> {
 
 /// Somebody on call without a break.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Turn<'a> {
-    /// Who.
+pub struct OnCallShift<'a> {
     pub contact: &'a str,
     /// `None` = not within a year.
     pub until: Option<UnixMs>,
@@ -76,7 +75,6 @@ pub struct Turn<'a> {
 /// Somebody who may be asked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Candidate<'a> {
-    /// Who.
     pub contact: &'a str,
     /// They said that they cannot.
     pub is_away: bool,
@@ -158,17 +156,17 @@ impl Rotation {
 
     /// Who is on call at `at`, and for how long.
     #[must_use]
-    pub fn turn(&self, at: UnixMs) -> Turn<'_> {
+    pub fn turn(&self, at: UnixMs) -> OnCallShift<'_> {
         let mut date = self.date(at);
         let contact = self.contact(date);
         for _ in 0..LONGEST {
             let Ok(next) = date.tomorrow() else { break };
             if self.contact(next) != contact {
-                return Turn { contact, until: Some(self.begins(next)) };
+                return OnCallShift { contact, until: Some(self.begins(next)) };
             }
             date = next;
         }
-        Turn { contact, until: None }
+        OnCallShift { contact, until: None }
     }
 
     /// So many days from `first` on. A date that the zone never had is left out.

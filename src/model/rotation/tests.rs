@@ -109,7 +109,7 @@ fn a_day_is_taken_over_and_who_is_away_is_passed_over() {
         ]
     );
     let turn = rotation.turn(at("2026-01-13T12:00:00Z"));
-    assert_eq!(turn, Turn { contact: "cho", until: Some(at("2026-01-14T08:00:00Z")) });
+    assert_eq!(turn, OnCallShift { contact: "cho", until: Some(at("2026-01-14T08:00:00Z")) });
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn a_week_in_which_all_are_away_has_somebody() {
 #[test]
 fn one_person_is_on_call_without_an_end() {
     let alone = rotation(&json!({"contacts": ["ann"]})).unwrap();
-    assert_eq!(alone.turn(at("2026-01-15T12:00:00Z")), Turn { contact: "ann", until: None });
+    assert_eq!(alone.turn(at("2026-01-15T12:00:00Z")), OnCallShift { contact: "ann", until: None });
 }
 
 #[test]

@@ -33,7 +33,7 @@ struct Range {
 
 /// What is wrong with a time interval.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Wrong {
+pub struct IntervalError {
     /// Below the spec: `time_intervals/0/weekdays/1`.
     pub path: String,
     /// What would be right.
@@ -44,7 +44,7 @@ pub struct Wrong {
 ///
 /// # Errors
 /// Everything that is wrong with it; never empty.
-pub fn read(declared: &spec::TimeInterval) -> Result<Vec<Interval>, Vec<Wrong>> {
+pub fn read(declared: &spec::TimeInterval) -> Result<Vec<Interval>, Vec<IntervalError>> {
     let mut wrong = Vec::new();
     let mut intervals = Vec::new();
     for (position, fields) in declared.time_intervals.iter().enumerate() {
@@ -53,7 +53,7 @@ pub fn read(declared: &spec::TimeInterval) -> Result<Vec<Interval>, Vec<Wrong>> 
     }
     if declared.time_intervals.is_empty() {
         let message = "at least one interval is required".to_owned();
-        wrong.push(Wrong { path: "time_intervals".to_owned(), message });
+        wrong.push(IntervalError { path: "time_intervals".to_owned(), message });
     }
     if wrong.is_empty() { Ok(intervals) } else { Err(wrong) }
 }

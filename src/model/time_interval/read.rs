@@ -1,6 +1,6 @@
 //! Reads an interval as Alertmanager does.
 
-use super::{Interval, Range, Wrong};
+use super::{Interval, IntervalError, Range};
 use crate::wall_clock;
 use jiff::tz::TimeZone;
 use serde_json::{Map, Value};
@@ -27,12 +27,12 @@ const FIELDS: [&str; 6] = ["times", "weekdays", "days_of_month", "months", "year
 pub(super) fn interval(
     fields: &Map<String, Value>,
     base: &str,
-    wrong: &mut Vec<Wrong>,
+    wrong: &mut Vec<IntervalError>,
 ) -> Option<Interval> {
     let before = wrong.len();
     for field in fields.keys().filter(|field| !FIELDS.contains(&field.as_str())) {
         let message = format!("unknown field; known fields: {}", FIELDS.join(", "));
-        wrong.push(Wrong { path: format!("{base}/{field}"), message });
+        wrong.push(IntervalError { path: format!("{base}/{field}"), message });
     }
     let mut list = |field: &str, read: fn(&Value) -> Result<Range, Trouble>| {
         ranges(fields.get(field), &format!("{base}/{field}"), read, wrong)
@@ -47,7 +47,7 @@ pub(super) fn interval(
     };
     match zone(fields.get("location")) {
         Ok(zone) => interval.zone = zone,
-        Err(message) => wrong.push(Wrong { path: format!("{base}/location"), message }),
+        Err(message) => wrong.push(IntervalError { path: format!("{base}/location"), message }),
     }
     (wrong.len() == before).then_some(interval)
 }
@@ -63,19 +63,19 @@ fn ranges(
     value: Option<&Value>,
     path: &str,
     read: fn(&Value) -> Result<Range, Trouble>,
-    wrong: &mut Vec<Wrong>,
+    wrong: &mut Vec<IntervalError>,
 ) -> Option<Vec<Range>> {
     let items = match value {
         None | Some(Value::Null) => return None,
         Some(Value::Array(items)) if !items.is_empty() => items,
         Some(Value::Array(_)) => {
             let message = "an empty list never matches; omit it for no limit".to_owned();
-            wrong.push(Wrong { path: path.to_owned(), message });
+            wrong.push(IntervalError { path: path.to_owned(), message });
             return None;
         }
         Some(_) => {
             let message = "must be a list".to_owned();
-            wrong.push(Wrong { path: path.to_owned(), message });
+            wrong.push(IntervalError { path: path.to_owned(), message });
             return None;
         }
     };
@@ -85,7 +85,10 @@ fn ranges(
             Ok(range) => ranges.push(range),
             Err((below, message)) => {
                 let separator = if below.is_empty() { "" } else { "/" };
-                wrong.push(Wrong { path: format!("{path}/{position}{separator}{below}"), message });
+                wrong.push(IntervalError {
+                    path: format!("{path}/{position}{separator}{below}"),
+                    message,
+                });
             }
         }
     }

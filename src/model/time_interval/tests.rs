@@ -4,7 +4,7 @@ use super::*;
 use crate::UnixMs;
 use serde_json::{Value, json};
 
-fn intervals(value: Value) -> Result<Vec<Interval>, Vec<Wrong>> {
+fn intervals(value: Value) -> Result<Vec<Interval>, Vec<IntervalError>> {
     read(&spec::TimeInterval {
         title: String::new(),
         project: None,

@@ -9,7 +9,7 @@ use crate::{
 use bytes::Bytes;
 use watchkeep_model::{
     Revision, UnixMs,
-    audit::{End, GENESIS, Note, Record, Verb, Walk},
+    audit::{ChainEnd, GENESIS, Note, Record, Verb, Walk},
 };
 
 fn note(about: &str) -> Change {
@@ -111,9 +111,9 @@ async fn what_is_pruned_leaves_a_chain_and_the_newest_record_stays() {
         write(&store, vec![note(&n.to_string())]).await;
     }
     let hash = store.audit_after(3, 1).unwrap()[0].hash;
-    assert_eq!(store.audit_ends().unwrap().anchor, End { seq: 0, hash: GENESIS });
+    assert_eq!(store.audit_ends().unwrap().anchor, ChainEnd { seq: 0, hash: GENESIS });
     write(&store, vec![Change::PruneAudit(5)]).await;
-    assert_eq!(store.audit_ends().unwrap().anchor, End { seq: 4, hash });
+    assert_eq!(store.audit_ends().unwrap().anchor, ChainEnd { seq: 4, hash });
     assert_eq!(records(&store).first().unwrap().seq, 5);
     // Again, and of what was never there, changes nothing.
     write(&store, vec![Change::PruneAudit(5), Change::PruneAudit(2)]).await;

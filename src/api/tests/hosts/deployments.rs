@@ -7,7 +7,7 @@ use watchkeep_bundle::manifest::{Arch, Install, Item, ItemKind, Source};
 use watchkeep_model::{
     HostId, Kind, Revision, UnixMs,
     deployment::Deployment,
-    host::{Disk, Kept, Report},
+    host::{Disk, Report, StoredHost},
     observed::ProcessState,
 };
 use watchkeep_store::command::{Change, Space};
@@ -43,7 +43,7 @@ async fn fleet() -> Site {
             disks: vec![disk],
             ..Report::default()
         };
-        let kept = Kept::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
+        let kept = StoredHost::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
         rows.push((Space::Host, agent, serde_json::to_vec(&kept)));
     }
     let rows = rows.into_iter();

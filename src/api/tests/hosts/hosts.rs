@@ -6,7 +6,7 @@ use serde_json::json;
 use watchkeep_discovery::{Finder, Refused};
 use watchkeep_model::{
     HostId, Kind,
-    host::{ExporterReport, ExporterState, Kept, Listening, Package, Report},
+    host::{ExporterReport, ExporterState, Listening, Package, Report, StoredHost},
     process::RunOnce,
 };
 use watchkeep_store::command::{Change, Space};
@@ -16,7 +16,8 @@ use watchkeep_web::testing::site::*;
 async fn host(site: &Site, name: &str, id: u128, report: Report) {
     let spec = json!({"agent": HostId(id).to_string(), "address": "10.0.0.7"});
     site.put(Kind::Host, name, spec).await;
-    let kept = Kept::after(None, report, [10, 0, 0, 7].into(), watchkeep_web::deps::now()).unwrap();
+    let kept =
+        StoredHost::after(None, report, [10, 0, 0, 7].into(), watchkeep_web::deps::now()).unwrap();
     let (key, row) = (HostId(id).to_string(), serde_json::to_vec(&kept).unwrap());
     let put = Change::PutRow(Space::Host, key.into(), row.into());
     site.front.deps().unwrap().write("test", "", Vec::new(), vec![put]).await.unwrap();

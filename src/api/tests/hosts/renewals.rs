@@ -10,8 +10,8 @@ use watchkeep_bundle::{
 use watchkeep_model::{
     HostId, Kind, UnixMs,
     deployment::{Deployment, Phase},
-    host::{ExporterReport, ExporterState, Kept, Report},
-    renewal::{Next, Renewal},
+    host::{ExporterReport, ExporterState, Report, StoredHost},
+    version_rollout::{Next, VersionRollout},
 };
 use watchkeep_store::command::{Change, Space};
 use watchkeep_web::testing::site::*;
@@ -53,7 +53,7 @@ async fn fleet() -> Site {
         };
         let report =
             Report { exporters: [("mysql".to_owned(), mysql)].into(), ..Report::default() };
-        let kept = Kept::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
+        let kept = StoredHost::after(None, report, [10, 0, 0, n].into(), UnixMs(1)).unwrap();
         rows.push((Space::Host, agent, serde_json::to_vec(&kept).unwrap()));
     }
     let way = Deployment {
@@ -66,7 +66,7 @@ async fn fleet() -> Site {
         by: "system".into(),
     };
     let next = Some(Next { version: "2".into(), way });
-    let renewal = Renewal { next, ..Renewal::settled("1".into()) };
+    let renewal = VersionRollout { next, ..VersionRollout::settled("1".into()) };
     let renewal = serde_json::to_vec(&renewal).unwrap();
     rows.push((Space::Renewal, "mysqld_exporter".to_owned(), renewal));
     let rows = rows.into_iter();

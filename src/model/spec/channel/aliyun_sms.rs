@@ -1,6 +1,6 @@
 //! Text messages by Aliyun (阿里云短信服务).
 
-use super::{End, Faults, TemplateWord, is_phone, phones};
+use super::{Endpoint, Faults, TemplateWord, is_phone, phones};
 use std::collections::BTreeMap;
 
 settings! {
@@ -38,8 +38,8 @@ fn is_aliyun(url: &String) -> bool {
 }
 
 impl AliyunSms {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

@@ -1,6 +1,6 @@
 //! Calls by Aliyun (阿里云语音服务).
 
-use super::{End, Faults, TemplateWord, is_phone, phones};
+use super::{Endpoint, Faults, TemplateWord, is_phone, phones};
 use std::collections::BTreeMap;
 
 settings! {
@@ -39,8 +39,8 @@ fn is_aliyun(url: &String) -> bool {
 }
 
 impl AliyunVoice {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

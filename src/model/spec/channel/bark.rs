@@ -1,6 +1,6 @@
 //! The app Bark on an iPhone, by way of its public server or one's own.
 
-use super::{End, Faults};
+use super::{Endpoint, Faults};
 
 settings! {
     /// The app Bark on an iPhone.
@@ -26,8 +26,8 @@ fn is_bark(url: &String) -> bool {
 }
 
 impl Bark {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) const fn faults(&self) -> Faults {

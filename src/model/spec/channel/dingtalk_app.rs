@@ -1,6 +1,6 @@
 //! An application of a company in DingTalk (钉钉企业内部应用).
 
-use super::{End, Faults, is_id, recipients};
+use super::{Endpoint, Faults, is_id, recipients};
 
 /// Listens for work notifications.
 const NOTICES: &str = "https://oapi.dingtalk.com";
@@ -36,8 +36,8 @@ impl DingtalkApp {
         self.url.as_deref().unwrap_or(usual)
     }
 
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(self.server())
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(self.server())
     }
 
     pub(super) fn faults(&self) -> Faults {

@@ -1,6 +1,6 @@
 //! A robot of a DingTalk group (钉钉自定义机器人).
 
-use super::{End, Faults, is_id, mentioned};
+use super::{Endpoint, Faults, is_id, mentioned};
 
 settings! {
     /// A robot of a DingTalk group.
@@ -33,8 +33,8 @@ fn is_dingtalk(url: &String) -> bool {
 }
 
 impl DingtalkRobot {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

@@ -1,6 +1,6 @@
 //! A webhook of a Discord channel.
 
-use super::{End, Faults, mentioned};
+use super::{Endpoint, Faults, mentioned};
 
 settings! {
     /// A webhook of a Discord channel.
@@ -15,8 +15,8 @@ settings! {
 }
 
 impl Discord {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Secret(&self.address_secret)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Secret(&self.address_secret)
     }
 
     pub(super) fn faults(&self) -> Faults {

@@ -1,6 +1,6 @@
 //! A program on the nodes.
 
-use super::{End, Faults};
+use super::{Endpoint, Faults};
 
 settings! {
     /// A program on the nodes, which reads the message as JSON.
@@ -11,8 +11,8 @@ settings! {
 }
 
 impl Exec {
-    pub(super) const fn end(&self) -> End<'_> {
-        End::Here
+    pub(super) const fn end(&self) -> Endpoint<'_> {
+        Endpoint::Here
     }
 
     pub(super) fn faults(&self) -> Faults {

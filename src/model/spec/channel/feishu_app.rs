@@ -1,6 +1,6 @@
 //! An application of a company in Feishu or Lark (飞书企业自建应用).
 
-use super::{End, Faults, is_id, recipients};
+use super::{Endpoint, Faults, is_id, recipients};
 
 settings! {
     /// An application of a company in Feishu or Lark, which writes to people and groups.
@@ -32,8 +32,8 @@ fn is_feishu(url: &String) -> bool {
 }
 
 impl FeishuApp {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

@@ -1,6 +1,6 @@
 //! A custom bot of a Feishu or Lark group (飞书自定义机器人).
 
-use super::{End, Faults, is_id, mentioned};
+use super::{Endpoint, Faults, is_id, mentioned};
 
 settings! {
     /// A custom bot of a Feishu or Lark group.
@@ -20,8 +20,8 @@ settings! {
 }
 
 impl FeishuRobot {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Secret(&self.address_secret)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Secret(&self.address_secret)
     }
 
     pub(super) fn faults(&self) -> Faults {

@@ -1,6 +1,6 @@
 //! An application of a Gotify server.
 
-use super::{End, Faults};
+use super::{Endpoint, Faults};
 
 settings! {
     /// An application of a Gotify server.
@@ -13,8 +13,8 @@ settings! {
 }
 
 impl Gotify {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) const fn faults(&self) -> Faults {

@@ -1,6 +1,6 @@
 //! A mail server with recipients.
 
-use super::{End, Faults};
+use super::{Endpoint, Faults};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -71,8 +71,8 @@ const fn submission() -> u16 {
 }
 
 impl Mail {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Server(&self.host, self.port)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Server(&self.host, self.port)
     }
 
     /// Its fields are judged by admission, which knows the contacts.

@@ -115,7 +115,7 @@ macro_rules! kinds {
 
             /// Where it leads.
             #[must_use]
-            pub fn end(&self) -> End<'_> {
+            pub fn end(&self) -> Endpoint<'_> {
                 match self {
                     $(Self::$Kind(settings) => settings.end(),)*
                 }
@@ -235,7 +235,7 @@ pub struct Common<'a> {
 
 /// Where a channel leads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum End<'a> {
+pub enum Endpoint<'a> {
     /// To `url` of its spec.
     Url(&'a str),
     /// To the address that this secret holds.

@@ -1,6 +1,6 @@
 //! A topic of ntfy, on its public server or one's own.
 
-use super::{End, Faults};
+use super::{Endpoint, Faults};
 
 settings! {
     /// A topic of ntfy.
@@ -25,8 +25,8 @@ fn is_ntfy(url: &String) -> bool {
 }
 
 impl Ntfy {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

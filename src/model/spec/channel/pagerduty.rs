@@ -1,6 +1,6 @@
 //! A service of PagerDuty, by its Events API v2.
 
-use super::{End, Faults};
+use super::{Endpoint, Faults};
 
 settings! {
     /// A service of PagerDuty, by its Events API v2: one incident an alert.
@@ -26,8 +26,8 @@ fn is_pagerduty(url: &String) -> bool {
 }
 
 impl Pagerduty {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) const fn faults(&self) -> Faults {

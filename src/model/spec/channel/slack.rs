@@ -1,6 +1,6 @@
 //! An incoming webhook of Slack, which Mattermost and Rocket.Chat take too, or a bot in Slack itself.
 
-use super::{End, Faults, is_id, mentioned};
+use super::{Endpoint, Faults, is_id, mentioned};
 
 settings! {
     /// An incoming webhook of Slack, or of what speaks like it: Mattermost, Rocket.Chat. Or a bot.
@@ -38,10 +38,10 @@ fn is_slack(url: &String) -> bool {
 }
 
 impl Slack {
-    pub(super) fn end(&self) -> End<'_> {
+    pub(super) fn end(&self) -> Endpoint<'_> {
         match self.token_secret {
-            Some(_) => End::Url(&self.url),
-            None => End::Secret(&self.address_secret),
+            Some(_) => Endpoint::Url(&self.url),
+            None => Endpoint::Secret(&self.address_secret),
         }
     }
 

@@ -1,6 +1,6 @@
 //! A syslog server (RFC 5424).
 
-use super::{End, Faults, is_default};
+use super::{Endpoint, Faults, is_default};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -91,10 +91,12 @@ impl Syslog {
         self.port.unwrap_or(usual)
     }
 
-    pub(super) fn end(&self) -> End<'_> {
+    pub(super) fn end(&self) -> Endpoint<'_> {
         match self.transport {
-            SyslogTransport::Udp => End::Silent(&self.host, self.port()),
-            SyslogTransport::Tcp | SyslogTransport::Tls => End::Server(&self.host, self.port()),
+            SyslogTransport::Udp => Endpoint::Silent(&self.host, self.port()),
+            SyslogTransport::Tcp | SyslogTransport::Tls => {
+                Endpoint::Server(&self.host, self.port())
+            }
         }
     }
 

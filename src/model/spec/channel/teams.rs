@@ -1,6 +1,6 @@
 //! A workflow of Microsoft Teams that posts what its webhook is sent.
 
-use super::{End, Faults, is_id, mentioned};
+use super::{Endpoint, Faults, is_id, mentioned};
 
 settings! {
     /// A workflow of Microsoft Teams that takes webhooks.
@@ -15,8 +15,8 @@ settings! {
 }
 
 impl Teams {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Secret(&self.address_secret)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Secret(&self.address_secret)
     }
 
     pub(super) fn faults(&self) -> Faults {

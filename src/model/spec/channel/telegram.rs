@@ -1,6 +1,6 @@
 //! A bot of Telegram that writes into one chat.
 
-use super::{End, Faults, mentioned};
+use super::{Endpoint, Faults, mentioned};
 
 settings! {
     /// A Telegram bot.
@@ -35,8 +35,8 @@ fn is_telegram(url: &String) -> bool {
 }
 
 impl Telegram {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

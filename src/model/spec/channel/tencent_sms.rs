@@ -1,6 +1,6 @@
 //! Text messages by Tencent Cloud (腾讯云短信).
 
-use super::{End, Faults, TemplateWord, is_phone, phones};
+use super::{Endpoint, Faults, TemplateWord, is_phone, phones};
 
 settings! {
     /// Text messages by Tencent Cloud's service.
@@ -50,8 +50,8 @@ fn is_tencent(url: &String) -> bool {
 }
 
 impl TencentSms {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

@@ -1,7 +1,7 @@
 //! Calls by Tencent Cloud (腾讯云语音消息).
 
 use super::{
-    End, Faults, TemplateWord, is_phone, phones,
+    Endpoint, Faults, TemplateWord, is_phone, phones,
     tencent_sms::{guangzhou, is_guangzhou},
 };
 
@@ -47,8 +47,8 @@ fn is_tencent(url: &String) -> bool {
 }
 
 impl TencentVoice {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

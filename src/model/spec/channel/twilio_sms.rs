@@ -1,6 +1,6 @@
 //! Text messages by Twilio.
 
-use super::{End, Faults, is_phone, phones};
+use super::{Endpoint, Faults, is_phone, phones};
 
 settings! {
     /// Text messages by Twilio.
@@ -43,8 +43,8 @@ pub(super) fn account(id: &str) -> Faults {
 }
 
 impl TwilioSms {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

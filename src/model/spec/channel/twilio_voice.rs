@@ -1,7 +1,7 @@
 //! Calls by Twilio.
 
 use super::{
-    End, Faults, is_phone, phones,
+    Endpoint, Faults, is_phone, phones,
     twilio_sms::{account, is_twilio, twilio},
 };
 
@@ -30,8 +30,8 @@ settings! {
 }
 
 impl TwilioVoice {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

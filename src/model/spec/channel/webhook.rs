@@ -1,6 +1,6 @@
 //! Any address that takes JSON, or whatever else a template makes.
 
-use super::{End, Faults, is_default};
+use super::{Endpoint, Faults, is_default};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -69,8 +69,8 @@ pub enum WebhookValue {
 }
 
 impl Webhook {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     /// Its headers and its template are judged by admission.

@@ -1,6 +1,6 @@
 //! Template messages of a WeChat official account (微信公众号模板消息).
 
-use super::{End, Faults, TemplateWord, is_id, recipients};
+use super::{Endpoint, Faults, TemplateWord, is_id, recipients};
 use std::collections::BTreeMap;
 
 settings! {
@@ -36,8 +36,8 @@ fn is_wechat(url: &String) -> bool {
 }
 
 impl Wechat {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

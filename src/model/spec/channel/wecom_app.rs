@@ -1,6 +1,6 @@
 //! An application of a company in WeCom (企业微信应用消息).
 
-use super::{End, Faults, is_id};
+use super::{Endpoint, Faults, is_id};
 
 settings! {
     /// An application of a company in WeCom, which writes to its members.
@@ -40,8 +40,8 @@ fn is_wecom(url: &String) -> bool {
 }
 
 impl WecomApp {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Url(&self.url)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Url(&self.url)
     }
 
     pub(super) fn faults(&self) -> Faults {

@@ -1,6 +1,6 @@
 //! A robot of a WeCom group (企业微信群机器人).
 
-use super::{End, Faults, is_id, mentioned};
+use super::{Endpoint, Faults, is_id, mentioned};
 
 settings! {
     /// A robot of a WeCom group.
@@ -15,8 +15,8 @@ settings! {
 }
 
 impl WecomRobot {
-    pub(super) fn end(&self) -> End<'_> {
-        End::Secret(&self.address_secret)
+    pub(super) fn end(&self) -> Endpoint<'_> {
+        Endpoint::Secret(&self.address_secret)
     }
 
     pub(super) fn faults(&self) -> Faults {

@@ -23,7 +23,7 @@ const SILENT_MS: u64 = 4 * 60_000;
 
 /// What is kept of a program, under its name.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Renewal {
+pub struct VersionRollout {
     /// The version that hosts run unless they are told another.
     pub steady: String,
     /// A newer one on its way.
@@ -59,7 +59,7 @@ pub enum Course {
     /// Nothing for now.
     Same,
     /// This is kept from now on.
-    Keep(Renewal),
+    Keep(VersionRollout),
     /// The newer version does not work on these hosts; nobody is to run it.
     TakeBack(Vec<Name>),
 }
@@ -75,7 +75,7 @@ pub enum Word {
     Stuck,
 }
 
-impl Renewal {
+impl VersionRollout {
     /// All run this version.
     #[must_use]
     pub const fn settled(version: String) -> Self {
@@ -151,7 +151,7 @@ pub fn word(
 /// What becomes of a program of which there are these versions, the one that is to run first. `hosts` run it now;
 /// `outcome` says how a version does on one of them, `word` what is heard where it does not run since it was told.
 pub fn course(
-    known: Option<&Renewal>,
+    known: Option<&VersionRollout>,
     versions: &[&str],
     hosts: impl FnOnce(&str) -> Vec<Name>,
     outcome: impl Fn(&Name, &str) -> Outcome,
@@ -159,7 +159,7 @@ pub fn course(
     now: UnixMs,
 ) -> Course {
     let Some(&newest) = versions.first() else { return Course::Same };
-    let settled = || Course::Keep(Renewal::settled(newest.to_owned()));
+    let settled = || Course::Keep(VersionRollout::settled(newest.to_owned()));
     let Some(known) = known else { return settled() };
     if known.steady == newest {
         return if known.next.is_none() { Course::Same } else { settled() };
@@ -186,7 +186,7 @@ pub fn course(
     };
     let keep = |way| {
         let next = Some(Next { version: newest.to_owned(), way });
-        Course::Keep(Renewal { steady: known.steady.clone(), next, failed: None })
+        Course::Keep(VersionRollout { steady: known.steady.clone(), next, failed: None })
     };
     match next.way.next(judged, now) {
         Step::Wait => Course::Same,
@@ -222,17 +222,17 @@ mod tests {
     }
 
     /// Twenty hosts run 1, and there is a 2, which does so on them.
-    fn after(known: Option<&Renewal>, does: Outcome, minutes: u64) -> Course {
+    fn after(known: Option<&VersionRollout>, does: Outcome, minutes: u64) -> Course {
         heard(known, does, Word::None, minutes)
     }
 
     /// The same; where it does not run that much is heard of it.
-    fn heard(known: Option<&Renewal>, does: Outcome, word: Word, minutes: u64) -> Course {
+    fn heard(known: Option<&VersionRollout>, does: Outcome, word: Word, minutes: u64) -> Course {
         let now = UnixMs(minutes * MINUTE);
         course(known, &["2", "1"], |_| hosts(), |_, _| does, |_, _, _| word, now)
     }
 
-    fn kept(course: Course) -> Renewal {
+    fn kept(course: Course) -> VersionRollout {
         match course {
             Course::Keep(renewal) => renewal,
             other => panic!("{other:?}"),
@@ -241,7 +241,7 @@ mod tests {
 
     #[test]
     fn a_newer_version_comes_to_one_host_first_and_to_all_in_the_end() {
-        let mut now = Renewal::settled("1".into());
+        let mut now = VersionRollout::settled("1".into());
         let mut reached = Vec::new();
         for minute in 1..10 {
             now = kept(after(Some(&now), Outcome::Runs, minute));
@@ -251,13 +251,16 @@ mod tests {
             reached.push((now.reached().count(), now.next.as_ref().unwrap().wave()));
         }
         let waves = vec![(1, (1, 5)), (6, (2, 5)), (11, (3, 5)), (16, (4, 5)), (20, (5, 5))];
-        assert_eq!((reached, now), (waves, Renewal::settled("2".into())));
-        assert_eq!(after(Some(&Renewal::settled("2".into())), Outcome::Runs, 99), Course::Same);
+        assert_eq!((reached, now), (waves, VersionRollout::settled("2".into())));
+        assert_eq!(
+            after(Some(&VersionRollout::settled("2".into())), Outcome::Runs, 99),
+            Course::Same
+        );
     }
 
     #[test]
     fn one_that_fails_goes_no_further_and_is_taken_back() {
-        let begun = kept(after(Some(&Renewal::settled("1".into())), Outcome::Runs, 1));
+        let begun = kept(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
         assert_eq!(after(Some(&begun), Outcome::Comes, 2), Course::Same);
         let first = Course::TakeBack(hosts()[..1].to_vec());
         assert_eq!(after(Some(&begun), Outcome::Fails, 2), first);
@@ -267,7 +270,7 @@ mod tests {
 
     #[test]
     fn another_host_tries_where_the_first_one_is_off() {
-        let mut now = kept(after(Some(&Renewal::settled("1".into())), Outcome::Runs, 1));
+        let mut now = kept(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
         for (minute, name) in [(6, "h1"), (11, "h2")] {
             assert_eq!(after(Some(&now), Outcome::Comes, minute - 2), Course::Same);
             now = kept(after(Some(&now), Outcome::Comes, minute));
@@ -277,7 +280,7 @@ mod tests {
         // There is nobody else to ask.
         now.next.as_mut().unwrap().way.hosts.truncate(1);
         assert_eq!(after(Some(&now), Outcome::Comes, 99), Course::Same);
-        assert_eq!(kept(after(Some(&now), Outcome::Runs, 99)), Renewal::settled("2".into()));
+        assert_eq!(kept(after(Some(&now), Outcome::Runs, 99)), VersionRollout::settled("2".into()));
     }
 
     #[test]
@@ -305,7 +308,7 @@ mod tests {
 
     #[test]
     fn one_that_somebody_stopped_waits_for_them() {
-        let mut begun = kept(after(Some(&Renewal::settled("1".into())), Outcome::Runs, 1));
+        let mut begun = kept(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
         begun.next.as_mut().unwrap().way.phase = Phase::Stopped;
         for does in [Outcome::Runs, Outcome::Fails] {
             assert_eq!(after(Some(&begun), does, 99), Course::Same);
@@ -316,7 +319,7 @@ mod tests {
 
     #[test]
     fn a_host_that_is_off_holds_nobody_up() {
-        let mut begun = kept(after(Some(&Renewal::settled("1".into())), Outcome::Runs, 1));
+        let mut begun = kept(after(Some(&VersionRollout::settled("1".into())), Outcome::Runs, 1));
         begun.next.as_mut().unwrap().way.reached = 6;
         let off = |host: &Name, _: &str| match host.as_str() {
             "h3" => Outcome::Comes,
@@ -332,11 +335,11 @@ mod tests {
 
     #[test]
     fn without_anything_to_go_back_to_all_get_what_there_is() {
-        let settled = |version: &str| Course::Keep(Renewal::settled(version.into()));
-        let gone = Renewal::settled("0".into());
+        let settled = |version: &str| Course::Keep(VersionRollout::settled(version.into()));
+        let gone = VersionRollout::settled("0".into());
         assert_eq!(after(None, Outcome::Runs, 1), settled("2"));
         assert_eq!(after(Some(&gone), Outcome::Runs, 1), settled("2"));
-        let known = Renewal::settled("1".into());
+        let known = VersionRollout::settled("1".into());
         let nobody = |versions: &[&str]| {
             let runs = |_: &Name, _: &str| Outcome::Runs;
             course(Some(&known), versions, |_| Vec::new(), runs, |_, _, _| Word::None, UnixMs(1))
