@@ -25,7 +25,7 @@ use watchkeep_peer::{
     data_key::{DataKey, KeyFile},
     identity::NodeDir,
 };
-use watchkeep_store::{self as store, Kept, Tail};
+use watchkeep_store::{self as store, StoredProgress, Tail};
 
 /// Where a new state is made; whatever is in it is thrown away.
 const SCRATCH: &str = "recovery.tmp";
@@ -81,7 +81,7 @@ fn from_copy(
     let tail = if asked.drop_tail { Tail::Dropped } else { Tail::Kept };
     let runtime = tokio::runtime::Builder::new_current_thread().build()?;
     let kept = runtime.block_on(store::salvage(&data.path, &copy, node.node_id(), tail))?;
-    let Kept { last: (term, index), .. } = kept;
+    let StoredProgress { last: (term, index), .. } = kept;
     let uncertain = kept.uncertain();
     let made = match asked.from_this_node {
         true => {
@@ -95,7 +95,7 @@ fn from_copy(
 
 fn new_cluster(
     data: &DataDir,
-    kept: &Kept,
+    kept: &StoredProgress,
     key_file: &Path,
     key: &DataKey,
 ) -> anyhow::Result<(RestoredCluster, PathBuf)> {

@@ -28,7 +28,7 @@ use watchkeep_peer::{
     identity::NodeDir,
 };
 use watchkeep_store::{
-    self as store, Backed,
+    self as store, BackupState,
     command::{Change, Space},
 };
 
@@ -139,7 +139,7 @@ fn unseal(file: &Path, plain: &Path, passphrase: &Secret<String>) -> anyhow::Res
 
 /// The record of the new cluster, and the rows that say what it is now.
 fn adapt(
-    backed: &Backed<'_>,
+    backed: &BackupState<'_>,
     node: NodeId,
     data_key: &DataKey,
     why: Verb,

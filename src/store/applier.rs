@@ -112,7 +112,7 @@ impl Applier {
 }
 
 /// What ended the wait for a job.
-enum Woken {
+enum WakeReason {
     By(Job),
     SyncDue,
     NobodyLeft,
@@ -121,11 +121,11 @@ enum Woken {
 fn run(mut writer: StateWriter, inbox: &mpsc::Receiver<Job>) {
     loop {
         let woken = match writer.sync_due() {
-            None => inbox.recv().map_or(Woken::NobodyLeft, Woken::By),
+            None => inbox.recv().map_or(WakeReason::NobodyLeft, WakeReason::By),
             Some(due) => match inbox.recv_timeout(due.saturating_duration_since(Instant::now())) {
-                Ok(job) => Woken::By(job),
-                Err(mpsc::RecvTimeoutError::Timeout) => Woken::SyncDue,
-                Err(mpsc::RecvTimeoutError::Disconnected) => Woken::NobodyLeft,
+                Ok(job) => WakeReason::By(job),
+                Err(mpsc::RecvTimeoutError::Timeout) => WakeReason::SyncDue,
+                Err(mpsc::RecvTimeoutError::Disconnected) => WakeReason::NobodyLeft,
             },
         };
         if step(&mut writer, woken).is_break() {
@@ -138,10 +138,10 @@ async fn run_paced(mut writer: StateWriter, mut inbox: tasks::Receiver<Job>, pau
     loop {
         let next = inbox.recv();
         let woken = match writer.sync_due() {
-            None => next.await.map_or(Woken::NobodyLeft, Woken::By),
+            None => next.await.map_or(WakeReason::NobodyLeft, WakeReason::By),
             Some(due) => match timeout_at(due, next).await {
-                Ok(job) => job.map_or(Woken::NobodyLeft, Woken::By),
-                Err(_) => Woken::SyncDue,
+                Ok(job) => job.map_or(WakeReason::NobodyLeft, WakeReason::By),
+                Err(_) => WakeReason::SyncDue,
             },
         };
         tokio::time::sleep(pause()).await;
@@ -151,24 +151,24 @@ async fn run_paced(mut writer: StateWriter, mut inbox: tasks::Receiver<Job>, pau
     }
 }
 
-fn step(writer: &mut StateWriter, woken: Woken) -> ControlFlow<()> {
+fn step(writer: &mut StateWriter, woken: WakeReason) -> ControlFlow<()> {
     match woken {
-        Woken::By(Job::Apply { items, done }) => {
+        WakeReason::By(Job::Apply { items, done }) => {
             let _ = done.send(writer.apply(items));
         }
-        Woken::By(Job::Sync { done }) => {
+        WakeReason::By(Job::Sync { done }) => {
             let _ = done.send(writer.sync().map(|()| writer.position.clone()));
         }
-        Woken::By(Job::Install { meta, path, done }) => {
+        WakeReason::By(Job::Install { meta, path, done }) => {
             let _ = done.send(writer.install(&meta, &path));
         }
-        Woken::By(Job::Close { done }) => {
+        WakeReason::By(Job::Close { done }) => {
             writer.end();
             let _ = done.send(());
             return ControlFlow::Break(());
         }
-        Woken::SyncDue => writer.sync_late(),
-        Woken::NobodyLeft => {
+        WakeReason::SyncDue => writer.sync_late(),
+        WakeReason::NobodyLeft => {
             writer.end();
             return ControlFlow::Break(());
         }

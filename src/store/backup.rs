@@ -43,13 +43,13 @@ const LEFT_BEHIND: [Space; 6] =
     [Space::Member, Space::Standing, Space::JoinToken, Space::Lease, Space::Session, Space::Login];
 
 /// The state in a backup, for whoever makes a new cluster of it.
-pub struct Backed<'a> {
+pub struct BackupState<'a> {
     /// Resources, members and meta data.
     pub state: &'a DeclaredState,
     file: &'a File,
 }
 
-impl Backed<'_> {
+impl BackupState<'_> {
     /// A private row.
     #[must_use]
     pub fn row(&self, space: Space, key: &[u8]) -> Option<Bytes> {
@@ -92,7 +92,7 @@ pub fn restore(
     dir: &Path,
     node: NodeId,
     backup: &Path,
-    adapt: impl FnOnce(&Backed<'_>) -> Result<Vec<Change>, String>,
+    adapt: impl FnOnce(&BackupState<'_>) -> Result<Vec<Change>, String>,
 ) -> Result<u64, StoreError> {
     let (state_path, log_path) = (dir.join("state.redb"), dir.join("raft-log.redb"));
     let snapshots = dir.join("snapshots");
@@ -104,7 +104,7 @@ pub fn restore(
     let state = File::open(&state_path, node, STATE_CACHE_BYTES)?;
     let meta = fill(&state, backup).map_err(failed(backup))?;
     let (_, declared) = load(&state).map_err(failed(&state_path))?;
-    let changes = adapt(&Backed { state: &declared, file: &state })
+    let changes = adapt(&BackupState { state: &declared, file: &state })
         .map_err(|reason| StoreError::Open { path: backup.to_owned(), reason })?;
     let last = last_of(&meta, node);
     settle(&state, &declared, (node, last), changes).map_err(failed(&state_path))?;

@@ -28,7 +28,7 @@ const BATCH_BYTES: usize = 1 << 20;
 const BATCH_OPS: usize = 512;
 
 /// What a proposal came to: the log index and the outcome, or who leads instead.
-pub(super) type Proposed<T> = Result<T, Option<u64>>;
+pub(super) type ProposalResult<T> = Result<T, Option<u64>>;
 
 /// Raft has stopped on this node.
 #[derive(Debug, thiserror::Error)]
@@ -36,7 +36,7 @@ pub(super) type Proposed<T> = Result<T, Option<u64>>;
 pub(super) struct Stopped;
 
 /// What became of one write with one leader.
-pub(super) enum Answer {
+pub(super) enum WriteResponse {
     Done((u64, Outcome)),
     /// That node does not lead, or is not a leader with a quorum.
     NotLeader,
@@ -48,7 +48,7 @@ pub(super) enum Answer {
 
 struct Waiting {
     op: Op,
-    done: oneshot::Sender<Answer>,
+    done: oneshot::Sender<WriteResponse>,
 }
 
 /// A queue for each node that led while this one wrote.
@@ -77,12 +77,12 @@ impl Batcher {
     }
 
     /// Proposes `op` with `leader`. Dropped while it waits it may still be written.
-    pub(super) async fn write(&self, leader: NodeId, op: Op) -> Answer {
+    pub(super) async fn write(&self, leader: NodeId, op: Op) -> WriteResponse {
         let (done, answer) = oneshot::channel();
         if self.lane(leader).send(Waiting { op, done }).await.is_err() {
-            return Answer::Unknown("the queue to the leader has ended".to_owned());
+            return WriteResponse::Unknown("the queue to the leader has ended".to_owned());
         }
-        let broken = |_| Answer::Unknown(format!("the call to node {leader} broke off"));
+        let broken = |_| WriteResponse::Unknown(format!("the call to node {leader} broke off"));
         answer.await.unwrap_or_else(broken)
     }
 
@@ -144,9 +144,9 @@ impl Link {
         let answers = propose(&self.raft, ops).await;
         for (n, writer) in writers.into_iter().enumerate() {
             let answer = match answers.get(n) {
-                Some(Ok(done)) => Answer::Done(done.clone()),
-                Some(Err(_)) => Answer::NotLeader,
-                None => Answer::Stopped,
+                Some(Ok(done)) => WriteResponse::Done(done.clone()),
+                Some(Err(_)) => WriteResponse::NotLeader,
+                None => WriteResponse::Stopped,
             };
             let _ = writer.send(answer);
         }
@@ -165,9 +165,9 @@ impl Link {
                 for (waiting, answer) in batch.into_iter().zip(answers) {
                     let _ = waiting.done.send(match answer {
                         ForwardedWire::Applied { index, outcome } => {
-                            Answer::Done((index, outcome.into()))
+                            WriteResponse::Done((index, outcome.into()))
                         }
-                        ForwardedWire::NotLeader { .. } => Answer::NotLeader,
+                        ForwardedWire::NotLeader { .. } => WriteResponse::NotLeader,
                     });
                 }
             }
@@ -176,7 +176,7 @@ impl Link {
                     format!("node {leader} answered another number of writes than it was asked")
                 });
                 for waiting in batch {
-                    let _ = waiting.done.send(Answer::Unknown(reason.clone()));
+                    let _ = waiting.done.send(WriteResponse::Unknown(reason.clone()));
                 }
             }
         }
@@ -184,7 +184,7 @@ impl Link {
 }
 
 /// Proposes on this node only; one answer each, in order, fewer when Raft has stopped meanwhile.
-pub(super) async fn propose(raft: &Raft, ops: Vec<Op>) -> Vec<Proposed<(u64, Outcome)>> {
+pub(super) async fn propose(raft: &Raft, ops: Vec<Op>) -> Vec<ProposalResult<(u64, Outcome)>> {
     let n_ops = ops.len();
     let Ok(mut results) = raft.client_write_many(ops).await else { return Vec::new() };
     let mut answers = Vec::with_capacity(n_ops);

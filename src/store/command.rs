@@ -71,7 +71,6 @@ pub enum Change {
     Put {
         /// What it is.
         kind: Kind,
-        /// Its name.
         name: Name,
         /// Its own labels.
         labels: Labels,

@@ -46,10 +46,10 @@ mod writes;
 mod tests;
 
 pub use audit::{AuditEnds, AuditRow};
-pub use backup::{Backed, restore};
+pub use backup::{BackupState, restore};
 pub use handle::Store;
 pub use membership::{Membership, MembershipError, Progress, VoterChange};
-pub use salvage::{Kept, Tail, salvage};
+pub use salvage::{StoredProgress, Tail, salvage};
 pub use watched::Receiver;
 
 use bytes::Bytes;
@@ -142,11 +142,9 @@ pub struct HistoryEntry {
     pub revision: Revision,
     /// When, by the proposer's clock.
     pub at: UnixMs,
-    /// Who.
     pub actor: String,
     /// Why; may be empty.
     pub why: String,
-    /// What.
     pub key: Key,
     /// Before; `None` = created.
     pub before: Option<Arc<Resource>>,

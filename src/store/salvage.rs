@@ -29,7 +29,7 @@ pub enum Tail {
 
 /// How far a node has come.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Kept {
+pub struct StoredProgress {
     /// Term and index of the newest entry in its log. The node with the highest has the most.
     pub last: (u64, u64),
     /// Index up to which entries are known to be committed.
@@ -38,7 +38,7 @@ pub struct Kept {
     pub snapshot: PathBuf,
 }
 
-impl Kept {
+impl StoredProgress {
     /// Entries that may never have been acknowledged.
     #[must_use]
     pub fn uncertain(&self) -> u64 {
@@ -56,7 +56,7 @@ pub async fn salvage(
     scratch: &Path,
     node: NodeId,
     tail: Tail,
-) -> Result<Kept, StoreError> {
+) -> Result<StoredProgress, StoreError> {
     let (from, to) = (dir.to_owned(), scratch.to_owned());
     let opened = tokio::task::spawn_blocking(move || open(&from, to, node)).await;
     let mut storage = opened.map_err(|error| StoreError::Storage(error.to_string()))??;
@@ -75,7 +75,7 @@ fn open(dir: &Path, scratch: PathBuf, node: NodeId) -> Result<Storage, StoreErro
     Storage::open(&Options { dir: scratch, node, profile: Profile::Default })
 }
 
-async fn bring_up(storage: &mut Storage, tail: Tail) -> io::Result<Kept> {
+async fn bring_up(storage: &mut Storage, tail: Tail) -> io::Result<StoredProgress> {
     let (applied, _) = storage.machine.applied_state().await?;
     let committed = storage.log.read_committed().await?.max(applied);
     let last = storage.log.get_log_state().await?.last_log_id.max(applied);
@@ -95,5 +95,5 @@ async fn bring_up(storage: &mut Storage, tail: Tail) -> io::Result<Kept> {
     let (file, dir) = (storage.file.clone(), storage.snapshots.clone());
     let (_, snapshot) = storage.work.blocking(move || snapshot::build(&file, &dir)).await?;
     let last = last.map_or((0, 0), |id| (id.leader_id.term, id.index));
-    Ok(Kept { last, committed: index(committed), snapshot: snapshot.0 })
+    Ok(StoredProgress { last, committed: index(committed), snapshot: snapshot.0 })
 }

@@ -1,7 +1,7 @@
 //! Serves the calls of other members: Raft itself, forwarded writes, read indexes.
 
 use super::{
-    batch::{Proposed, Stopped, propose},
+    batch::{ProposalResult, Stopped, propose},
     codec::{decode, encode},
     handle::Inner,
     network::{APPEND, SNAPSHOT, TRANSFER, VOTE},
@@ -169,7 +169,7 @@ async fn write(inner: &Inner, from: NodeId, body: &[u8]) -> Result<Bytes, Refusa
     if proposed.len() < n_ops {
         return Err(refusal(Stopped));
     }
-    let answer = |proposed: &Proposed<(u64, Outcome)>| match proposed {
+    let answer = |proposed: &ProposalResult<(u64, Outcome)>| match proposed {
         Ok((index, outcome)) => ForwardedWire::Applied { index: *index, outcome: outcome.into() },
         Err(leader) => ForwardedWire::NotLeader { leader: *leader },
     };

@@ -5,7 +5,7 @@
 
 use super::{
     WriteError,
-    batch::{Answer, Proposed, Stopped},
+    batch::{ProposalResult, Stopped, WriteResponse},
     check::{COMMAND_MAX, check, for_level, too_large},
     codec::{Blob, decode},
     command::{Command, Written},
@@ -98,7 +98,7 @@ impl Inner {
 
     /// Gets `op` committed and applied by the leader, whoever that is.
     async fn commit(&self, op: Op, until: Instant) -> Result<(u64, Outcome), WriteError> {
-        Box::pin(self.with_leader(&Question::Write(op), until)).await
+        Box::pin(self.with_leader(&LeaderRequest::Write(op), until)).await
     }
 
     /// See [`super::Store::barrier`].
@@ -115,19 +115,21 @@ impl Inner {
     /// The index that a read started now must have seen, as the leader says.
     pub(super) async fn leader_index(&self, deadline: Duration) -> Result<u64, WriteError> {
         let until = Instant::now() + deadline;
-        Ok(Box::pin(self.with_leader(&Question::ReadIndex, until)).await?.0)
+        Ok(Box::pin(self.with_leader(&LeaderRequest::ReadIndex, until)).await?.0)
     }
 
     /// One attempt with `leader`, here or over the network.
-    async fn attempt(&self, leader: NodeId, question: &Question, until: Instant) -> Attempt {
+    async fn attempt(&self, leader: NodeId, question: &LeaderRequest, until: Instant) -> Attempt {
         match question {
-            Question::Write(op) => match self.batcher.write(leader, op.clone()).await {
-                Answer::Done(done) => Attempt::Done(done),
-                Answer::NotLeader => Attempt::Again(format!("node {leader} leads no quorum")),
-                Answer::Unknown(reason) => Attempt::Again(reason),
-                Answer::Stopped => Attempt::Closed,
+            LeaderRequest::Write(op) => match self.batcher.write(leader, op.clone()).await {
+                WriteResponse::Done(done) => Attempt::Done(done),
+                WriteResponse::NotLeader => {
+                    Attempt::Again(format!("node {leader} leads no quorum"))
+                }
+                WriteResponse::Unknown(reason) => Attempt::Again(reason),
+                WriteResponse::Stopped => Attempt::Closed,
             },
-            Question::ReadIndex => self.attempt_read(leader, until).await,
+            LeaderRequest::ReadIndex => self.attempt_read(leader, until).await,
         }
     }
 
@@ -150,7 +152,7 @@ impl Inner {
     }
 
     /// The index that a read started now must have seen, if this node leads.
-    pub(super) async fn read_index(&self) -> Result<Proposed<u64>, Stopped> {
+    pub(super) async fn read_index(&self) -> Result<ProposalResult<u64>, Stopped> {
         match self.raft.get_read_linearizer(ReadPolicy::ReadIndex).await {
             Ok(linearizer) => Ok(Ok(linearizer.read_log_id().log_id().index)),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(to))) => {
@@ -193,7 +195,7 @@ impl Inner {
     /// that hold this one are deep enough for the compiler without it.
     async fn with_leader(
         &self,
-        question: &Question,
+        question: &LeaderRequest,
         until: Instant,
     ) -> Result<(u64, Outcome), WriteError> {
         let mut backoff = Backoff::new(Duration::from_millis(20), Duration::from_millis(300));
@@ -233,7 +235,7 @@ impl Inner {
 }
 
 /// What is wanted from the leader.
-enum Question {
+enum LeaderRequest {
     Write(Op),
     ReadIndex,
 }
