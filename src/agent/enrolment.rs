@@ -7,7 +7,7 @@ use tokio::time::{sleep, timeout};
 use watchkeep_base::backoff::Backoff;
 use watchkeep_model::Name;
 use watchkeep_peer::{
-    host::{Enrol, EnrolClient, Enrolled, Papers},
+    host::{Enrol, EnrolClient, Enrolled, HostCertificates},
     join::NodeToken,
     resolve::Endpoint,
 };
@@ -29,7 +29,7 @@ pub(super) async fn enrol(
     who: &Who,
     nodes: &[Endpoint],
     token: NodeToken,
-) -> anyhow::Result<Papers> {
+) -> anyhow::Result<HostCertificates> {
     let client = EnrolClient::new(token)?;
     let ask = Enrol {
         name: who.name.to_string(),

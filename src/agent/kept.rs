@@ -10,14 +10,14 @@ use std::{
     path::{Path, PathBuf},
 };
 use watchkeep_base::{atomic_file, redact::Secret};
-use watchkeep_peer::host::{HostKey, Papers};
+use watchkeep_peer::host::{HostCertificates, HostKey};
 
 /// The file and what is in it. Blocking.
 pub(super) struct Kept {
     path: PathBuf,
     pub(super) key: HostKey,
     /// Missing until it has enrolled.
-    pub(super) papers: Option<Papers>,
+    pub(super) papers: Option<HostCertificates>,
     /// What it was told last.
     pub(super) plan: Plan,
     /// Where its exporters listen, by name.
@@ -28,7 +28,7 @@ pub(super) struct Kept {
 struct OnDisk {
     key: String,
     #[serde(default)]
-    papers: Option<Papers>,
+    papers: Option<HostCertificates>,
     #[serde(default)]
     plan: Plan,
     #[serde(default)]

@@ -27,8 +27,10 @@ fn enrolled(data_dir: &Path, authority: &Authority, days: u32) -> String {
     let mut kept = Kept::open(data_dir).unwrap();
     kept.key = HostKey::open(issued.key_pem).unwrap();
     let certificate = issued.cert_pem;
-    kept.papers =
-        Some(Papers { certificate: certificate.clone(), ..papers(authority, &kept.key.public()) });
+    kept.papers = Some(HostCertificates {
+        certificate: certificate.clone(),
+        ..papers(authority, &kept.key.public())
+    });
     kept.save().unwrap();
     certificate
 }

@@ -25,7 +25,7 @@ use tokio::{net::TcpListener, sync::watch, time::sleep};
 use watchkeep_base::{backoff::Backoff, shutdown::Shutdown};
 use watchkeep_model::process::RunAs;
 use watchkeep_peer::{
-    host::{HostClient, Papers},
+    host::{HostCertificates, HostClient},
     join::NodeToken,
     port_clash::{self, BindError},
     resolve::Endpoint,
@@ -203,7 +203,7 @@ impl Agent {
     }
 
     /// Those of the host, which enrols if it has none yet.
-    async fn papers(&mut self) -> anyhow::Result<Papers> {
+    async fn papers(&mut self) -> anyhow::Result<HostCertificates> {
         let (known, token) = (self.kept.papers.clone(), self.options.token.clone());
         if let Some(papers) = known.filter(|papers| token.is_none() || !papers.is_over()) {
             // It is tried all the same: the clock here may be wrong.
@@ -231,7 +231,7 @@ impl Agent {
 
     /// Asks for the plan once, and follows what is new.
     async fn sync(&mut self, session: &mut Session) -> anyhow::Result<()> {
-        if self.kept.papers.as_ref().is_some_and(Papers::is_due) {
+        if self.kept.papers.as_ref().is_some_and(HostCertificates::is_due) {
             let papers = self.renew_certificate(&session.nodes).await?;
             let identity = papers.identity(&self.kept.key)?;
             session.port.set_identity(&identity)?;
@@ -266,9 +266,9 @@ impl Agent {
         Ok(())
     }
 
-    async fn renew_certificate(&mut self, nodes: &HostClient) -> anyhow::Result<Papers> {
+    async fn renew_certificate(&mut self, nodes: &HostClient) -> anyhow::Result<HostCertificates> {
         let answer = talk::post(nodes, CERTIFICATE, self.kept.key.public()).await?;
-        let papers: Papers = serde_json::from_slice(&answer)?;
+        let papers: HostCertificates = serde_json::from_slice(&answer)?;
         self.kept.papers = Some(papers.clone());
         self.kept.save()?;
         tracing::info!("the host's certificate was renewed");

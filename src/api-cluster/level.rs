@@ -193,7 +193,7 @@ fn answer(deps: &Deps) -> Result<axum::Json<Level>, Problem> {
 fn binaries(deps: &Deps) -> Binaries {
     let fresh = deps.cluster.nodes().into_iter();
     let fresh = fresh.filter(|seen| seen.status.id == deps.node || seen.age_ms < FRESH_MS);
-    let binary = |seen: watchkeep_web::deps::SeenNode| {
+    let binary = |seen: watchkeep_web::deps::ObservedNode| {
         (seen.status.id, Binary { level: seen.status.level, version: seen.status.version })
     };
     fresh.map(binary).collect()

@@ -15,7 +15,7 @@ use watchkeep_model::{
 };
 use watchkeep_store::{RaftStatus, WriteError};
 use watchkeep_web::{
-    deps::{Deps, SeenNode, now},
+    deps::{Deps, ObservedNode, now},
     error::Problem,
     extract::{Opened, Path},
     router::GuardedRouter,
@@ -106,7 +106,7 @@ fn line(
     me: NodeId,
     member: &Member,
     raft: &RaftStatus,
-    heard: Option<&SeenNode>,
+    heard: Option<&ObservedNode>,
     standing: Option<&Standing>,
 ) -> MemberLine {
     let voter = raft.voters.contains(&member.id);
@@ -146,7 +146,7 @@ fn line(
 }
 
 /// What is known of the state of the node that was `heard`.
-fn with_state(line: MemberLine, heard: &SeenNode, seen: &[SeenNode]) -> MemberLine {
+fn with_state(line: MemberLine, heard: &ObservedNode, seen: &[ObservedNode]) -> MemberLine {
     let hash = heard.status.state_hashes.last();
     let apart = seen.iter().find_map(|other| divergence(heard, other));
     MemberLine {
@@ -269,7 +269,7 @@ mod tests {
         observed::{NodeStatus, StateHash},
     };
 
-    fn heard(id: NodeId, hash: &str) -> SeenNode {
+    fn heard(id: NodeId, hash: &str) -> ObservedNode {
         let hash = StateHash { index: 7, since: 0, hash: hash.to_owned() };
         let status = NodeStatus {
             id,
@@ -285,7 +285,7 @@ mod tests {
             faults: Vec::new(),
             unreached: Vec::new(),
         };
-        SeenNode { status, age_ms: 0 }
+        ObservedNode { status, age_ms: 0 }
     }
 
     #[test]
@@ -311,7 +311,8 @@ mod tests {
         let member = state.members.values().last().unwrap();
         let raft = RaftStatus { applied: 1200, ..RaftStatus::default() };
         let joining = Standing::Joining { since: UnixMs(1), token: "t".into(), replaces: None };
-        let line = |heard: Option<&SeenNode>| line(NodeId(0), member, &raft, heard, Some(&joining));
+        let line =
+            |heard: Option<&ObservedNode>| line(NodeId(0), member, &raft, heard, Some(&joining));
         assert_eq!(line(None).text.as_deref(), Some("learner, not heard of yet"));
         assert_eq!((line(None).state.as_str(), line(None).lag), ("joining", None));
     }

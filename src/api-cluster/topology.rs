@@ -7,7 +7,7 @@ use watchkeep_health::topology::{Needs, Topology, road};
 use watchkeep_model::{Kind, cluster::DeclaredState, label::Labels, spec::RoleName};
 use watchkeep_render::{ALERTMANAGER, PROMETHEUS, entry, grafana, thanos};
 use watchkeep_web::{
-    deps::{Deps, SeenNode},
+    deps::{Deps, ObservedNode},
     extract::Opened,
     router::GuardedRouter,
     routes,
@@ -107,7 +107,7 @@ fn look(deps: &Deps) -> TopologyState {
     TopologyState { here, stages, flows: flows(&state, |name| runs(&nodes, name)) }
 }
 
-fn runs(nodes: &[SeenNode], component: &str) -> bool {
+fn runs(nodes: &[ObservedNode], component: &str) -> bool {
     nodes.iter().any(|node| node.status.components.iter().any(|it| it.name == component))
 }
 

@@ -48,7 +48,7 @@ use watchkeep_peer::{
     data_key::KeyFile,
     formation::{self, Formation, Formed, Plan},
     identity::NodeDir,
-    place::{self, Before, Place, Told},
+    place::{self, Before, Place, PlaceOptions},
     resolve::Endpoint,
     server::PeerServer,
     token::Token,
@@ -300,7 +300,7 @@ impl Ground<'_> {
             false => Endpoint::parse_list(&options.cluster.join(","), Ports::default().peer)?,
         };
         let candidates = machine::address::candidates(options.listen);
-        let told = Told {
+        let told = PlaceOptions {
             advertise: options.advertise.as_deref(),
             listen: options.listen,
             cluster: &entries,

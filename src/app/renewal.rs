@@ -8,7 +8,7 @@ use watchkeep_model::{cluster::Member, process::RunAs};
 use watchkeep_peer::{
     formation::Formed,
     identity::NodeDir,
-    renewal::{Shown, renew},
+    renewal::{CertificateUsers, renew},
 };
 
 /// A certificate is due for thirty days before it ends.
@@ -21,7 +21,7 @@ pub(super) struct Renewal {
     pub(super) data_dir: PathBuf,
     pub(super) run_as: Option<RunAs>,
     pub(super) public: Arc<PublicListener>,
-    pub(super) shown: Shown,
+    pub(super) shown: CertificateUsers,
 }
 
 impl Renewal {

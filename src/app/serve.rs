@@ -50,7 +50,7 @@ use watchkeep_peer::{
     client::PeerClient,
     formation::{Formation, Formed},
     forward::{Forwarder, Passing},
-    renewal::Shown,
+    renewal::CertificateUsers,
     server::PeerServer,
 };
 use watchkeep_reconcile::{
@@ -191,7 +191,8 @@ impl Node {
         let reconciling = self.reconcile(facts, unpacking)?;
         let (metrics, scrape) = self.show(scrape, &mut tasks)?;
         self.run_exporters(scrape.clone(), &mut tasks);
-        let shown = Shown { client: self.client.clone(), server: peer.clone(), scrape, gate };
+        let shown =
+            CertificateUsers { client: self.client.clone(), server: peer.clone(), scrape, gate };
         tasks.spawn(self.renewal(shown).run(self.shutdown.clone()));
         let view = self.view();
         let (admission, metadata) = self.watch_over(&view, &reconciling.checkers, &mut tasks);
@@ -274,7 +275,7 @@ impl Node {
         Patience::from(self.options.profile)
     }
 
-    fn renewal(&self, shown: Shown) -> Renewal {
+    fn renewal(&self, shown: CertificateUsers) -> Renewal {
         Renewal {
             formed: Arc::clone(&self.formed),
             me: self.me.clone(),

@@ -21,7 +21,7 @@ use watchkeep_model::{
 use watchkeep_peer::{
     data_key::DataKey,
     formation::{Offer, Record},
-    join::{Answer, Ask, Credential, Gatekeeper, Way, token_hash},
+    join::{Credential, Gatekeeper, JoinConnection, JoinRequest, JoinResponse, token_hash},
 };
 use watchkeep_store::{Store, WriteError, command::Change};
 
@@ -70,9 +70,9 @@ impl Gate {
 
     async fn decide(
         &self,
-        ask: &Ask,
+        ask: &JoinRequest,
         shown: (&str, &str),
-        Way { from, at }: Way,
+        JoinConnection { from, at }: JoinConnection,
     ) -> anyhow::Result<Verdict> {
         self.store.barrier(DEADLINE).await?;
         loop {
@@ -137,7 +137,7 @@ impl Gate {
 }
 
 /// What the audit says of a machine that is let in.
-fn joins(ask: &Ask, from: SocketAddr, actor: &str, why: &str) -> Note {
+fn joins(ask: &JoinRequest, from: SocketAddr, actor: &str, why: &str) -> Note {
     let done = Note::done(UnixMs(now_unix_ms()), actor, Verb::MemberJoin);
     let why = short(why);
     let said = Note { from: Some(from.ip().to_canonical().to_string()), why, ..done };
@@ -151,7 +151,7 @@ fn short(text: &str) -> String {
 
 /// The rows of a machine that is let in with a token, which is `after` afterwards.
 fn joining(
-    ask: &Ask,
+    ask: &JoinRequest,
     (token, after): (&str, &JoinToken),
     replaces: Option<NodeId>,
 ) -> serde_json::Result<Vec<Change>> {
@@ -170,7 +170,12 @@ fn leaving(node: NodeId, by: &str) -> serde_json::Result<Change> {
 }
 
 impl Gatekeeper for Gate {
-    fn admit(&self, ask: Ask, credential: Credential, way: Way) -> BoxFuture<'_, Answer> {
+    fn admit(
+        &self,
+        ask: JoinRequest,
+        credential: Credential,
+        way: JoinConnection,
+    ) -> BoxFuture<'_, JoinResponse> {
         Box::pin(async move {
             let (id, hash) = match credential {
                 Credential::Token { id, secret } => (id, token_hash(secret.expose())),
@@ -183,16 +188,19 @@ impl Gatekeeper for Gate {
                     let members: Vec<Member> =
                         self.store.state().members.values().cloned().collect();
                     let record = self.record.for_joiner(members);
-                    Answer::Welcome(Box::new(Offer { record, data_key: self.data_key.clone() }))
+                    JoinResponse::Welcome(Box::new(Offer {
+                        record,
+                        data_key: self.data_key.clone(),
+                    }))
                 }
-                Ok(Verdict::Wait(reason)) => Answer::Wait { reason },
+                Ok(Verdict::Wait(reason)) => JoinResponse::Wait { reason },
                 Ok(Verdict::Refuse(reason)) => {
                     tracing::warn!(%node, %from, reason, "a machine may not join");
                     // Who it is, is only what it says: nobody's name stands for it.
                     (self.refused)(joins(&ask, from, "", &reason));
-                    Answer::Refused { reason }
+                    JoinResponse::Refused { reason }
                 }
-                Err(error) => Answer::Wait {
+                Err(error) => JoinResponse::Wait {
                     reason: format!("it cannot accept nodes at the moment: {error:#}"),
                 },
             }

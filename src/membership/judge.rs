@@ -7,11 +7,11 @@ use watchkeep_model::{
     cluster::{ClusterMeta, Member},
     standing::{JoinToken, NODE_ROLE, Standing},
 };
-use watchkeep_peer::join::Ask;
+use watchkeep_peer::join::JoinRequest;
 
 /// Everything it depends on.
 pub(super) struct Facts<'a> {
-    pub(super) ask: &'a Ask,
+    pub(super) ask: &'a JoinRequest,
     /// Where the connection comes from.
     pub(super) from: IpAddr,
     /// Id of the token shown, and the hash of the secret.

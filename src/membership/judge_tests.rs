@@ -18,7 +18,7 @@ fn member(id: u64, last: u8) -> Member {
 
 /// Three members on 10.0.0.1 to .3; node 9 asks from 10.0.0.4 with a good token.
 struct Story {
-    ask: Ask,
+    ask: JoinRequest,
     from: IpAddr,
     token: JoinToken,
     standings: BTreeMap<NodeId, Standing>,
@@ -30,7 +30,7 @@ struct Story {
 impl Story {
     fn new() -> Self {
         Self {
-            ask: Ask { member: member(9, 4), version: "1".into(), level: 1 },
+            ask: JoinRequest { member: member(9, 4), version: "1".into(), level: 1 },
             from: [10, 0, 0, 4].into(),
             token: JoinToken {
                 role: NODE_ROLE.into(),

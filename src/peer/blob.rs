@@ -76,7 +76,6 @@ pub enum BlobError {
     Io {
         /// What for.
         sha256: String,
-        /// Why.
         source: io::Error,
     },
 }

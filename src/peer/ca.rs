@@ -42,7 +42,6 @@ pub enum CaError {
 pub enum Role {
     /// A node, for 8421 and 8422. Client and server.
     Node {
-        /// Who.
         id: NodeId,
         /// Its addresses.
         addresses: Vec<IpAddr>,
@@ -54,7 +53,6 @@ pub enum Role {
     },
     /// The agent of a host: its connection to 8421, and its own 8422. Client and server.
     Host {
-        /// Who.
         id: HostId,
         /// Where the nodes reach it.
         address: IpAddr,

@@ -54,15 +54,15 @@ pub(super) struct Check {
     pub(super) me: NodeId,
     pub(super) peerage: PeerageOf,
     pub(super) where_is: WhereIs,
-    pub(super) said: Said,
+    pub(super) said: LoggedRefusals,
 }
 
 /// What the log was told of whom: a node of an old cluster that wakes up calls several times a
 /// second, for ever.
 #[derive(Default)]
-pub(super) struct Said(Mutex<HashMap<NodeId, (String, Instant)>>);
+pub(super) struct LoggedRefusals(Mutex<HashMap<NodeId, (String, Instant)>>);
 
-impl Said {
+impl LoggedRefusals {
     /// Whether it is worth a line: the first time, when the reason changes, and once an hour.
     fn is_news(&self, node: NodeId, reason: &str) -> bool {
         let mut said = self.0.lock().unwrap_or_else(PoisonError::into_inner);

@@ -2,8 +2,8 @@
 
 use super::{
     AT_HEADER, CLUSTER_HEADER, FROM_HEADER, TO_HEADER,
+    address_book::{AddressBook, UnreachablePeer},
     blob::PART,
-    book::{Book, Unreached},
     cert,
     lane::{Slot, Target},
     rpc::{CALL_PATH, FILE_PATH, MAX_BODY, MAX_FILE_HEADER},
@@ -41,7 +41,7 @@ struct Inner {
     me: NodeId,
     cluster_id: String,
     tls: RwLock<Arc<ClientConfig>>,
-    book: Book,
+    book: AddressBook,
     /// What this node says of its own address.
     at: RwLock<Option<HeaderValue>>,
     slots: Mutex<HashMap<(NodeId, Lane), Arc<Slot>>>,
@@ -61,7 +61,7 @@ impl PeerClient {
                 me: identity.node,
                 cluster_id: identity.cluster_id.clone(),
                 tls: RwLock::new(Arc::new(identity.client_config()?)),
-                book: Book::default(),
+                book: AddressBook::default(),
                 at: RwLock::default(),
                 slots: Mutex::default(),
                 runtime: Handle::current(),
@@ -97,7 +97,7 @@ impl PeerClient {
 
     /// Members that no connection comes to.
     #[must_use]
-    pub fn unreached(&self) -> Vec<Unreached> {
+    pub fn unreached(&self) -> Vec<UnreachablePeer> {
         self.inner.book.unreached()
     }
 

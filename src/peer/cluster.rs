@@ -6,7 +6,7 @@ use watchkeep_model::{NodeId, observed::NodeStatus};
 
 /// The newest thing known about a node.
 #[derive(Debug, Clone, PartialEq)]
-pub struct SeenNode {
+pub struct ObservedNode {
     /// What it said of itself.
     pub status: NodeStatus,
     /// Milliseconds since it said so.
@@ -27,7 +27,7 @@ pub enum ReachError {
 /// The other nodes, as this one sees them.
 pub trait Cluster: Send + Sync + 'static {
     /// Newest status of every member that was ever heard of, this node's own included.
-    fn nodes(&self) -> Vec<SeenNode>;
+    fn nodes(&self) -> Vec<ObservedNode>;
 
     /// Moves whenever [`Cluster::nodes`] has something new.
     fn changed(&self) -> tokio::sync::watch::Receiver<u64>;

@@ -31,7 +31,6 @@ pub enum KeyError {
     File {
         /// Which file.
         path: PathBuf,
-        /// Why.
         source: io::Error,
     },
     /// Others may read the key file.

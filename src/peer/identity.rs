@@ -29,7 +29,6 @@ pub enum IdentityError {
     File {
         /// Which file.
         path: PathBuf,
-        /// Why.
         source: io::Error,
     },
     /// A file is damaged.
@@ -37,7 +36,6 @@ pub enum IdentityError {
     Damaged {
         /// Which file.
         path: PathBuf,
-        /// Where.
         source: serde_json::Error,
     },
     /// node.json is gone although the directory was in use.

@@ -6,8 +6,8 @@
 //! is a member now, and meant exactly this node of this cluster. This module carries; it decides
 //! nothing. Called by `app`, and by `store`, `notify` and `web` through [`watchkeep_model::rpc`].
 
+mod address_book;
 pub mod blob;
-mod book;
 pub mod ca;
 pub mod cert;
 pub mod check;
@@ -40,7 +40,7 @@ mod tests;
 pub mod tls;
 pub mod token;
 
-pub use book::Unreached;
+pub use address_book::UnreachablePeer;
 
 /// Names the cluster a call is meant for.
 pub const CLUSTER_HEADER: &str = "x-wk-cluster";

@@ -44,12 +44,7 @@ pub struct LocalTarget {
 pub enum LocalError {
     /// No connection.
     #[error("{address} does not answer: {reason}")]
-    Unreachable {
-        /// Where.
-        address: SocketAddr,
-        /// Why.
-        reason: String,
-    },
+    Unreachable { address: SocketAddr, reason: String },
     /// The address is no plain HTTP URL with a numeric address.
     #[error("`{0}` is not an http:// URL with a numeric address")]
     Url(String),

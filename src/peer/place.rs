@@ -35,7 +35,7 @@ pub struct Place {
 
 /// What a start says about it.
 #[derive(Debug, Clone)]
-pub struct Told<'a> {
+pub struct PlaceOptions<'a> {
     /// `--advertise`
     pub advertise: Option<&'a str>,
     /// `--listen`
@@ -127,7 +127,7 @@ fn file(data_dir: &Path) -> PathBuf {
 /// # Errors
 /// Before the cluster is formed: no entry or several are this machine, or a name does not resolve.
 pub async fn settle(
-    told: &Told<'_>,
+    told: &PlaceOptions<'_>,
     before: Before,
 ) -> Result<(Place, Option<usize>), ResolveError> {
     if !before.formed && !told.cluster.is_empty() {
@@ -146,7 +146,7 @@ pub async fn settle(
     Ok((place, entry))
 }
 
-async fn find_self(told: &Told<'_>) -> Result<(usize, IpAddr), ResolveError> {
+async fn find_self(told: &PlaceOptions<'_>) -> Result<(usize, IpAddr), ResolveError> {
     let own = OwnPlace {
         advertise: told.advertise.map(str::to_owned),
         listen: Some(told.listen).filter(|listen| !listen.is_unspecified()),
@@ -156,7 +156,7 @@ async fn find_self(told: &Told<'_>) -> Result<(usize, IpAddr), ResolveError> {
 }
 
 /// What flags and conf file say beyond doubt.
-async fn said(told: &Told<'_>, before: &Before) -> Result<Option<Place>, ResolveError> {
+async fn said(told: &PlaceOptions<'_>, before: &Before) -> Result<Option<Place>, ResolveError> {
     let (name, address) = match told.advertise {
         Some(host) => {
             let host = Endpoint::parse(host, told.peer_port)?.host;
@@ -178,7 +178,7 @@ async fn said(told: &Told<'_>, before: &Before) -> Result<Option<Place>, Resolve
     Ok(Some(Place::at(known.map_or(name, |kept| kept.name.clone()), address)))
 }
 
-async fn remembered(told: &Told<'_>, before: Before) -> Place {
+async fn remembered(told: &PlaceOptions<'_>, before: Before) -> Place {
     let kept = match before.kept {
         Some(kept) if kept.still_holds() => return kept,
         kept => kept,

@@ -33,7 +33,7 @@ async fn start(start: Start) -> Result<Place, ResolveError> {
         list => Endpoint::parse_list(list, 8421)?,
     };
     let candidates: Vec<IpAddr> = start.candidates.iter().map(|text| address(text)).collect();
-    let told = Told {
+    let told = PlaceOptions {
         advertise: start.advertise,
         listen: address(start.listen),
         cluster: &cluster,

@@ -16,7 +16,6 @@ pub enum BindError {
          change the port with `[ports] {port_name}` in the conf file"
     )]
     InUse {
-        /// Where.
         address: SocketAddr,
         /// The key in `[ports]`.
         port_name: &'static str,
@@ -26,11 +25,9 @@ pub enum BindError {
     /// Any other reason.
     #[error("cannot listen on {address} (the {port_name} port)")]
     Other {
-        /// Where.
         address: SocketAddr,
         /// The key in `[ports]`.
         port_name: &'static str,
-        /// Why.
         source: io::Error,
     },
 }

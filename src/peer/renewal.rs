@@ -25,7 +25,7 @@ pub enum RenewError {
 }
 
 /// Everywhere that a node's certificate is shown.
-pub struct Shown {
+pub struct CertificateUsers {
     /// To those it calls.
     pub client: PeerClient,
     /// On the cluster port.
@@ -47,7 +47,7 @@ pub fn renew(
     cluster_id: &str,
     addresses: Vec<IpAddr>,
     current: &str,
-    shown: &Shown,
+    shown: &CertificateUsers,
 ) -> Result<Option<String>, RenewError> {
     let id: NodeId = dir.node_id();
     let issued = dir.certificate("node", &Role::Node { id, addresses }, authority)?;

@@ -2,7 +2,7 @@ use super::*;
 use crate::{
     ca, cert,
     check::Peerage,
-    join::{Answer, Ask, Credential, Way},
+    join::{Credential, JoinConnection, JoinRequest, JoinResponse},
     server::Membership,
     testing::{CLUSTER, Echo, authority, member, node_identity, own_loopback},
 };
@@ -20,8 +20,13 @@ const DAY: u64 = 24 * 3600;
 struct Nobody;
 
 impl Gatekeeper for Nobody {
-    fn admit(&self, _: Ask, _: Credential, _: Way) -> BoxFuture<'_, Answer> {
-        Box::pin(async { Answer::Wait { reason: "nobody".into() } })
+    fn admit(
+        &self,
+        _: JoinRequest,
+        _: Credential,
+        _: JoinConnection,
+    ) -> BoxFuture<'_, JoinResponse> {
+        Box::pin(async { JoinResponse::Wait { reason: "nobody".into() } })
     }
 }
 
@@ -65,7 +70,7 @@ async fn a_certificate_past_two_thirds_of_its_life_is_renewed_while_calls_go_on(
     let own = Arc::new(String::new);
     let scrape = ScrapePort::start(scrape_port, &identity, own, shutdown.clone()).unwrap();
     let client = PeerClient::new(&identity).unwrap();
-    let shown = Shown { client, server, scrape, gate: Arc::new(Nobody) };
+    let shown = CertificateUsers { client, server, scrape, gate: Arc::new(Nobody) };
 
     let caller = node_identity(&authority, 2);
     let calling = PeerClient::new(&caller).unwrap();

@@ -45,7 +45,6 @@ pub enum ResolveError {
     Lookup {
         /// Which name.
         host: String,
-        /// Why.
         reason: String,
     },
     /// Whoever was asked says that there is no such name.

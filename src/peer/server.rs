@@ -4,7 +4,7 @@
 
 use super::{
     cert::Holder,
-    check::{Check, PeerageOf, Said, WhereIs, check_request},
+    check::{Check, LoggedRefusals, PeerageOf, WhereIs, check_request},
     connection::accept_loop,
     host::HostSide,
     rpc,
@@ -162,7 +162,7 @@ impl PeerServer {
         let Membership { identity, peerage, where_is, services, routes } = membership;
         let tls = identity.server_config(|holder| matches!(holder, Holder::Node(_)))?;
         let (cluster_id, me) = (identity.cluster_id.clone(), identity.node);
-        let check = Check { cluster_id, me, peerage, where_is, said: Said::default() };
+        let check = Check { cluster_id, me, peerage, where_is, said: LoggedRefusals::default() };
         let router = rpc::router(services)
             .merge(routes)
             .layer(middleware::from_fn_with_state(Arc::new(check), check_request));

@@ -4,8 +4,8 @@ use super::{
     ca::{Authority, Role},
     check::Peerage,
     client::PeerClient,
-    host::{Enrol, Enrolled, HostSide, Papers, Registrar, received},
-    join::{Credential, Way},
+    host::{Enrol, Enrolled, HostCertificates, HostSide, Registrar, received},
+    join::{Credential, JoinConnection},
     resolve::Endpoint,
     server::{Membership, PeerServer},
     tls::Identity,
@@ -149,10 +149,10 @@ impl Service for Echo {
 }
 
 /// For the holder of a key, as it was sent.
-pub fn papers(authority: &Authority, key: &str) -> Papers {
+pub fn papers(authority: &Authority, key: &str) -> HostCertificates {
     let (key, _) = received(key).unwrap();
     let certificate = authority.issue_for(&Role::Host { id: HOST, address: LOOPBACK }, &key);
-    Papers {
+    HostCertificates {
         cluster_id: CLUSTER.to_owned(),
         certificate: certificate.unwrap(),
         ca: authority.pem().to_owned(),
@@ -163,7 +163,7 @@ pub fn papers(authority: &Authority, key: &str) -> Papers {
 struct OpenRegistrar(Arc<Authority>);
 
 impl Registrar for OpenRegistrar {
-    fn enrol(&self, ask: Enrol, _: Credential, _: Way) -> BoxFuture<'_, Enrolled> {
+    fn enrol(&self, ask: Enrol, _: Credential, _: JoinConnection) -> BoxFuture<'_, Enrolled> {
         let papers = papers(&self.0, &ask.key);
         Box::pin(async move { Enrolled::Welcome(papers) })
     }

@@ -93,7 +93,6 @@ pub enum TokenError {
     Read {
         /// Which file.
         path: String,
-        /// Why.
         source: io::Error,
     },
     /// Others may read the file.

@@ -105,7 +105,7 @@ mod tests {
     use futures_util::{future::BoxFuture, stream::BoxStream};
     use watchkeep_model::NodeId;
     use watchkeep_peer::{
-        cluster::{ReachError, SeenNode},
+        cluster::{ObservedNode, ReachError},
         testing::member,
     };
     use watchkeep_store::testing;
@@ -116,10 +116,10 @@ mod tests {
     struct Alone(tokio::sync::watch::Sender<u64>);
 
     impl Cluster for Alone {
-        fn nodes(&self) -> Vec<SeenNode> {
+        fn nodes(&self) -> Vec<ObservedNode> {
             let status = serde_json::json!({"id": ME, "version": "1", "pid": 1, "started": UnixMs(0),
                 "at": UnixMs(1), "applied_index": 1, "components": [], "configs": [], "faults": []});
-            vec![SeenNode { status: serde_json::from_value(status).unwrap(), age_ms: 0 }]
+            vec![ObservedNode { status: serde_json::from_value(status).unwrap(), age_ms: 0 }]
         }
 
         fn changed(&self) -> tokio::sync::watch::Receiver<u64> {

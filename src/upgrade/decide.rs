@@ -7,7 +7,7 @@ use watchkeep_model::{
     cluster::Member,
     observed::{ComponentStatus, NodeStatus, ProcessState},
 };
-use watchkeep_peer::cluster::SeenNode;
+use watchkeep_peer::cluster::ObservedNode;
 
 /// A node that has said nothing for so long is not there.
 const FRESH_MS: u64 = 10_000;
@@ -27,7 +27,7 @@ pub struct Look<'a> {
     /// Who leads.
     pub leader: Option<NodeId>,
     /// What the nodes say of themselves.
-    pub seen: &'a [SeenNode],
+    pub seen: &'a [ObservedNode],
 }
 
 /// What comes next.

@@ -14,10 +14,10 @@ struct Story {
     reports: BTreeMap<NodeId, Report>,
     members: BTreeMap<NodeId, Member>,
     voters: Vec<NodeId>,
-    seen: Vec<SeenNode>,
+    seen: Vec<ObservedNode>,
 }
 
-fn seen(node: NodeId) -> SeenNode {
+fn seen(node: NodeId) -> ObservedNode {
     let prometheus = ComponentStatus {
         node,
         name: "prometheus".into(),
@@ -52,7 +52,7 @@ fn seen(node: NodeId) -> SeenNode {
         faults: Vec::new(),
         unreached: Vec::new(),
     };
-    SeenNode { status, age_ms: 0 }
+    ObservedNode { status, age_ms: 0 }
 }
 
 impl Story {

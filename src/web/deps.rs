@@ -32,7 +32,7 @@ use watchkeep_store::{
 use watchkeep_upgrade::Intake;
 
 pub use watchkeep_access::WRITE_DEADLINE;
-pub use watchkeep_peer::cluster::{Cluster, ReachError, SeenNode};
+pub use watchkeep_peer::cluster::{Cluster, ObservedNode, ReachError};
 
 /// Answer of the alert intake.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -16,8 +16,8 @@ use watchkeep_model::{
 use watchkeep_peer::{
     ca::{CaError, Role},
     formation::Formed,
-    host::{Enrol, Enrolled, Papers, Registrar, received},
-    join::{Credential, Way, token_hash},
+    host::{Enrol, Enrolled, HostCertificates, Registrar, received},
+    join::{Credential, JoinConnection, token_hash},
 };
 use watchkeep_store::{
     Store, WriteError,
@@ -45,9 +45,14 @@ impl Registry {
     ///
     /// # Errors
     /// It is no key.
-    pub fn certify(&self, host: HostId, address: IpAddr, key: &[u8]) -> Result<Papers, CaError> {
+    pub fn certify(
+        &self,
+        host: HostId,
+        address: IpAddr,
+        key: &[u8],
+    ) -> Result<HostCertificates, CaError> {
         let authority = &self.formed.authority;
-        Ok(Papers {
+        Ok(HostCertificates {
             cluster_id: self.formed.record.cluster_id.clone(),
             certificate: authority.issue_for(&Role::Host { id: host, address }, key)?,
             ca: authority.pem().to_owned(),
@@ -108,7 +113,7 @@ impl Registry {
         }
     }
 
-    async fn answer(&self, ask: Enrol, credential: Credential, way: Way) -> Enrolled {
+    async fn answer(&self, ask: Enrol, credential: Credential, way: JoinConnection) -> Enrolled {
         let from = way.from.ip().to_canonical();
         let (id, hash) = match credential {
             Credential::Token { id, secret } => (id, token_hash(secret.expose())),
@@ -147,7 +152,12 @@ fn declared(name: Name, spec: &Host) -> serde_json::Result<Change> {
 }
 
 impl Registrar for Registry {
-    fn enrol(&self, ask: Enrol, credential: Credential, way: Way) -> BoxFuture<'_, Enrolled> {
+    fn enrol(
+        &self,
+        ask: Enrol,
+        credential: Credential,
+        way: JoinConnection,
+    ) -> BoxFuture<'_, Enrolled> {
         Box::pin(self.answer(ask, credential, way))
     }
 }

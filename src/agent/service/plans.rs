@@ -17,7 +17,7 @@ use watchkeep_bundle::{Arch, Item};
 use watchkeep_model::HostId;
 use watchkeep_peer::{
     blob::{self, FindBlob},
-    host::{Papers, received},
+    host::{HostCertificates, received},
 };
 use watchkeep_store::Store;
 
@@ -136,7 +136,7 @@ async fn certificate(
     State(service): State<Arc<HostService>>,
     Extension(host): Extension<HostId>,
     key: String,
-) -> Result<Json<Papers>, StatusCode> {
+) -> Result<Json<HostCertificates>, StatusCode> {
     let (key, id) = received(&key).ok_or(StatusCode::BAD_REQUEST)?;
     let address = service.roll.borrow().get(&host).map(|entry| entry.address);
     let address = address.filter(|_| id == host).ok_or(StatusCode::FORBIDDEN)?;

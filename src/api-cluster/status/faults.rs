@@ -9,13 +9,13 @@ use watchkeep_model::{
     observed::{Fault, StateHash},
 };
 use watchkeep_notify::{failing_template, on_call, way::Way};
-use watchkeep_web::deps::{Deps, SeenNode, now};
+use watchkeep_web::deps::{Deps, ObservedNode, now};
 
 /// All of it. Corrects the state of `nodes` where it is this one that does not hear of them.
 pub(super) fn of(
     deps: &Deps,
     state: &DeclaredState,
-    seen: &[SeenNode],
+    seen: &[ObservedNode],
     nodes: &mut [NodeLine],
 ) -> Vec<FaultLine> {
     let mut faults: Vec<FaultLine> =
@@ -40,7 +40,7 @@ fn line(fault: &Fault) -> FaultLine {
 }
 
 /// Nodes that applied the same log to another end: one of them is damaged, or there is a bug.
-fn divergence_faults(seen: &[SeenNode]) -> Vec<FaultLine> {
+fn divergence_faults(seen: &[ObservedNode]) -> Vec<FaultLine> {
     let mut faults = Vec::new();
     for (place, one) in seen.iter().enumerate() {
         for other in &seen[place + 1..] {
@@ -56,7 +56,7 @@ fn divergence_faults(seen: &[SeenNode]) -> Vec<FaultLine> {
 }
 
 /// What is to be said of a node whose state is not that of another.
-pub(crate) fn divergence(one: &SeenNode, other: &SeenNode) -> Option<String> {
+pub(crate) fn divergence(one: &ObservedNode, other: &ObservedNode) -> Option<String> {
     let index = StateHash::differ(&one.status.state_hashes, &other.status.state_hashes)?;
     Some(format!(
         "its replicated state is not that of node {} at index {index}, although both have the same \

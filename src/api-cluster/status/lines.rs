@@ -8,11 +8,11 @@ use watchkeep_model::{
     observed::{ComponentStatus, ProcessState},
 };
 use watchkeep_store::RaftStatus;
-use watchkeep_web::deps::{SeenNode, now};
+use watchkeep_web::deps::{ObservedNode, now};
 
-pub(super) fn node(member: &Member, raft: &RaftStatus, seen: Option<&SeenNode>) -> NodeLine {
+pub(super) fn node(member: &Member, raft: &RaftStatus, seen: Option<&ObservedNode>) -> NodeLine {
     let role = role(member.id, raft);
-    let unwell = |seen: &SeenNode| {
+    let unwell = |seen: &ObservedNode| {
         let ready = |c: &ComponentStatus| c.state == ProcessState::Ready;
         !seen.status.faults.is_empty() || !seen.status.components.iter().all(ready)
     };
@@ -37,13 +37,13 @@ pub(super) fn node(member: &Member, raft: &RaftStatus, seen: Option<&SeenNode>) 
     }
 }
 
-pub(super) fn components(node: &SeenNode) -> impl Iterator<Item = ComponentLine> {
+pub(super) fn components(node: &ObservedNode) -> impl Iterator<Item = ComponentLine> {
     node.status.components.iter().map(move |component| component_line(component, node))
 }
 
 /// What is shown is the state of the wanted version: that the one before runs on is no reason to
 /// call a new one ready that ends at once.
-fn component_line(component: &ComponentStatus, node: &SeenNode) -> ComponentLine {
+fn component_line(component: &ComponentStatus, node: &ObservedNode) -> ComponentLine {
     let line = ComponentLine {
         node: component.node.to_string(),
         name: component.name.clone(),
@@ -78,7 +78,7 @@ const fn state_text(state: ProcessState) -> &'static str {
     }
 }
 
-pub(super) fn configs(node: &SeenNode) -> impl Iterator<Item = ConfigLine> {
+pub(super) fn configs(node: &ObservedNode) -> impl Iterator<Item = ConfigLine> {
     let id = node.status.id;
     node.status.configs.iter().map(move |config| ConfigLine {
         node: id.to_string(),

@@ -3,12 +3,12 @@
 use super::{FaultLine, NodeLine, SILENT_AGE_MS};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::cluster::Member;
-use watchkeep_web::deps::{SeenNode, now};
+use watchkeep_web::deps::{ObservedNode, now};
 
 /// What `me`, the node that is asked, has to say of it.
 pub(super) fn faults(
     me: Option<&Member>,
-    seen: &[SeenNode],
+    seen: &[ObservedNode],
     nodes: &mut [NodeLine],
 ) -> Vec<FaultLine> {
     let (known, own) = me.and_then(|me| unheard(me, seen, nodes)).unzip();
@@ -34,7 +34,7 @@ fn silent_faults(nodes: &[NodeLine], known: &BTreeSet<String>) -> Vec<FaultLine>
 /// connections come through to some of them. Gives those, and the fault.
 fn unheard(
     me: &Member,
-    seen: &[SeenNode],
+    seen: &[ObservedNode],
     nodes: &mut [NodeLine],
 ) -> Option<(BTreeSet<String>, FaultLine)> {
     let own = &seen.iter().find(|node| node.status.id == me.id)?.status;
@@ -72,7 +72,7 @@ fn unheard(
 
 /// Nodes that are alive and say so, but to whom others get no connection: no change and no alert
 /// reaches them.
-fn unreached_faults(seen: &[SeenNode], nodes: &mut [NodeLine]) -> Vec<FaultLine> {
+fn unreached_faults(seen: &[ObservedNode], nodes: &mut [NodeLine]) -> Vec<FaultLine> {
     let names: BTreeMap<String, String> =
         nodes.iter().map(|node| (node.id.clone(), node.name.clone())).collect();
     let fresh = seen.iter().filter(|node| node.age_ms < SILENT_AGE_MS);
@@ -135,8 +135,8 @@ mod tests {
         };
         let own = NodeStatus { unreached: unreached.iter().map(to).collect(), ..status(2) };
         let seen = [(status(1), heard[0]), (own, 0), (status(3), heard[1])];
-        let seen = seen.map(|(status, age_ms)| SeenNode { status, age_ms });
-        let line = |it: &SeenNode| NodeLine {
+        let seen = seen.map(|(status, age_ms)| ObservedNode { status, age_ms });
+        let line = |it: &ObservedNode| NodeLine {
             id: it.status.id.to_string(),
             name: format!("vm{}", it.status.id),
             address: String::new(),

@@ -16,7 +16,7 @@ use watchkeep_model::{
     rpc::{Lane, Refusal, Service, Transport},
 };
 use watchkeep_store::Store;
-use watchkeep_web::deps::SeenNode;
+use watchkeep_web::deps::ObservedNode;
 
 /// Sign of life.
 const EVERY: Duration = Duration::from_secs(3);
@@ -65,10 +65,10 @@ impl Board {
 
     /// All of them with their age.
     #[must_use]
-    pub fn all(&self) -> Vec<SeenNode> {
+    pub fn all(&self) -> Vec<ObservedNode> {
         let seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
         seen.values()
-            .map(|(status, heard)| SeenNode {
+            .map(|(status, heard)| ObservedNode {
                 status: status.clone(),
                 age_ms: u64::try_from(heard.elapsed().as_millis()).unwrap_or(u64::MAX),
             })

@@ -15,7 +15,7 @@ use watchkeep_peer::{
     local_port,
 };
 use watchkeep_silence::sync::Alertmanagers;
-use watchkeep_web::deps::{Cluster, ReachError, SeenNode};
+use watchkeep_web::deps::{Cluster, ObservedNode, ReachError};
 
 /// Largest answer of a component that is passed on.
 const MAX_ANSWER: usize = 64 << 20;
@@ -36,7 +36,7 @@ pub struct ClusterView {
 }
 
 impl Cluster for ClusterView {
-    fn nodes(&self) -> Vec<SeenNode> {
+    fn nodes(&self) -> Vec<ObservedNode> {
         self.board.all()
     }
 
@@ -115,7 +115,7 @@ impl Cluster for ClusterView {
 
 impl Alertmanagers for ClusterView {
     fn nodes(&self) -> Vec<NodeId> {
-        let with = |node: &SeenNode| {
+        let with = |node: &ObservedNode| {
             node.status.components.iter().any(|component| {
                 component.name == "alertmanager" && component.state == ProcessState::Ready
             })

@@ -145,7 +145,7 @@ impl Node {
 fn unreached(client: &PeerClient) -> Vec<UnreachableMember> {
     const FOR: Duration = Duration::from_secs(10);
     let lasting = client.unreached().into_iter().filter(|it| it.since.elapsed() >= FOR);
-    let tell = |it: peer::Unreached| UnreachableMember {
+    let tell = |it: peer::UnreachablePeer| UnreachableMember {
         node: it.node,
         address: it.address.to_string(),
         since: UnixMs(now_unix_ms().saturating_sub(millis(it.since.elapsed()))),

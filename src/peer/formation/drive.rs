@@ -8,9 +8,9 @@ use super::{
     message::{HelloPhase, Offer, Reply, Request},
     negotiation::{Negotiation, NegotiationError, Phase},
     record::Record,
-    status::{Told, Waiting},
+    status::{LoggedStatus, Waiting},
 };
-use crate::{data_key::DataKey, identity::IdentityError, join::Answer, resolve::Endpoint};
+use crate::{data_key::DataKey, identity::IdentityError, join::JoinResponse, resolve::Endpoint};
 use futures_util::future::join_all;
 use std::{
     collections::BTreeMap,
@@ -33,7 +33,7 @@ pub(super) async fn to_commit(
 ) -> Result<Record, FormationError> {
     let mut backoff = Backoff::new(Duration::from_millis(50), Duration::from_secs(1));
     let mut waiting = Waiting::default();
-    let mut told = Told::default();
+    let mut told = LoggedStatus::default();
     loop {
         if let Phase::Committed(record) = negotiation.phase() {
             return Ok(record);
@@ -106,7 +106,7 @@ async fn act(
     negotiation: &Arc<Negotiation>,
     secure: Option<&Secure>,
     decision: Decision,
-    told: &mut Told,
+    told: &mut LoggedStatus,
 ) -> Result<bool, FormationError> {
     let outcome = match decision {
         Decision::Wait(_) | Decision::Blocked(_) => return Ok(false),
@@ -162,7 +162,7 @@ async fn join(
         .await
         .map_err(not_in)?
     {
-        Reply::Joining(Answer::Refused { reason }) => Err(not_in(format!(
+        Reply::Joining(JoinResponse::Refused { reason }) => Err(not_in(format!(
             "refused: {reason}; or, if {entry} is to be part of a new cluster instead, stop it and \
              move its data directory away"
         ))),

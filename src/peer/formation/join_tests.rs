@@ -4,16 +4,21 @@ use super::*;
 use crate::{
     ca::Role,
     cert,
-    join::{Ask, Credential, Gatekeeper, JoinListener, NodeToken, Way},
+    join::{Credential, Gatekeeper, JoinConnection, JoinListener, JoinRequest, NodeToken},
 };
 use futures_util::future::BoxFuture;
 use std::sync::Mutex;
 
 /// Always gives this answer.
-pub(super) struct Told(pub(super) Answer);
+pub(super) struct Told(pub(super) JoinResponse);
 
 impl Gatekeeper for Told {
-    fn admit(&self, _: Ask, _: Credential, _: Way) -> BoxFuture<'_, Answer> {
+    fn admit(
+        &self,
+        _: JoinRequest,
+        _: Credential,
+        _: JoinConnection,
+    ) -> BoxFuture<'_, JoinResponse> {
         let answer = self.0.clone();
         Box::pin(async move { answer })
     }
@@ -27,15 +32,20 @@ struct Open {
 }
 
 impl Gatekeeper for Open {
-    fn admit(&self, ask: Ask, credential: Credential, _: Way) -> BoxFuture<'_, Answer> {
+    fn admit(
+        &self,
+        ask: JoinRequest,
+        credential: Credential,
+        _: JoinConnection,
+    ) -> BoxFuture<'_, JoinResponse> {
         self.asked.lock().unwrap().push(ask.member.id);
         let answer = match credential {
             Credential::Token { id, secret } if id == "k7" && secret.expose() == "s3cret" => {
                 let members = self.record.members.iter().cloned().chain([ask.member]).collect();
                 let record = self.record.for_joiner(members);
-                Answer::Welcome(Box::new(Offer { record, data_key: self.data_key.clone() }))
+                JoinResponse::Welcome(Box::new(Offer { record, data_key: self.data_key.clone() }))
             }
-            _ => Answer::Refused { reason: "wrong secret".into() },
+            _ => JoinResponse::Refused { reason: "wrong secret".into() },
         };
         Box::pin(async move { answer })
     }

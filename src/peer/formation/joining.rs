@@ -6,9 +6,9 @@ use super::{
     drive::{blocking, others},
     negotiation::{Negotiation, NegotiationError, Phase},
     record::Record,
-    status::{Told, Waiting},
+    status::{LoggedStatus, Waiting},
 };
-use crate::join::{Answer, JoinClient, NodeToken};
+use crate::join::{JoinClient, JoinResponse, NodeToken};
 use std::{
     sync::Arc,
     time::{Duration, Instant},
@@ -23,7 +23,7 @@ pub(super) async fn to_member(
 ) -> Result<Record, FormationError> {
     let client = JoinClient::new(token.clone())?;
     let mut backoff = Backoff::new(Duration::from_millis(200), Duration::from_secs(3));
-    let (mut waiting, mut told) = (Waiting::default(), Told::default());
+    let (mut waiting, mut told) = (Waiting::default(), LoggedStatus::default());
     loop {
         let mut problems = Vec::new();
         for entry in others(negotiation) {
@@ -55,13 +55,15 @@ pub(super) async fn to_member(
 /// Acts on an answer: writes the record of a cluster that has let us in.
 pub(super) async fn take(
     negotiation: &Arc<Negotiation>,
-    answer: Answer,
+    answer: JoinResponse,
 ) -> Result<(), NegotiationError> {
     match answer {
-        Answer::Welcome(offer) => {
+        JoinResponse::Welcome(offer) => {
             blocking(negotiation, move |negotiation| negotiation.adopt(&offer)).await
         }
-        Answer::Wait { reason } => Err(NegotiationError::Refused(reason)),
-        Answer::Refused { reason } => Err(NegotiationError::Refused(format!("refused: {reason}"))),
+        JoinResponse::Wait { reason } => Err(NegotiationError::Refused(reason)),
+        JoinResponse::Refused { reason } => {
+            Err(NegotiationError::Refused(format!("refused: {reason}")))
+        }
     }
 }

@@ -8,7 +8,7 @@ use super::{
     record::list_hash,
 };
 use crate::{
-    join::{Credential, Way},
+    join::{Credential, JoinConnection},
     server::FormationListener,
 };
 use futures_util::future::BoxFuture;
@@ -76,7 +76,7 @@ async fn serve(
         Request::Join(ask) => {
             let credential = Credential::Formation { hash: secure.token_hash() };
             let at = stream.get_ref().0.local_addr().ok().map(|at| at.ip());
-            let way = Way { from, at };
+            let way = JoinConnection { from, at };
             match negotiation.gatekeeper.get() {
                 Some(gatekeeper) => Reply::Joining(gatekeeper.admit(*ask, credential, way).await),
                 None => Reply::Refused { reason: "it is not ready yet".to_owned() },

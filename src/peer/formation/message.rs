@@ -5,7 +5,7 @@
 use super::record::Record;
 use crate::{
     data_key::DataKey,
-    join::{Answer, Ask},
+    join::{JoinRequest, JoinResponse},
 };
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 use std::collections::BTreeMap;
@@ -72,7 +72,7 @@ pub(super) enum Request {
         cluster_id: String,
     },
     /// Of a machine that found the cluster formed without it.
-    Join(Box<Ask>),
+    Join(Box<JoinRequest>),
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -87,5 +87,5 @@ pub(super) enum Reply {
     Refused {
         reason: String,
     },
-    Joining(Answer),
+    Joining(JoinResponse),
 }

@@ -9,7 +9,7 @@ use super::{
 use crate::{
     data_key::KeyFile,
     identity::{IdentityError, NodeDir},
-    join::{Ask, Gatekeeper},
+    join::{Gatekeeper, JoinRequest},
 };
 use std::{
     collections::BTreeMap,
@@ -142,9 +142,9 @@ impl Negotiation {
     }
 
     /// How this node asks to be let in.
-    pub(super) fn ask(&self) -> Ask {
+    pub(super) fn ask(&self) -> JoinRequest {
         let member = self.plan.me.clone();
-        Ask { member, version: env!("CARGO_PKG_VERSION").to_owned(), level: FEATURE_LEVEL }
+        JoinRequest { member, version: env!("CARGO_PKG_VERSION").to_owned(), level: FEATURE_LEVEL }
     }
 
     /// Remembers whom the last round reached and found blank; says whether that is news.

@@ -74,9 +74,9 @@ impl Waiting {
 
 /// What the log was told lately: the same trouble stands there once, not every second.
 #[derive(Debug, Default)]
-pub(super) struct Told(VecDeque<String>);
+pub(super) struct LoggedStatus(VecDeque<String>);
 
-impl Told {
+impl LoggedStatus {
     /// A round says where it stands and why it failed, and both may take turns with another.
     const KEPT: usize = 4;
 
@@ -116,8 +116,8 @@ mod tests {
 
     #[test]
     fn seconds_that_pass_are_no_news_and_another_reason_is() {
-        let mut told = Told::default();
-        let round = |told: &mut Told, seconds: u32, reason: &str| {
+        let mut told = LoggedStatus::default();
+        let round = |told: &mut LoggedStatus, seconds: u32, reason: &str| {
             let why =
                 format!("10.0.0.2: {reason}, {seconds} s; 10.0.0.3: silent for {seconds} s: wait");
             [told.is_news("joining the cluster"), told.is_news(&why)]

@@ -6,7 +6,7 @@ mod join;
 
 use super::*;
 use crate::{
-    join::{Answer, NodeToken},
+    join::{JoinResponse, NodeToken},
     server::PeerServer,
     testing::own_loopback,
     token::FormationToken,
@@ -314,7 +314,7 @@ async fn a_node_wiped_after_formation_never_forms_or_takes_the_old_place() {
     assert_ne!(machines[2].id(), old);
     let wiped = machines[2].start().await;
     wiped.status(|status| status.text.contains("not ready yet")).await;
-    let refuse = |reason: &str| Answer::Refused { reason: reason.to_owned() };
+    let refuse = |reason: &str| JoinResponse::Refused { reason: reason.to_owned() };
     for process in &processes {
         process.formation.set_gatekeeper(Arc::new(join::Told(refuse("the token has expired"))));
     }

@@ -26,7 +26,7 @@ pub use side::HostSide;
 use super::{
     ca::{self, CaError, Issued},
     cert,
-    join::{Credential, Way},
+    join::{Credential, JoinConnection},
     tls::{Identity, TlsError},
 };
 use futures_util::future::BoxFuture;
@@ -59,7 +59,7 @@ pub struct Enrol {
 #[serde(rename_all = "snake_case")]
 pub enum Enrolled {
     /// A host now.
-    Welcome(Papers),
+    Welcome(HostCertificates),
     /// Not now; asking again later may help.
     Wait {
         /// Why, for people.
@@ -74,7 +74,7 @@ pub enum Enrolled {
 
 /// By what a host is known, and knows others.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Papers {
+pub struct HostCertificates {
     /// Of which cluster.
     pub cluster_id: String,
     /// Its certificate, PEM.
@@ -83,7 +83,7 @@ pub struct Papers {
     pub ca: String,
 }
 
-impl Papers {
+impl HostCertificates {
     /// What the host shows, and whom it trusts.
     ///
     /// # Errors
@@ -126,7 +126,12 @@ impl Papers {
 /// Decides who enrols. Implemented where the store is.
 pub trait Registrar: Send + Sync + 'static {
     /// Lets in or not. Asked again under the same key, the answer is the same.
-    fn enrol(&self, ask: Enrol, credential: Credential, way: Way) -> BoxFuture<'_, Enrolled>;
+    fn enrol(
+        &self,
+        ask: Enrol,
+        credential: Credential,
+        way: JoinConnection,
+    ) -> BoxFuture<'_, Enrolled>;
 }
 
 /// From where a host's connection comes; an extension of its requests.

@@ -1,7 +1,7 @@
 //! The joining side: speaks to one member after it has shown a certificate of the CA that the
 //! token names.
 
-use super::{Answer, Ask, JOIN_ALPN, Knock, NodeToken};
+use super::{JOIN_ALPN, JoinRequest, JoinResponse, Knock, NodeToken};
 use crate::{
     cert,
     formation::channel::{self, ChannelError},
@@ -72,7 +72,11 @@ impl JoinClient {
     }
 
     /// One try at one member; an error says in words why there is no answer.
-    pub(crate) async fn ask(&self, entry: &Endpoint, ask: Ask) -> Result<Answer, String> {
+    pub(crate) async fn ask(
+        &self,
+        entry: &Endpoint,
+        ask: JoinRequest,
+    ) -> Result<JoinResponse, String> {
         let knock = Knock::new(&self.token, ask);
         exchange(&self.tls, entry, "it does not let machines join", &knock).await
     }

@@ -1,7 +1,7 @@
 //! The answering side, on the cluster port of every member. It shows who it is and reads one
 //! question; what is decided about it is [`Gatekeeper`]'s.
 
-use super::{Ask, Gatekeeper, JOIN_ALPN, Knock, Way};
+use super::{Gatekeeper, JOIN_ALPN, JoinConnection, JoinRequest, Knock};
 use crate::{
     formation::channel::{self, ChannelError},
     server::FormationListener,
@@ -43,7 +43,7 @@ impl FormationListener for JoinListener {
     fn serve(&self, stream: TlsStream<TcpStream>, from: SocketAddr) -> BoxFuture<'static, ()> {
         let gatekeeper = Arc::clone(&self.gatekeeper);
         Box::pin(async move {
-            let answer = |knock: Knock<Ask>, way| {
+            let answer = |knock: Knock<JoinRequest>, way| {
                 let (ask, credential) = knock.open();
                 gatekeeper.admit(ask, credential, way)
             };
@@ -56,7 +56,7 @@ impl FormationListener for JoinListener {
 pub(crate) async fn converse<'a, Q, A>(
     mut stream: TlsStream<TcpStream>,
     from: SocketAddr,
-    answer: impl FnOnce(Q, Way) -> BoxFuture<'a, A> + Send,
+    answer: impl FnOnce(Q, JoinConnection) -> BoxFuture<'a, A> + Send,
 ) where
     Q: DeserializeOwned + Send,
     A: Serialize + Send + Sync,
@@ -64,7 +64,7 @@ pub(crate) async fn converse<'a, Q, A>(
     let talk = async {
         let question = channel::receive(&mut stream).await?;
         let at = stream.get_ref().0.local_addr().ok().map(|at| at.ip());
-        let answer = answer(question, Way { from, at }).await;
+        let answer = answer(question, JoinConnection { from, at }).await;
         channel::send(&mut stream, &answer).await?;
         stream.shutdown().await?;
         Ok::<(), ChannelError>(())

@@ -34,7 +34,7 @@ pub const JOIN_ALPN: &[u8] = b"wk-join/1";
 
 /// Who wants to join.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ask {
+pub struct JoinRequest {
     /// As the others would know it.
     pub member: Member,
     /// Version of its binary.
@@ -62,7 +62,7 @@ pub enum Credential {
 
 /// The connection it came over.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Way {
+pub struct JoinConnection {
     /// From where.
     pub from: SocketAddr,
     /// At which address of ours: one at which others reach us.
@@ -72,7 +72,7 @@ pub struct Way {
 /// What it is told.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Answer {
+pub enum JoinResponse {
     /// A member now, as learner.
     Welcome(Box<Offer>),
     /// Not now; asking again later may help.
@@ -90,7 +90,12 @@ pub enum Answer {
 /// Decides who joins. Implemented where the store is.
 pub trait Gatekeeper: Send + Sync + 'static {
     /// Lets in or not. Asked again by a node that it has let in already, the answer is the same.
-    fn admit(&self, ask: Ask, credential: Credential, way: Way) -> BoxFuture<'_, Answer>;
+    fn admit(
+        &self,
+        ask: JoinRequest,
+        credential: Credential,
+        way: JoinConnection,
+    ) -> BoxFuture<'_, JoinResponse>;
 }
 
 /// A question under a token: the one message of those who want to get in.

@@ -1,6 +1,6 @@
 //! Other nodes and their programs, which answer what a test says.
 
-use crate::deps::{Cluster, ReachError, SeenNode};
+use crate::deps::{Cluster, ObservedNode, ReachError};
 use axum::body::Bytes;
 use futures_util::{
     FutureExt as _, StreamExt as _,
@@ -20,7 +20,7 @@ type Says = Option<(u16, String)>;
 
 #[derive(Default)]
 pub struct FakeCluster {
-    pub nodes: Mutex<Vec<SeenNode>>,
+    pub nodes: Mutex<Vec<ObservedNode>>,
     pub says: Mutex<BTreeMap<(u64, String), Says>>,
     /// By path, before what the component says to everything.
     answers: Mutex<BTreeMap<(u64, String, String), String>>,
@@ -68,13 +68,13 @@ impl FakeCluster {
             faults: Vec::new(),
             unreached: Vec::new(),
         };
-        self.nodes.lock().unwrap().push(SeenNode { status, age_ms: node });
+        self.nodes.lock().unwrap().push(ObservedNode { status, age_ms: node });
         self.says.lock().unwrap().insert((node, name.into()), says);
     }
 }
 
 impl Cluster for FakeCluster {
-    fn nodes(&self) -> Vec<SeenNode> {
+    fn nodes(&self) -> Vec<ObservedNode> {
         self.nodes.lock().unwrap().clone()
     }
 

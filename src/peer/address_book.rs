@@ -18,8 +18,7 @@ const TURN: Duration = Duration::from_secs(3);
 
 /// A member that no connection comes to.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Unreached {
-    /// Who.
+pub struct UnreachablePeer {
     pub node: NodeId,
     /// Where it should be.
     pub address: SocketAddr,
@@ -34,7 +33,7 @@ struct Pages {
     rows: BTreeMap<NodeId, SocketAddr>,
     said: BTreeMap<NodeId, SocketAddr>,
     listed: Vec<SocketAddr>,
-    unreached: BTreeMap<NodeId, Unreached>,
+    unreached: BTreeMap<NodeId, UnreachablePeer>,
 }
 
 impl Pages {
@@ -53,9 +52,9 @@ impl Pages {
 
 /// The address book of one node.
 #[derive(Default)]
-pub(super) struct Book(RwLock<Pages>);
+pub(super) struct AddressBook(RwLock<Pages>);
 
-impl Book {
+impl AddressBook {
     /// Takes over the member rows; forgets who is in none.
     pub(super) fn set(&self, members: &BTreeMap<NodeId, Member>) {
         let at = |member: &Member| SocketAddr::new(member.address, member.ports.peer);
@@ -104,7 +103,7 @@ impl Book {
     pub(super) fn not_reached(&self, node: NodeId, address: SocketAddr, reason: &str) {
         let mut pages = self.write();
         let Some(known) = pages.known(node) else { return };
-        let entry = pages.unreached.entry(node).or_insert_with(|| Unreached {
+        let entry = pages.unreached.entry(node).or_insert_with(|| UnreachablePeer {
             node,
             address: known,
             since: Instant::now(),
@@ -116,7 +115,7 @@ impl Book {
     }
 
     /// Who cannot be reached now.
-    pub(super) fn unreached(&self) -> Vec<Unreached> {
+    pub(super) fn unreached(&self) -> Vec<UnreachablePeer> {
         self.read().unreached.values().cloned().collect()
     }
 
@@ -138,8 +137,8 @@ mod tests {
         text.parse().unwrap()
     }
 
-    fn book() -> Book {
-        let book = Book::default();
+    fn book() -> AddressBook {
+        let book = AddressBook::default();
         book.set(&BTreeMap::from([(NodeId(1), member(1, at("10.0.0.1:8421")))]));
         book
     }
