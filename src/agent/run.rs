@@ -32,7 +32,7 @@ use watchkeep_peer::{
     scrape_port::{OwnMetrics, ScrapePort},
     tls::Identity,
 };
-use watchkeep_supervise::lasting::{Lasting, Left};
+use watchkeep_supervise::inherited_sockets::{InheritedListeners, PersistentListeners};
 
 /// Everything settled.
 pub struct Options {
@@ -61,7 +61,10 @@ pub struct Options {
 /// What keeps the agent from working, in words for an operator.
 pub async fn run<F: Future<Output = Infallible>>(
     options: Options,
-    beside: impl FnOnce(watch::Receiver<Option<Arc<HostClient>>>, watch::Receiver<Lasting>) -> F,
+    beside: impl FnOnce(
+        watch::Receiver<Option<Arc<HostClient>>>,
+        watch::Receiver<PersistentListeners>,
+    ) -> F,
     to_end: Shutdown,
     programs_end: impl Fn() -> bool,
 ) -> anyhow::Result<()> {
@@ -86,7 +89,7 @@ pub async fn run<F: Future<Output = Infallible>>(
         () = to_end.cancelled() => Ok(()),
     };
     // Whoever takes its place has it by now.
-    agent.lasting.send_replace(Lasting::default());
+    agent.lasting.send_replace(PersistentListeners::default());
     match programs_end() {
         true => agent.programs.end().await?,
         false => agent.programs.supervisor.release().await,
@@ -104,7 +107,7 @@ pub async fn end_all(data_dir: &Path, secrets_dir: &Path) -> anyhow::Result<()> 
 
 /// Opens the port, unless the program before has left it open.
 async fn listen(address: SocketAddr) -> anyhow::Result<TcpListener> {
-    if let Some(listener) = Left::at(&[address]).take(address) {
+    if let Some(listener) = InheritedListeners::at(&[address]).take(address) {
         return Ok(listener);
     }
     port_clash::bind(address, "scrape").await.map_err(|error| match error {
@@ -136,7 +139,7 @@ struct Agent {
     /// For the reporter.
     port: watch::Sender<Option<ScrapePort>>,
     /// The same port, for a program that takes the agent's place.
-    lasting: watch::Sender<Lasting>,
+    lasting: watch::Sender<PersistentListeners>,
 }
 
 /// What the agent makes of its plan.
@@ -189,7 +192,9 @@ impl Agent {
     async fn begin(&mut self, shutdown: &Shutdown) -> anyhow::Result<Session> {
         let address = SocketAddr::new(self.options.who.listen, self.options.who.port);
         let listener = listen(address).await?;
-        self.lasting.send_replace(Lasting::of(&[&listener]).context("cannot keep the port open")?);
+        self.lasting.send_replace(
+            PersistentListeners::of(&[&listener]).context("cannot keep the port open")?,
+        );
         let papers = self.papers().await?;
         let identity = papers.identity(&self.kept.key)?;
         let metrics = Arc::clone(&self.options.metrics);

@@ -18,7 +18,7 @@ use std::{
 };
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use watchkeep_base::shutdown::Shutdown;
-use watchkeep_supervise::lasting::Lasting;
+use watchkeep_supervise::inherited_sockets::PersistentListeners;
 
 /// Told once, read by whoever ends the node. Cheap to clone.
 #[derive(Debug, Clone, Default)]
@@ -35,7 +35,7 @@ pub struct Successor {
     /// The program.
     pub program: PathBuf,
     /// What it finds open.
-    pub ports: Lasting,
+    pub ports: PersistentListeners,
 }
 
 impl Asked {
@@ -58,7 +58,7 @@ impl Asked {
     }
 
     /// Ends the node alone; its process then goes on as `program`, which finds `ports` open.
-    pub fn go_on_as(&self, program: PathBuf, ports: Lasting) {
+    pub fn go_on_as(&self, program: PathBuf, ports: PersistentListeners) {
         // The first one counts.
         let _ = self.successor.set(Successor { program, ports });
         self.to_end.cancel();
@@ -133,7 +133,7 @@ mod tests {
         let asked = Asked::default();
         let program = |asked: &Asked| asked.successor().map(|next| next.program);
         assert_eq!(program(&asked), None);
-        asked.go_on_as("/new".into(), Lasting::default());
+        asked.go_on_as("/new".into(), PersistentListeners::default());
         assert!(asked.to_end.is_cancelled() && !asked.programs_end());
         assert_eq!(program(&asked), Some("/new".into()));
         asked.stop();

@@ -27,7 +27,7 @@ use watchkeep_peer::{
     port_clash::{self, BindError},
     resolve::Endpoint,
 };
-use watchkeep_supervise::lasting::Lasting;
+use watchkeep_supervise::inherited_sockets::PersistentListeners;
 use watchkeep_upgrade::{files::Files, host::Follower};
 
 /// For being let in, and for coming up.
@@ -85,7 +85,7 @@ impl Settled {
         };
         tokio::spawn(node::end_for_good(asked.clone(), data.path.clone()));
         let successor = asked.clone();
-        let follow = |nodes, port: watch::Receiver<Lasting>| {
+        let follow = |nodes, port: watch::Receiver<PersistentListeners>| {
             let follower = Follower {
                 nodes,
                 files: Files::new(&data.path, "agent"),

@@ -10,7 +10,7 @@ use tokio::net::TcpListener;
 use watchkeep_model::cluster::Ports;
 use watchkeep_peer::port_clash::{self, BindError};
 use watchkeep_render::known;
-use watchkeep_supervise::lasting::{Lasting, Left};
+use watchkeep_supervise::inherited_sockets::{InheritedListeners, PersistentListeners};
 
 /// Bound, not yet accepting.
 pub struct Listeners {
@@ -32,8 +32,8 @@ impl Listeners {
     ///
     /// # Errors
     /// There are too many open files.
-    pub fn lasting(&self) -> io::Result<Lasting> {
-        Lasting::of(&[&self.public, &self.scrape, &self.local])
+    pub fn lasting(&self) -> io::Result<PersistentListeners> {
+        PersistentListeners::of(&[&self.public, &self.scrape, &self.local])
     }
 }
 
@@ -48,7 +48,7 @@ pub async fn bind(options: &NodeOptions) -> Result<Listeners, BindError> {
     let (public, peer, scrape) =
         (outward(asked.public), outward(asked.peer), outward(asked.scrape));
     let local = SocketAddr::new(loopback, asked.local);
-    let mut left = Left::at(&[public, peer, scrape, local]);
+    let mut left = InheritedListeners::at(&[public, peer, scrape, local]);
     let public = open(&mut left, public, "public").await?;
     let peer = open(&mut left, peer, "peer").await?;
     let scrape = open(&mut left, scrape, "scrape").await?;
@@ -69,7 +69,7 @@ pub async fn bind(options: &NodeOptions) -> Result<Listeners, BindError> {
 }
 
 async fn open(
-    left: &mut Left,
+    left: &mut InheritedListeners,
     address: SocketAddr,
     name: &'static str,
 ) -> Result<TcpListener, BindError> {

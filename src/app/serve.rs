@@ -61,7 +61,7 @@ use watchkeep_render::{ALERTMANAGER, known};
 use watchkeep_scope::{Parts, Projects};
 use watchkeep_silence::sync::Syncer;
 use watchkeep_store::Store;
-use watchkeep_supervise::{Supervisor, lasting::Lasting};
+use watchkeep_supervise::{Supervisor, inherited_sockets::PersistentListeners};
 use watchkeep_upgrade::{conductor::Conductor, files::Files};
 use watchkeep_web::{self as web, Front, deps::Cluster};
 
@@ -171,7 +171,7 @@ impl Node {
     pub(super) async fn serve(
         self,
         (scrape, local): (TcpListener, TcpListener),
-        lasting: Lasting,
+        lasting: PersistentListeners,
         peer: &PeerServer,
         unpacking: Unpacking,
         mut tasks: JoinSet<()>,

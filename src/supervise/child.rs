@@ -53,7 +53,7 @@ pub(super) struct Child {
 }
 
 /// How one life of the process went.
-enum Ended {
+enum RunOutcome {
     /// We let go of it; it runs on.
     Released,
     /// We ended it for good.
@@ -87,23 +87,23 @@ impl Child {
                 }
                 None => self.start_and_attend().await,
             };
-            if let Ended::Failed(why) = ended {
+            if let RunOutcome::Failed(why) = ended {
                 ended = self.wait_after(why).await;
             }
             match ended {
-                Ended::Released => return,
-                Ended::Stopped => {
+                RunOutcome::Released => return,
+                RunOutcome::Stopped => {
                     return self.shared.update(&self.name, |status| {
                         status.state = ProcessState::Stopped;
                         status.pid = None;
                     });
                 }
-                Ended::Restarted | Ended::Failed(_) => {}
+                RunOutcome::Restarted | RunOutcome::Failed(_) => {}
             }
         }
     }
 
-    async fn start_and_attend(&mut self) -> Ended {
+    async fn start_and_attend(&mut self) -> RunOutcome {
         if self.shared.state(&self.name).is_some() {
             self.shared.update(&self.name, |status| status.restarts += 1);
         }
@@ -123,7 +123,7 @@ impl Child {
                 tracing::info!(process = self.name, pid = process.pid(), "process started");
                 self.attend(&process, false, log_start).await
             }
-            Err(error) => Ended::Failed(ErrorChain(&error).to_string()),
+            Err(error) => RunOutcome::Failed(ErrorChain(&error).to_string()),
         }
     }
 
@@ -132,7 +132,7 @@ impl Child {
     }
 
     /// Watches `process`, whose log begins at `log_start`, until it has ended or is let go.
-    async fn attend(&mut self, process: &Process, adopted: bool, log_start: u64) -> Ended {
+    async fn attend(&mut self, process: &Process, adopted: bool, log_start: u64) -> RunOutcome {
         self.shared.update(&self.name, |status| {
             status.state = ProcessState::Starting;
             status.pid = Some(process.pid());
@@ -146,7 +146,7 @@ impl Child {
             let goal = *self.goal.borrow_and_update();
             if goal.stop || goal.restarts != self.n_asked {
                 self.stop(process).await;
-                return if goal.stop { Ended::Stopped } else { Ended::Restarted };
+                return if goal.stop { RunOutcome::Stopped } else { RunOutcome::Restarted };
             }
             let spec = self.spec.borrow_and_update().clone();
             let question = async {
@@ -155,22 +155,22 @@ impl Child {
             };
             tokio::select! {
                 biased;
-                () = self.shared.release.cancelled() => return Ended::Released,
+                () = self.shared.release.cancelled() => return RunOutcome::Released,
                 exit = process.exited() => return self.ended(process, exit, log_start).await,
-                changed = self.goal.changed() => if changed.is_err() { return Ended::Released },
+                changed = self.goal.changed() => if changed.is_err() { return RunOutcome::Released },
                 // Other answers may be wanted now.
                 Ok(()) = self.spec.changed() => {}
                 () = sleep_until(health.start_deadline), if !health.was_ready() =>
                     return self.stuck(process, start_timeout, last_answer).await,
                 answer = question => {
-                    self.judge(&mut health, answer.as_ref().err());
+                    self.evaluate_probe(&mut health, answer.as_ref().err());
                     last_answer = answer.err();
                 }
             }
         }
     }
 
-    fn judge(&mut self, health: &mut Health, error: Option<&ProbeError>) {
+    fn evaluate_probe(&mut self, health: &mut Health, error: Option<&ProbeError>) {
         let now = Instant::now();
         let verdict = health.answer(error.is_none(), now);
         match verdict {
@@ -200,12 +200,12 @@ impl Child {
         }
     }
 
-    async fn ended(&mut self, process: &Process, exit: Exit, log_start: u64) -> Ended {
+    async fn ended(&mut self, process: &Process, exit: Exit, log_start: u64) -> RunOutcome {
         clean_up(&self.shared, &self.name).await;
         let last_words = self.last_words(log_start);
         let since = if last_words.is_empty() { "" } else { "; its last words: " };
         tracing::warn!(process = self.name, pid = process.pid(), %exit, "process ended by itself");
-        Ended::Failed(format!("{exit}{since}{last_words}"))
+        RunOutcome::Failed(format!("{exit}{since}{last_words}"))
     }
 
     async fn stuck(
@@ -213,11 +213,11 @@ impl Child {
         process: &Process,
         waited: Duration,
         last_answer: Option<ProbeError>,
-    ) -> Ended {
+    ) -> RunOutcome {
         self.patience = (self.patience * 2).min(MAX_PATIENCE);
         self.stop(process).await;
         let answer = last_answer.map_or_else(|| "no answer".to_owned(), |error| error.to_string());
-        Ended::Failed(format!(
+        RunOutcome::Failed(format!(
             "not ready within {waited:?} ({answer}); stopped to be started again"
         ))
     }
@@ -228,7 +228,7 @@ impl Child {
     }
 
     /// The wait of a program that failed; ends early when it is to stop or to start at once.
-    async fn wait_after(&mut self, why: String) -> Ended {
+    async fn wait_after(&mut self, why: String) -> RunOutcome {
         let before = self.failing.take().map(|before| (before.times, before.since));
         let (times, since) = before.unwrap_or((0, UnixMs(now_unix_ms())));
         let failing = Failing { times: times.saturating_add(1), since, why: why.clone() };
@@ -248,15 +248,15 @@ impl Child {
         loop {
             let goal = *self.goal.borrow_and_update();
             if goal.stop {
-                return Ended::Stopped;
+                return RunOutcome::Stopped;
             }
             if goal.restarts != self.n_asked {
-                return Ended::Restarted;
+                return RunOutcome::Restarted;
             }
             tokio::select! {
-                () = self.shared.release.cancelled() => return Ended::Released,
-                () = &mut wait => return Ended::Restarted,
-                changed = self.goal.changed() => if changed.is_err() { return Ended::Released },
+                () = self.shared.release.cancelled() => return RunOutcome::Released,
+                () = &mut wait => return RunOutcome::Restarted,
+                changed = self.goal.changed() => if changed.is_err() { return RunOutcome::Released },
             }
         }
     }

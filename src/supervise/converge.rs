@@ -22,7 +22,7 @@ pub(super) type Hashed = (Arc<ProcessSpec>, String);
 
 /// What should run.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Wanted {
+pub(super) struct DesiredProcesses {
     /// Counts changes, so that one can wait for its own.
     pub(super) round: u64,
     /// `None` until somebody has said.
@@ -36,7 +36,7 @@ pub(super) type Goals = Arc<Mutex<BTreeMap<String, watch::Sender<Goal>>>>;
 
 pub(super) struct Converge {
     pub(super) shared: Arc<Shared>,
-    pub(super) wanted: watch::Receiver<Wanted>,
+    pub(super) wanted: watch::Receiver<DesiredProcesses>,
     pub(super) settled: watch::Sender<u64>,
     pub(super) goals: Goals,
     pub(super) leftovers: BTreeMap<String, Leftover>,

@@ -48,7 +48,6 @@ pub enum SuperviseError {
     /// A folder or file of the supervisor itself; full disk and wrong owner come out here.
     #[error("cannot use {}", path.display())]
     Files {
-        /// Which one.
         path: PathBuf,
         /// The operating system's word.
         source: io::Error,

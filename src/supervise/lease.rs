@@ -48,7 +48,7 @@ pub fn intercept() -> Option<ExitCode> {
     if args.next()? != SUBCOMMAND {
         return None;
     }
-    let watched = Watched::read(args).map(|watched| watched.until_the_end());
+    let watched = WatchArguments::read(args).map(|watched| watched.until_the_end());
     if let Some(Ok(())) = watched {
         return Some(ExitCode::SUCCESS);
     }
@@ -90,14 +90,14 @@ fn uptime() -> io::Result<f64> {
 }
 
 /// What a watch is told in its arguments. None of it is secret.
-struct Watched {
+struct WatchArguments {
     pid: u32,
     /// Of the process that is meant; an exec does not change it.
     start_time: u64,
     lease: PathBuf,
 }
 
-impl Watched {
+impl WatchArguments {
     fn read(mut args: impl Iterator<Item = OsString>) -> Option<Self> {
         let mut number = || args.next()?.into_string().ok()?.parse::<u64>().ok();
         let (pid, start_time) = (u32::try_from(number()?).ok()?, number()?);
@@ -154,7 +154,7 @@ mod tests {
             let start_time = identity::start_time(pid).unwrap();
             let words = [pid.to_string(), start_time.to_string()].map(OsString::from);
             let words = words.into_iter().chain([lease.clone().into_os_string()]);
-            Watched::read(words).unwrap()
+            WatchArguments::read(words).unwrap()
         };
 
         extend(&lease, Duration::from_millis(500)).unwrap();

@@ -12,7 +12,7 @@
 //! successor may be as broken as it likes. Whoever manages services (systemd, a test) starts a dead
 //! program again by itself, and sees it by its lock; only where nobody does is it the watch who does.
 
-use super::{identity, lasting::Lasting, process::to_pid};
+use super::{identity, inherited_sockets::PersistentListeners, process::to_pid};
 use rustix::{
     event::{PollFd, PollFlags, Timespec, poll},
     fs::{FlockOperation, flock},
@@ -131,7 +131,7 @@ pub async fn reap(pid: u32) {
 /// when that cannot be: then everything is as it was, but for signals, which have their defaults again, and
 /// standard input.
 #[must_use]
-pub fn go_on_as(program: &Path, ports: &Lasting) -> io::Error {
+pub fn go_on_as(program: &Path, ports: &PersistentListeners) -> io::Error {
     let mut args = env::args_os();
     let mut command = inheriting(program);
     if let Some(name) = args.next() {

@@ -5,7 +5,7 @@ use super::{
     cgroup::Cgroups,
     child::Goal,
     config::Config,
-    converge::{Converge, Goals, Hashed, Wanted, lock},
+    converge::{Converge, DesiredProcesses, Goals, Hashed, lock},
     keeper, protections,
     records::{Records, launch_hash},
     run_lock,
@@ -28,7 +28,7 @@ use watchkeep_model::process::ProcessSpec;
 #[derive(Debug)]
 pub struct Supervisor {
     shared: Arc<Shared>,
-    wanted: watch::Sender<Wanted>,
+    wanted: watch::Sender<DesiredProcesses>,
     settled: watch::Receiver<u64>,
     goals: Goals,
     task: Mutex<Option<JoinHandle<()>>>,
@@ -65,7 +65,7 @@ impl Supervisor {
             _run_lock: run_lock,
         });
         let leftovers = adopt::find(&shared).await?;
-        let (wanted, wanted_receiver) = watch::channel(Wanted::default());
+        let (wanted, wanted_receiver) = watch::channel(DesiredProcesses::default());
         let (settled_sender, settled) = watch::channel(0);
         let goals = Goals::default();
         let converge = Converge {
@@ -183,7 +183,7 @@ impl Supervisor {
             if wanted.is_last || self.shared.release.is_cancelled() {
                 return false;
             }
-            *wanted = Wanted { round: wanted.round + 1, specs: Some(specs), is_last };
+            *wanted = DesiredProcesses { round: wanted.round + 1, specs: Some(specs), is_last };
             round = Ok(wanted.round);
             true
         });

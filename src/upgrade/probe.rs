@@ -13,7 +13,7 @@ use std::{
 use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_bundle::Arch;
 use watchkeep_model::{level::FEATURE_LEVEL, process::RunOnce};
-use watchkeep_supervise::{lasting::Lasting, run_once};
+use watchkeep_supervise::{inherited_sockets::PersistentListeners, run_once};
 
 /// The hidden subcommand that answers. Its arguments after `--` are a command line to be looked at.
 pub const SUBCOMMAND: &str = "self-check";
@@ -30,7 +30,7 @@ pub struct Said {
     pub level: u32,
     /// What it was built for.
     pub arch: Arch,
-    /// Whether it takes [`Lasting`] ports.
+    /// Whether it takes [`PersistentListeners`] ports.
     #[serde(default)]
     pub takes_ports: bool,
 }
@@ -59,8 +59,8 @@ impl Said {
 
     /// What of these ports stays open for it. One that does not know of them would find them in use.
     #[must_use]
-    pub fn takes(&self, ports: &Lasting) -> Lasting {
-        if self.takes_ports { ports.clone() } else { Lasting::default() }
+    pub fn takes(&self, ports: &PersistentListeners) -> PersistentListeners {
+        if self.takes_ports { ports.clone() } else { PersistentListeners::default() }
     }
 }
 

@@ -12,7 +12,7 @@ use tokio::{sync::watch, task::JoinSet};
 use watchkeep_admission::Admission;
 use watchkeep_model::{Name, cluster::Member};
 use watchkeep_render::NodeFacts;
-use watchkeep_supervise::lasting::Lasting;
+use watchkeep_supervise::inherited_sockets::PersistentListeners;
 
 impl Node {
     /// First rows of a new cluster, this node's own row, and the ready file.
@@ -20,7 +20,7 @@ impl Node {
         &self,
         admission: &Admission,
         facts: watch::Receiver<Option<Arc<NodeFacts>>>,
-        ports: Lasting,
+        ports: PersistentListeners,
         tasks: &mut JoinSet<()>,
     ) -> anyhow::Result<()> {
         let (store, data_dir, shutdown) = (&self.store, &self.data.path, &self.shutdown);

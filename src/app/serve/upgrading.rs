@@ -4,7 +4,7 @@ use super::Node;
 use crate::sources;
 use std::sync::Arc;
 use tokio::task::JoinSet;
-use watchkeep_supervise::lasting::Lasting;
+use watchkeep_supervise::inherited_sockets::PersistentListeners;
 use watchkeep_upgrade::{Intake, taker::Taker};
 
 impl Node {
@@ -26,7 +26,7 @@ impl Node {
 
     /// Follows plans, once this node is up: a new binary proves itself by that. `ports` stay open for the next one;
     /// without one they close with this node.
-    pub(super) fn follow_upgrades(&self, ports: Lasting, tasks: &mut JoinSet<()>) {
+    pub(super) fn follow_upgrades(&self, ports: PersistentListeners, tasks: &mut JoinSet<()>) {
         let (asked, notes) = (self.signals.asked.clone(), self.notes.clone());
         let taker = Taker {
             me: self.me.id,

@@ -31,9 +31,9 @@ const MAX: usize = 16;
 /// Listeners that stay open when whoever accepts on them closes them. Cheap to clone; they close with the last
 /// one.
 #[derive(Debug, Clone, Default)]
-pub struct Lasting(Arc<[TcpListener]>);
+pub struct PersistentListeners(Arc<[TcpListener]>);
 
-impl Lasting {
+impl PersistentListeners {
     /// Of these sockets.
     ///
     /// # Errors
@@ -55,9 +55,9 @@ impl Lasting {
 
 /// Listeners that the program before has left in this process.
 #[derive(Debug)]
-pub struct Left(Vec<TcpListener>);
+pub struct InheritedListeners(Vec<TcpListener>);
 
-impl Left {
+impl InheritedListeners {
     /// Those at these addresses; the others close, since they may be in the way of what is bound next. To be
     /// asked once: they are taken from standard input.
     #[must_use]
@@ -135,7 +135,7 @@ mod tests {
     #[test]
     fn who_connects_while_nobody_accepts_is_served_by_the_next_one() {
         let (listener, address) = listener();
-        let lasting = Lasting::of(&[&listener]).unwrap();
+        let lasting = PersistentListeners::of(&[&listener]).unwrap();
         drop(listener);
         let early = TcpStream::connect(address).unwrap();
         let waiting = packed(&lasting.0).unwrap();
@@ -155,7 +155,7 @@ mod tests {
         let waiting = packed(&[wanted, other, connected]).unwrap();
         let found = unpacked(&waiting).unwrap();
         assert_eq!(found.len(), 2, "a connection is no listener");
-        let mut left = Left::among(&[here], found);
+        let mut left = InheritedListeners::among(&[here], found);
         assert_eq!(left.0.len(), 1, "the other one is closed");
         assert!(left.take(elsewhere).is_none());
         assert_eq!(left.take(here).unwrap().local_addr().unwrap(), here);
@@ -164,13 +164,13 @@ mod tests {
 
     #[test]
     fn the_next_program_is_told_only_of_what_there_is() {
-        let is_told = |lasting: &Lasting| {
+        let is_told = |lasting: &PersistentListeners| {
             let mut command = super::super::launch::command("/bin/true".as_ref(), [""; 0], []);
             lasting.leave_to(&mut command).unwrap();
             command.get_envs().any(|(name, value)| name == MARK && value.is_some())
         };
-        assert!(!is_told(&Lasting::default()));
-        assert!(is_told(&Lasting::of(&[&listener().0]).unwrap()));
+        assert!(!is_told(&PersistentListeners::default()));
+        assert!(is_told(&PersistentListeners::of(&[&listener().0]).unwrap()));
         unpacked(&File::open("/dev/null").unwrap()).unwrap_err();
     }
 }
