@@ -23,7 +23,7 @@ use watchkeep_model::spec::RoleName;
 use watchkeep_observe::metadata::{self, Metric};
 use watchkeep_render::{ALERTMANAGER, Known, PROMETHEUS};
 use watchkeep_scope::{
-    paths::{self, Answer, Path},
+    paths::{self, Path, ResponseFilter},
     request::{Call, Form},
 };
 use watchkeep_web::{
@@ -157,7 +157,8 @@ pub(crate) async fn answer(
         let (node, answer) =
             replica::ask(&deps.replicas(), &deps.whole(), component, &request).await?;
         // Alertmanager says it without a word.
-        if entry.answer == Some(Answer::Silence) && answer.status() == StatusCode::NOT_FOUND {
+        if entry.answer == Some(ResponseFilter::Silence) && answer.status() == StatusCode::NOT_FOUND
+        {
             return Err(Problem::missing("such silence"));
         }
         return Ok(outward(node, answer));

@@ -34,11 +34,11 @@ pub enum ScopeError {
 
 /// What somebody may do where. Cheap to clone.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Access(Arc<[Held]>);
+pub struct Access(Arc<[ScopedRole]>);
 
 /// A role in a part of the organisation.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Held {
+struct ScopedRole {
     role: RoleName,
     /// May be changed beyond what the role gives.
     kinds: Vec<Kind>,
@@ -49,13 +49,13 @@ impl Access {
     /// One role, everywhere.
     #[must_use]
     pub fn everywhere(role: RoleName) -> Self {
-        Self(Arc::new([Held { role, kinds: Vec::new(), projects: Projects::All }]))
+        Self(Arc::new([ScopedRole { role, kinds: Vec::new(), projects: Projects::All }]))
     }
 
     /// Reading in these projects, and nothing else.
     #[must_use]
     pub fn reading(projects: Projects) -> Self {
-        Self(Arc::new([Held { role: RoleName::Viewer, kinds: Vec::new(), projects }]))
+        Self(Arc::new([ScopedRole { role: RoleName::Viewer, kinds: Vec::new(), projects }]))
     }
 
     /// What the spec of an account gives.
@@ -122,7 +122,7 @@ impl Access {
         self.0.iter().any(|held| held.role >= role || held.kinds.contains(&kind))
     }
 
-    fn where_(&self, wanted: impl Fn(&Held) -> bool) -> Projects {
+    fn where_(&self, wanted: impl Fn(&ScopedRole) -> bool) -> Projects {
         let held = self.0.iter().filter(|held| wanted(held));
         let all = held.map(|held| held.projects.clone()).reduce(|all, more| all.union(&more));
         all.unwrap_or_else(|| Projects::only::<&str>([]))
@@ -148,16 +148,16 @@ pub fn parse(text: &str) -> Result<Matcher, ScopeError> {
 }
 
 /// What a role gives within a scope; one that is unknown, or that should not be, gives nothing.
-fn held(state: &DeclaredState, role: &RoleRef, scope: &[String]) -> Option<Held> {
+fn held(state: &DeclaredState, role: &RoleRef, scope: &[String]) -> Option<ScopedRole> {
     let projects = projects(state, scope);
     if let Some(role) = role.built_in() {
-        return Some(Held { role, kinds: Vec::new(), projects });
+        return Some(ScopedRole { role, kinds: Vec::new(), projects });
     }
     let declared: Role = state.get(Kind::Role, role.name().as_str())?.spec_as().ok()?;
     let mut kinds = declared.write;
     kinds.retain(|kind| Role::may_give(*kind));
     // Refused by admission; nobody becomes admin by a way around it.
-    (declared.base < RoleName::Admin).then_some(Held { role: declared.base, kinds, projects })
+    (declared.base < RoleName::Admin).then_some(ScopedRole { role: declared.base, kinds, projects })
 }
 
 /// The declared projects that a scope selects; what cannot be read selects none.

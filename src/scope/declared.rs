@@ -4,7 +4,7 @@
 //! (departments, people, jobs, shared receivers) is visible where something visible refers to it,
 //! and can be changed only by people who are not confined.
 
-use super::{Owner, Projects, answers::is_within, owner};
+use super::{Owner, Projects, owner, responses::is_within};
 use imbl::OrdMap;
 use serde_json::Value;
 use std::{collections::BTreeMap, sync::Arc};

@@ -6,7 +6,7 @@
 //! `project`, so that one matcher on it is the whole boundary towards Prometheus and Alertmanager:
 //! it is put into every selector of an expression ([`promql::confine`]), into the parameters of
 //! every proxied path ([`request::confine`]), and answers that cannot be asked for in part are cut
-//! down here ([`answers::cut`]). What carries no `project` is invisible to people who are confined.
+//! down here ([`responses::cut`]). What carries no `project` is invisible to people who are confined.
 //!
 //! Pure; knows nothing of HTTP servers and accounts. `web` asks it on behalf of people, `admission`
 //! reads scopes with it. Whoever is not confined bypasses all of it. Nothing of what a client sent
@@ -18,7 +18,6 @@
 //! which reads the whole interface in one tenant's name.
 
 pub mod access;
-pub mod answers;
 pub mod declared;
 pub mod owner;
 pub mod params;
@@ -27,6 +26,7 @@ pub mod paths;
 pub mod projects;
 pub mod promql;
 pub mod request;
+pub mod responses;
 
 pub use access::Access;
 pub use owner::Owner;

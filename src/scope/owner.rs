@@ -5,7 +5,7 @@
 //! told, and a password of the site goes to no server that a project names. Kept by admission, and
 //! again by rendering and by sending, since two writes that were judged apart may meet.
 
-use super::answers::named_projects;
+use super::responses::named_projects;
 use serde_json::Value;
 use watchkeep_model::{
     Kind,

@@ -13,9 +13,9 @@ const KEPT: usize = 16;
 
 /// What [`confine`] gives, kept for a while. Cheap to clone; clones share what is kept.
 #[derive(Clone, Default)]
-pub struct Parts(Arc<Mutex<Vec<Kept>>>);
+pub struct Parts(Arc<Mutex<Vec<CachedPart>>>);
 
-struct Kept {
+struct CachedPart {
     whole: Arc<DeclaredState>,
     projects: Projects,
     part: Arc<DeclaredState>,
@@ -33,8 +33,11 @@ impl Parts {
         }
         // Not under the lock: two who come at once work it out twice.
         let part = Arc::new(confine(whole, projects));
-        let kept =
-            Kept { whole: Arc::clone(whole), projects: projects.clone(), part: Arc::clone(&part) };
+        let kept = CachedPart {
+            whole: Arc::clone(whole),
+            projects: projects.clone(),
+            part: Arc::clone(&part),
+        };
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         // Of objects that are there no more nothing is asked, and they would be held in memory.
         all.retain(|old| is_same(&old.whole, whole));
@@ -45,7 +48,7 @@ impl Parts {
 
     fn find(&self, whole: &Arc<DeclaredState>, projects: &Projects) -> Option<Arc<DeclaredState>> {
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let fits = |kept: &Kept| kept.projects == *projects && is_same(&kept.whole, whole);
+        let fits = |kept: &CachedPart| kept.projects == *projects && is_same(&kept.whole, whole);
         let at = all.iter().position(fits)?;
         let mut kept = all.remove(at);
         if !Arc::ptr_eq(&kept.whole, whole) {

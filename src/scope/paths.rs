@@ -21,7 +21,7 @@ pub enum ParameterKind {
 
 /// How what is answered is brought into scope.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Answer {
+pub enum ResponseFilter {
     /// It is already: the question was confined.
     Confined,
     /// Rule groups.
@@ -55,7 +55,7 @@ pub struct Path {
     /// The parameters that are passed on; others are dropped.
     pub parameters: &'static [Parameter],
     /// `None` = not for people with a scope.
-    pub answer: Option<Answer>,
+    pub answer: Option<ResponseFilter>,
 }
 
 /// A parameter by its name.
@@ -68,12 +68,16 @@ impl Path {
     /// One whose question can be confined, and may be long.
     #[must_use]
     pub const fn asked(path: &'static str, parameters: &'static [Parameter]) -> Self {
-        Self { path, form: true, parameters, answer: Some(Answer::Confined) }
+        Self { path, form: true, parameters, answer: Some(ResponseFilter::Confined) }
     }
 
     /// One that is asked by GET alone.
     #[must_use]
-    pub const fn cut(path: &'static str, parameters: &'static [Parameter], answer: Answer) -> Self {
+    pub const fn cut(
+        path: &'static str,
+        parameters: &'static [Parameter],
+        answer: ResponseFilter,
+    ) -> Self {
         Self { path, form: false, parameters, answer: Some(answer) }
     }
 

@@ -3,7 +3,7 @@
 use super::{
     Projects, Refusal,
     params::{self, Pairs},
-    paths::{Answer, ParameterKind, Path, TARGETS_METADATA},
+    paths::{ParameterKind, Path, ResponseFilter, TARGETS_METADATA},
     promql,
 };
 
@@ -37,13 +37,13 @@ pub struct Form<'a> {
 
 /// What is passed on.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Confined {
+pub struct ConfinedCall {
     /// Path with the query string, in ASCII.
     pub target: String,
     /// A form to POST; `None` = GET.
     pub form: Option<String>,
     /// What is done to the answer.
-    pub answer: Answer,
+    pub answer: ResponseFilter,
     /// What of `/api/v1/metadata` was asked for.
     pub bounds: Bounds,
 }
@@ -63,7 +63,7 @@ pub struct Bounds {
 ///
 /// # Errors
 /// [`Refusal`]: nothing may be passed on.
-pub fn confine(call: &Call<'_>, projects: &Projects) -> Result<Confined, Refusal> {
+pub fn confine(call: &Call<'_>, projects: &Projects) -> Result<ConfinedCall, Refusal> {
     let Some(answer) = call.entry.answer else {
         return Err(Refusal::Unscoped(call.path.to_owned()));
     };
@@ -76,11 +76,11 @@ pub fn confine(call: &Call<'_>, projects: &Projects) -> Result<Confined, Refusal
         written.extend(values.into_iter().map(|value| (name, value)));
     }
     let bounds = bounds(&written)?;
-    if matches!(answer, Answer::Received | Answer::Groups) {
+    if matches!(answer, ResponseFilter::Received | ResponseFilter::Groups) {
         // Less to send; what is shown is decided by the answer.
         written.extend(projects.matcher().map(|matcher| ("filter", matcher.to_string())));
     }
-    if answer == Answer::Metadata {
+    if answer == ResponseFilter::Metadata {
         return of_targets(&written, projects, bounds);
     }
     finished(call, answer, &written, bounds)
@@ -88,20 +88,20 @@ pub fn confine(call: &Call<'_>, projects: &Projects) -> Result<Confined, Refusal
 
 fn finished(
     call: &Call<'_>,
-    answer: Answer,
+    answer: ResponseFilter,
     written: &[(&str, String)],
     bounds: Bounds,
-) -> Result<Confined, Refusal> {
+) -> Result<ConfinedCall, Refusal> {
     let text = params::write(written);
     // A scope of many projects does not fit an address.
     if call.entry.form {
-        return Ok(Confined { target: call.path.to_owned(), form: Some(text), answer, bounds });
+        return Ok(ConfinedCall { target: call.path.to_owned(), form: Some(text), answer, bounds });
     }
     let target = match text.as_str() {
         "" => call.path.to_owned(),
         text => format!("{}?{text}", call.path),
     };
-    fits(target).map(|target| Confined { target, form: None, answer, bounds })
+    fits(target).map(|target| ConfinedCall { target, form: None, answer, bounds })
 }
 
 /// Metadata by metric says what all targets say: it is made of what those in scope do.
@@ -109,14 +109,14 @@ fn of_targets(
     written: &[(&str, String)],
     projects: &Projects,
     bounds: Bounds,
-) -> Result<Confined, Refusal> {
+) -> Result<ConfinedCall, Refusal> {
     let mut asked: Vec<(&str, String)> =
         written.iter().filter(|(name, _)| *name == "metric").cloned().collect();
     let targets = promql::confine_selectors("match_target", &[], projects)?;
     asked.extend(targets.into_iter().map(|selector| ("match_target", selector)));
     asked.push(("limit", MOST_METADATA.to_owned()));
     let target = fits(format!("{TARGETS_METADATA}?{}", params::write(&asked)))?;
-    Ok(Confined { target, form: None, answer: Answer::Metadata, bounds })
+    Ok(ConfinedCall { target, form: None, answer: ResponseFilter::Metadata, bounds })
 }
 
 fn fits(target: String) -> Result<String, Refusal> {

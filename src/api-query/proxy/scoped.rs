@@ -5,9 +5,10 @@ use bytes::Bytes;
 use watchkeep_health::replica;
 use watchkeep_model::{Kind, NodeId};
 use watchkeep_scope::{
-    Projects, Refusal, answers,
-    paths::Answer,
-    request::{self, Call, Confined},
+    Projects, Refusal,
+    paths::ResponseFilter,
+    request::{self, Call, ConfinedCall},
+    responses,
 };
 use watchkeep_web::{deps::Deps, error::Problem};
 
@@ -27,7 +28,7 @@ pub(super) async fn ask(
 }
 
 /// The request for what is left of a call within its scope.
-fn of(confined: &Confined) -> Result<Request<Bytes>, Problem> {
+fn of(confined: &ConfinedCall) -> Result<Request<Bytes>, Problem> {
     let request = Request::builder().uri(&confined.target);
     let built = match &confined.form {
         None => request.method(Method::GET).body(Bytes::new()),
@@ -42,19 +43,19 @@ fn of(confined: &Confined) -> Result<Request<Bytes>, Problem> {
 /// What of an answer is in scope; an error is the component's own words about the request.
 fn cut(
     answer: Response<Bytes>,
-    confined: &Confined,
+    confined: &ConfinedCall,
     projects: &Projects,
     is_seen: &dyn Fn(&str) -> bool,
 ) -> Result<Response<Bytes>, Problem> {
     let hidden = || Problem::missing("such silence");
     match answer.status() {
         // A silence that is not there and one that is not shown are the same.
-        StatusCode::NOT_FOUND if confined.answer == Answer::Silence => return Err(hidden()),
+        StatusCode::NOT_FOUND if confined.answer == ResponseFilter::Silence => return Err(hidden()),
         status if !status.is_success() => return Ok(answer),
         _ => {}
     }
     let (parts, body) = answer.into_parts();
-    match answers::cut(confined.answer, &body, &confined.bounds, projects, is_seen) {
+    match responses::cut(confined.answer, &body, &confined.bounds, projects, is_seen) {
         Ok(Some(shown)) => Ok(Response::from_parts(parts, shown.into())),
         Ok(None) => Err(hidden()),
         Err(why) => Err(Problem::internal(format!("{}: {why}", confined.target))),
@@ -76,7 +77,7 @@ mod tests {
     use watchkeep_render::PROMETHEUS;
     use watchkeep_scope::paths;
 
-    fn confined(path: &'static str, query: &str) -> Confined {
+    fn confined(path: &'static str, query: &str) -> ConfinedCall {
         let entry = paths::find(PROMETHEUS.api, path).unwrap();
         let call = Call { entry, path, query: Some(query), form: None };
         request::confine(&call, &Projects::only(["a"])).unwrap()

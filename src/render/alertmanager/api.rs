@@ -2,18 +2,18 @@
 
 use crate::known::Told;
 use watchkeep_scope::paths::{
-    Answer, Parameter,
+    Parameter,
     ParameterKind::{Often, Once},
-    Path,
+    Path, ResponseFilter,
 };
 
 pub(super) const ALL: &[Path] = &[
-    Path::cut("/api/v2/alerts", ALERTS, Answer::Received),
-    Path::cut("/api/v2/alerts/groups", ALERTS, Answer::Groups),
-    Path::cut("/api/v2/silences", &[("filter", Often)], Answer::Silences),
+    Path::cut("/api/v2/alerts", ALERTS, ResponseFilter::Received),
+    Path::cut("/api/v2/alerts/groups", ALERTS, ResponseFilter::Groups),
+    Path::cut("/api/v2/silences", &[("filter", Often)], ResponseFilter::Silences),
     Path::unscoped("/api/v2/receivers"),
     Path::unscoped("/api/v2/status"),
-    Path::cut(ONE_SILENCE, &[], Answer::Silence),
+    Path::cut(ONE_SILENCE, &[], ResponseFilter::Silence),
 ];
 
 /// Alerts come from each Prometheus; silences from the node that sees to what is declared.

@@ -1,9 +1,9 @@
 //! What may be asked of a Prometheus.
 
 use watchkeep_scope::paths::{
-    Answer, Parameter,
+    Parameter,
     ParameterKind::{Expression, Often, Once, Selectors, SelectorsNeeded},
-    Path, TARGETS_METADATA,
+    Path, ResponseFilter, TARGETS_METADATA,
 };
 
 pub(super) const ALL: &[Path] = &[
@@ -21,7 +21,7 @@ pub(super) const ALL: &[Path] = &[
     Path::cut(
         "/api/v1/metadata",
         &[("metric", Once), ("limit", Once), ("limit_per_metric", Once)],
-        Answer::Metadata,
+        ResponseFilter::Metadata,
     ),
     Path::cut(
         "/api/v1/rules",
@@ -32,17 +32,17 @@ pub(super) const ALL: &[Path] = &[
             ("file[]", Often),
             ("exclude_alerts", Once),
         ],
-        Answer::Rules,
+        ResponseFilter::Rules,
     ),
-    Path::cut("/api/v1/alerts", &[], Answer::Alerts),
-    Path::cut("/api/v1/targets", &[("state", Once), ("scrapePool", Once)], Answer::Targets),
+    Path::cut("/api/v1/alerts", &[], ResponseFilter::Alerts),
+    Path::cut("/api/v1/targets", &[("state", Once), ("scrapePool", Once)], ResponseFilter::Targets),
     Path::cut(
         TARGETS_METADATA,
         &[("match_target", Selectors), ("metric", Once), ("limit", Once)],
-        Answer::TargetsMetadata,
+        ResponseFilter::TargetsMetadata,
     ),
-    Path::cut("/api/v1/status/buildinfo", &[], Answer::Confined),
-    Path::cut("/federate", &[("match[]", SelectorsNeeded)], Answer::Confined),
+    Path::cut("/api/v1/status/buildinfo", &[], ResponseFilter::Confined),
+    Path::cut("/federate", &[("match[]", SelectorsNeeded)], ResponseFilter::Confined),
     LABEL_VALUES,
 ];
 
@@ -73,7 +73,7 @@ pub(crate) const QUERY_RANGE: Path = Path::asked(
 );
 
 pub(crate) const LABEL_VALUES: Path =
-    Path::cut("/api/v1/label/{name}/values", LABELS, Answer::Confined);
+    Path::cut("/api/v1/label/{name}/values", LABELS, ResponseFilter::Confined);
 
 const LABELS: &[Parameter] =
     &[("match[]", Selectors), ("start", Once), ("end", Once), ("limit", Once)];

@@ -1,7 +1,7 @@
 //! Calls and what is passed on of them.
 
 use crate::{ALERTMANAGER, PROMETHEUS};
-use watchkeep_scope::{Projects, Refusal, paths::Answer};
+use watchkeep_scope::{Projects, Refusal, paths::ResponseFilter};
 use watchkeep_scope::{paths, request::*};
 
 fn scope() -> Projects {
@@ -81,7 +81,7 @@ fn metadata_is_asked_of_the_targets_in_scope() {
         confined.bounds,
         Bounds { metric: Some("up".into()), metrics: Some(3), per_metric: None }
     );
-    assert_eq!(confined.answer, Answer::Metadata);
+    assert_eq!(confined.answer, ResponseFilter::Metadata);
 }
 
 #[test]

@@ -4,7 +4,7 @@
 //! copied into a new answer field by field on the upper levels, so that what a later version adds
 //! beside it stays hidden until somebody decided about it.
 
-use super::{Projects, paths::Answer, projects::LABEL, request::Bounds};
+use super::{Projects, paths::ResponseFilter, projects::LABEL, request::Bounds};
 use serde_json::{Map, Value, json};
 use watchkeep_model::re2;
 
@@ -19,13 +19,13 @@ pub struct Unreadable;
 /// # Errors
 /// [`Unreadable`]: nothing of it may be shown.
 pub fn cut(
-    answer: Answer,
+    answer: ResponseFilter,
     body: &[u8],
     bounds: &Bounds,
     projects: &Projects,
     is_seen: &dyn Fn(&str) -> bool,
 ) -> Result<Option<Vec<u8>>, Unreadable> {
-    if answer == Answer::Confined || projects.is_all() {
+    if answer == ResponseFilter::Confined || projects.is_all() {
         return Ok(Some(body.to_vec()));
     }
     let read: Value = serde_json::from_slice(body).map_err(|_| Unreadable)?;
@@ -34,7 +34,7 @@ pub fn cut(
 }
 
 fn shown(
-    answer: Answer,
+    answer: ResponseFilter,
     read: Value,
     bounds: &Bounds,
     projects: &Projects,
@@ -42,22 +42,24 @@ fn shown(
 ) -> Result<Option<Value>, Unreadable> {
     let success = |data: Value| json!({"status": "success", "data": data});
     Ok(Some(match answer {
-        Answer::Confined => return Err(Unreadable),
-        Answer::Rules => success(rules(data(read)?, projects)?),
-        Answer::Alerts => {
+        ResponseFilter::Confined => return Err(Unreadable),
+        ResponseFilter::Rules => success(rules(data(read)?, projects)?),
+        ResponseFilter::Alerts => {
             let alerts = kept(list(&mut data(read)?, "alerts")?, "labels", projects);
             success(json!({ "alerts": alerts }))
         }
-        Answer::Targets => success(targets(data(read)?, projects)?),
-        Answer::TargetsMetadata => success(kept(data(read)?, "target", projects)),
-        Answer::Metadata => success(metadata(kept(data(read)?, "target", projects), bounds)),
-        Answer::Received => held_back(kept(array(read)?, "labels", projects), is_seen),
-        Answer::Groups => groups(array(read)?, projects, is_seen)?,
-        Answer::Silences => only(array(read)?, |silence| is_within(silence, projects)),
-        Answer::Silence if read.is_object() => {
+        ResponseFilter::Targets => success(targets(data(read)?, projects)?),
+        ResponseFilter::TargetsMetadata => success(kept(data(read)?, "target", projects)),
+        ResponseFilter::Metadata => {
+            success(metadata(kept(data(read)?, "target", projects), bounds))
+        }
+        ResponseFilter::Received => held_back(kept(array(read)?, "labels", projects), is_seen),
+        ResponseFilter::Groups => groups(array(read)?, projects, is_seen)?,
+        ResponseFilter::Silences => only(array(read)?, |silence| is_within(silence, projects)),
+        ResponseFilter::Silence if read.is_object() => {
             return Ok(Some(read).filter(|silence| is_within(silence, projects)));
         }
-        Answer::Silence => return Err(Unreadable),
+        ResponseFilter::Silence => return Err(Unreadable),
     }))
 }
 

@@ -12,7 +12,7 @@ fn scope() -> Projects {
 #[track_caller]
 /// Of the time intervals `mine` may be seen.
 fn cut(
-    answer: Answer,
+    answer: ResponseFilter,
     body: &[u8],
     bounds: &Bounds,
     projects: &Projects,
@@ -24,13 +24,13 @@ fn cut(
 fn the_time_intervals_that_mute_an_alert_are_named_as_far_as_they_may_be_seen() {
     let of = |muted: Value| json!({"labels": {"project": "a"}, "status": {"mutedBy": muted}});
     let (told, shown) = (of(json!(["mine", CANARY])), of(json!(["mine"])));
-    assert_eq!(see(Answer::Received, &json!([told]), &scope()), json!([shown]));
+    assert_eq!(see(ResponseFilter::Received, &json!([told]), &scope()), json!([shown]));
     let group =
         |alert: Value| json!([{"labels": {}, "receiver": {"name": "x"}, "alerts": [alert]}]);
-    assert_eq!(see(Answer::Groups, &group(told), &scope()), group(shown));
+    assert_eq!(see(ResponseFilter::Groups, &group(told), &scope()), group(shown));
 }
 
-fn see(answer: Answer, read: &Value, projects: &Projects) -> Value {
+fn see(answer: ResponseFilter, read: &Value, projects: &Projects) -> Value {
     let body = cut(answer, read.to_string().as_bytes(), &Bounds::default(), projects);
     let body = body.unwrap().unwrap();
     if *projects == scope() {
@@ -66,7 +66,7 @@ fn rules_and_alerts_of_others_are_gone_with_their_groups() {
         {"name": "canary", "file": "canary", "rules": [rule("b", "y"), recording]},
         {"name": "empty canary", "rules": []},
     ]}));
-    let shown = see(Answer::Rules, &read, &scope());
+    let shown = see(ResponseFilter::Rules, &read, &scope());
     let alerts = json!([alert(Some("a"))]);
     assert_eq!(
         shown["data"]["groups"],
@@ -76,7 +76,7 @@ fn rules_and_alerts_of_others_are_gone_with_their_groups() {
     );
     let read = success(&json!({"alerts": [alert(Some("a.b")), alert(Some("b")), alert(None)]}));
     assert_eq!(
-        see(Answer::Alerts, &read, &scope()),
+        see(ResponseFilter::Alerts, &read, &scope()),
         json!({"status": "success", "data": {"alerts": [alert(Some("a.b"))]}})
     );
 }
@@ -94,7 +94,7 @@ fn targets_of_others_are_gone_and_those_that_were_dropped() {
         "droppedTargets": [{"discoveredLabels": {"project": "a", "__address__": "canary"}}],
         "droppedTargetCounts": {"canary": 1},
     }));
-    let shown = see(Answer::Targets, &read, &scope());
+    let shown = see(ResponseFilter::Targets, &read, &scope());
     let own =
         json!({"labels": {"project": "a", "job": "j"}, "scrapeUrl": "u", "discoveredLabels": {}});
     assert_eq!(
@@ -115,32 +115,34 @@ fn metadata_is_what_targets_in_scope_say() {
         item("a", "n", "three"),
     ]);
     let entry = |help: &str| json!({"type": "gauge", "help": help, "unit": ""});
-    let shown = see(Answer::Metadata, &success(&items), &scope());
+    let shown = see(ResponseFilter::Metadata, &success(&items), &scope());
     assert_eq!(shown["data"], json!({"m": [entry("one"), entry("two")], "n": [entry("three")]}));
     let bounds = &Bounds { metric: None, metrics: Some(1), per_metric: Some(1) };
-    let body = cut(Answer::Metadata, success(&items).to_string().as_bytes(), bounds, &scope());
+    let body =
+        cut(ResponseFilter::Metadata, success(&items).to_string().as_bytes(), bounds, &scope());
     let shown: Value = serde_json::from_slice(&body.unwrap().unwrap()).unwrap();
     assert_eq!(shown["data"], json!({"m": [entry("one")]}));
     let unnamed = json!([{"target": {"project": "a"}, "type": "gauge", "help": "one", "unit": ""}]);
     let bounds = &Bounds { metric: Some("m".into()), ..Bounds::default() };
-    let body = cut(Answer::Metadata, success(&unnamed).to_string().as_bytes(), bounds, &scope());
+    let body =
+        cut(ResponseFilter::Metadata, success(&unnamed).to_string().as_bytes(), bounds, &scope());
     let shown: Value = serde_json::from_slice(&body.unwrap().unwrap()).unwrap();
     assert_eq!(shown["data"], json!({"m": [entry("one")]}));
-    let shown = see(Answer::TargetsMetadata, &success(&items), &scope());
+    let shown = see(ResponseFilter::TargetsMetadata, &success(&items), &scope());
     assert_eq!(shown["data"].as_array().unwrap().len(), 4);
 }
 
 #[test]
 fn alertmanager_shows_alerts_of_the_scope_and_groups_that_have_some() {
     let read = json!([alert(Some("a")), alert(Some("b")), alert(None)]);
-    assert_eq!(see(Answer::Received, &read, &scope()), json!([alert(Some("a"))]));
+    assert_eq!(see(ResponseFilter::Received, &read, &scope()), json!([alert(Some("a"))]));
     let receiver = json!({"name": "r"});
     let read = json!([
         {"labels": {"x": "y"}, "receiver": receiver, "alerts": [alert(Some("b")), alert(Some("a"))]},
         {"labels": {"x": "canary"}, "receiver": {"name": "canary"}, "alerts": [alert(Some("b"))]},
     ]);
     assert_eq!(
-        see(Answer::Groups, &read, &scope()),
+        see(ResponseFilter::Groups, &read, &scope()),
         json!([{"labels": {"x": "y"}, "receiver": receiver, "alerts": [alert(Some("a"))]}])
     );
 }
@@ -174,19 +176,33 @@ fn a_silence_shows_when_all_it_could_hide_is_in_scope() {
         (json!([{"name": "project", "value": "a"}]), false),
     ] {
         let silence = silence(&matchers);
-        let list = see(Answer::Silences, &json!([silence]), &scope());
+        let list = see(ResponseFilter::Silences, &json!([silence]), &scope());
         assert_eq!(list.as_array().unwrap().len() == 1, visible, "{matchers}");
-        let one =
-            cut(Answer::Silence, silence.to_string().as_bytes(), &Bounds::default(), &scope());
+        let one = cut(
+            ResponseFilter::Silence,
+            silence.to_string().as_bytes(),
+            &Bounds::default(),
+            &scope(),
+        );
         assert_eq!(one.unwrap().is_some(), visible, "{matchers}");
     }
 }
 
 #[test]
 fn nothing_is_shown_of_an_answer_in_another_form() {
-    let all = [Answer::Rules, Answer::Alerts, Answer::Targets, Answer::TargetsMetadata];
-    let arrays = [Answer::Received, Answer::Groups, Answer::Silences, Answer::Silence];
-    for answer in all.into_iter().chain(arrays).chain([Answer::Metadata]) {
+    let all = [
+        ResponseFilter::Rules,
+        ResponseFilter::Alerts,
+        ResponseFilter::Targets,
+        ResponseFilter::TargetsMetadata,
+    ];
+    let arrays = [
+        ResponseFilter::Received,
+        ResponseFilter::Groups,
+        ResponseFilter::Silences,
+        ResponseFilter::Silence,
+    ];
+    for answer in all.into_iter().chain(arrays).chain([ResponseFilter::Metadata]) {
         for body in ["", "canary", "3", "\"canary\"", "{\"status\":\"error\",\"data\":\"canary\"}"]
         {
             let shown = cut(answer, body.as_bytes(), &Bounds::default(), &scope());
@@ -198,5 +214,5 @@ fn nothing_is_shown_of_an_answer_in_another_form() {
     }
     let nobody = Projects::only::<&str>([]);
     let read = json!([alert(Some("a")), alert(None)]);
-    assert_eq!(see(Answer::Received, &read, &nobody), json!([]));
+    assert_eq!(see(ResponseFilter::Received, &read, &nobody), json!([]));
 }
