@@ -20,7 +20,7 @@ const SLOTS: u8 = 8;
 const PURPOSE: &str = "device";
 
 #[derive(Serialize, Deserialize)]
-struct Kept {
+struct StoredDevice {
     v: u8,
     /// As it was counted.
     user: String,
@@ -32,7 +32,7 @@ struct Kept {
 
 /// A browser that is known for the account that signs in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Known {
+pub struct KnownDevice {
     /// Which of the account's counters.
     pub(super) slot: u8,
 }
@@ -48,7 +48,7 @@ fn credential(store: &Store, user: &str) -> Result<Option<Revision>, StoreError>
 /// The storage failed, or it cannot be sealed.
 pub fn keep(store: &Store, key: &DataKey, user: &str) -> Result<String, AccessError> {
     let [byte] = unguessable::bytes::<1>();
-    let kept = Kept {
+    let kept = StoredDevice {
         v: 1,
         user: user.to_owned(),
         credential: credential(store, user)?,
@@ -71,12 +71,12 @@ pub fn known(
     key: &DataKey,
     sealed: Option<&str>,
     user: &str,
-) -> Result<Option<Known>, StoreError> {
+) -> Result<Option<KnownDevice>, StoreError> {
     let plain = sealed.and_then(|sealed| key.unseal(PURPOSE, sealed).ok());
-    let kept = plain.and_then(|plain| serde_json::from_slice::<Kept>(plain.expose()).ok());
+    let kept = plain.and_then(|plain| serde_json::from_slice::<StoredDevice>(plain.expose()).ok());
     let Some(kept) = kept.filter(|kept| kept.user == user && now() < kept.until) else {
         return Ok(None);
     };
     let same = kept.credential == credential(store, user)?;
-    Ok(same.then_some(Known { slot: kept.slot % SLOTS }))
+    Ok(same.then_some(KnownDevice { slot: kept.slot % SLOTS }))
 }

@@ -11,10 +11,7 @@ pub enum AccessError {
     UnknownToken,
     /// Right, but over.
     #[error("the token {id} has expired")]
-    ExpiredToken {
-        /// Its name.
-        id: String,
-    },
+    ExpiredToken { id: String },
     /// The link of a screen, shown elsewhere than at its page.
     #[error("the link of a screen opens its own page and nothing else")]
     ScreenOnly,
@@ -57,7 +54,6 @@ pub enum AccessError {
     Sealed {
         /// Whose, and what of it.
         what: String,
-        /// Why.
         source: Box<dyn Error + Send + Sync>,
     },
     /// The storage failed.

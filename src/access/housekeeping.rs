@@ -3,7 +3,7 @@
 //! any more. What counts is decided when a row is read, so nothing depends on this but room.
 
 use super::{
-    audit, own, session, throttle,
+    account_data, audit, session, throttle,
     writes::{now, write},
 };
 use bytes::Bytes;
@@ -46,7 +46,8 @@ pub async fn sweep(store: &Store, at: UnixMs) -> Result<usize, StoreError> {
     let session_ended = |_: &Bytes, row: &Bytes| session::has_ended(store, row, at);
     let window_passed = |key: &Bytes, row: &Bytes| Ok(throttle::has_passed(key, row, at));
     let state = store.state();
-    let kept_too_long = |key: &Bytes, row: &Bytes| Ok(own::has_ended(&state, key, row, at));
+    let kept_too_long =
+        |key: &Bytes, row: &Bytes| Ok(account_data::has_ended(&state, key, row, at));
     Ok(sweep_space(store, Space::Session, session_ended).await?
         + sweep_space(store, Space::Login, window_passed).await?
         + sweep_space(store, Space::Account, kept_too_long).await?)

@@ -1,7 +1,7 @@
 //! Somebody who is signed in, and what they are refused.
 
 use super::{
-    AccessError, Origin, outside,
+    AccessError, Origin, external,
     policy::{self, Belonging},
 };
 use std::sync::Arc;
@@ -35,7 +35,7 @@ pub struct Identity {
     /// Where the request comes from; put there by who reads it.
     pub origin: Arc<Origin>,
     /// Who vouched for somebody who has no account here.
-    pub outside: Option<Arc<outside::Person>>,
+    pub outside: Option<Arc<external::Person>>,
 }
 
 /// Somebody, for as long as nothing about them changes.
@@ -60,7 +60,7 @@ impl Identity {
 
     /// Somebody for whom a provider or a directory vouches.
     #[must_use]
-    pub fn vouched(self, outside: Option<Arc<outside::Person>>) -> Self {
+    pub fn vouched(self, outside: Option<Arc<external::Person>>) -> Self {
         Self { outside, ..self }
     }
 }

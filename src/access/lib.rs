@@ -11,23 +11,23 @@
 //! Nothing here knows how it is asked: `web` reads headers and cookies, and makes answers of an
 //! [`AccessError`].
 
+pub mod account_data;
 pub mod audit;
+pub mod catch_up;
 pub mod device;
 mod error;
+pub mod external;
 pub mod housekeeping;
 mod identity;
-pub mod late;
-pub mod outside;
-pub mod own;
 pub mod password;
 pub mod policy;
-pub mod second;
+pub mod second_factor;
 pub mod session;
-mod sight;
 pub mod throttle;
 pub mod token;
 pub mod token_use;
 pub mod totp;
+mod visibility;
 pub mod wall;
 mod writes;
 
@@ -36,6 +36,6 @@ pub use error::AccessError;
 pub use identity::{Holder, account};
 pub use identity::{Identity, Via, role_text};
 pub use policy::Policy;
-pub use sight::Sight;
+pub use visibility::Visibility;
 pub use writes::WRITE_DEADLINE;
 pub use writes::write;

@@ -7,11 +7,11 @@
 
 mod list;
 
-pub use list::{Selection, Shown, all, handle};
+pub use list::{Selection, SessionView, all, handle};
 
 use super::{
     Holder, Identity, Origin, Via, account,
-    outside::{self, Person},
+    external::{self, Person},
     writes::{now, write},
 };
 use bytes::Bytes;
@@ -89,7 +89,7 @@ impl Grounds {
 /// How long a session of somebody from outside, or of an account, lives at most by the settings as
 /// they are.
 pub fn lifetime_ms(state: &DeclaredState, is_outside: bool) -> u64 {
-    if is_outside { outside::session_ms(state).min(LIFETIME_MS) } else { LIFETIME_MS }
+    if is_outside { external::session_ms(state).min(LIFETIME_MS) } else { LIFETIME_MS }
 }
 
 impl Row {

@@ -7,7 +7,7 @@
 
 use super::{
     AccessError,
-    device::Known,
+    device::KnownDevice,
     writes::{now, write},
 };
 use bytes::Bytes;
@@ -111,7 +111,7 @@ pub async fn count(
     store: &Store,
     user: &str,
     from: IpAddr,
-    known: Option<Known>,
+    known: Option<KnownDevice>,
 ) -> Result<Counted, AccessError> {
     let source = key('s', &source_text(from));
     let account = match known {

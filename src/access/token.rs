@@ -30,8 +30,7 @@ pub fn mint(ca_hash: &str, id: &str) -> (Secret<String>, Change) {
 }
 
 /// A token whose secret is right and whose time is not over.
-pub struct Proven {
-    /// Its name.
+pub struct VerifiedToken {
     pub id: String,
     pub spec: spec::Token,
     /// When it ends.
@@ -45,7 +44,7 @@ pub struct Proven {
 /// which opens one page alone.
 pub fn find(store: &Store, token: &str) -> Result<Holder, AccessError> {
     let state = store.state();
-    let Proven { id, spec, until } = proven(store, &state, token)?;
+    let VerifiedToken { id, spec, until } = proven(store, &state, token)?;
     if spec.wall.is_some() {
         return Err(AccessError::ScreenOnly);
     }
@@ -58,7 +57,11 @@ pub fn find(store: &Store, token: &str) -> Result<Holder, AccessError> {
 ///
 /// # Errors
 /// [`AccessError::UnknownToken`], [`AccessError::ExpiredToken`].
-pub fn proven(store: &Store, state: &DeclaredState, token: &str) -> Result<Proven, AccessError> {
+pub fn proven(
+    store: &Store,
+    state: &DeclaredState,
+    token: &str,
+) -> Result<VerifiedToken, AccessError> {
     let refused = || AccessError::UnknownToken;
     let (_, id, secret) = split(token).ok_or_else(refused)?;
     let stored = store.row(Space::Credential, &row_key(id))?;
@@ -73,7 +76,7 @@ pub fn proven(store: &Store, state: &DeclaredState, token: &str) -> Result<Prove
     if until.is_some_and(|until| now() >= until) {
         return Err(AccessError::ExpiredToken { id: id.to_owned() });
     }
-    Ok(Proven { id: id.to_owned(), spec, until })
+    Ok(VerifiedToken { id: id.to_owned(), spec, until })
 }
 
 /// When a token ends. A time that cannot be read counts as past: better refused than valid for ever.

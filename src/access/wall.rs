@@ -4,7 +4,7 @@
 //! So it ends with their account, their role and the mapping of their groups, at the next request.
 //! Every other way in refuses such a token (`super::token`).
 
-use super::{account, outside, token, writes::now};
+use super::{account, external, token, writes::now};
 use bytes::Bytes;
 use watchkeep_model::{
     Kind, UnixMs,
@@ -84,12 +84,12 @@ pub fn row_key(id: &str) -> Bytes {
 }
 
 /// Keeps who made a link, where they have no account here.
-pub fn vouch(id: &str, person: &outside::Person) -> Change {
+pub fn vouch(id: &str, person: &external::Person) -> Change {
     let row = serde_json::to_vec(person).unwrap_or_default();
     Change::PutRow(Space::Credential, row_key(id), row.into())
 }
 
-fn vouched(store: &Store, id: &str) -> Result<Option<outside::Person>, StoreError> {
+fn vouched(store: &Store, id: &str) -> Result<Option<external::Person>, StoreError> {
     let row = store.row(Space::Credential, &row_key(id))?;
     Ok(row.and_then(|(_, row)| serde_json::from_slice(&row).ok()))
 }

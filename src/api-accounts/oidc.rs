@@ -13,7 +13,7 @@ use axum::{
 };
 use serde::Deserialize;
 use std::sync::Arc;
-use watchkeep_access::{Origin, Policy, outside, session};
+use watchkeep_access::{Origin, Policy, external, session};
 use watchkeep_model::audit::{Note, Verb};
 use watchkeep_web::{
     Front,
@@ -131,7 +131,7 @@ fn callback(
     headers: &HeaderMap,
 ) -> Result<String, OidcError> {
     const PATH: &str = "api/v1/session/oidc/callback";
-    let settings = outside::settings(&deps.whole());
+    let settings = external::settings(&deps.whole());
     if let Some(url) = settings.oidc.and_then(|oidc| oidc.public_url) {
         return Ok(format!("{}/{PATH}", url.trim_end_matches('/')));
     }

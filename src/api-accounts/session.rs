@@ -176,7 +176,7 @@ pub(super) fn known_browser(
     deps: &Deps,
     headers: &HeaderMap,
     user: &str,
-) -> Result<Option<device::Known>, Problem> {
+) -> Result<Option<device::KnownDevice>, Problem> {
     let sealed = cookie(headers, STRICT_DEVICE_COOKIE).or_else(|| cookie(headers, DEVICE_COOKIE));
     Ok(device::known(&deps.store, &deps.key()?, sealed, user)?)
 }

@@ -98,7 +98,7 @@ async fn list_sessions(
 ) -> Result<axum::Json<Sessions>, Problem> {
     let current = current(&front, &identity, &headers);
     let whose = whose.of(&identity)?;
-    let line = |it: session::Shown| SessionLine {
+    let line = |it: session::SessionView| SessionLine {
         current: current.as_ref() == Some(&it.handle),
         id: it.handle,
         user: it.user,
@@ -160,7 +160,11 @@ async fn end_sessions(
     Ok(axum::Json(Ended { n_ended: found.len() }))
 }
 
-async fn end(deps: &Deps, identity: &Identity, all: &[session::Shown]) -> Result<(), Problem> {
+async fn end(
+    deps: &Deps,
+    identity: &Identity,
+    all: &[session::SessionView],
+) -> Result<(), Problem> {
     for some in all.chunks(AT_ONCE) {
         let mut changes = Vec::with_capacity(2 * some.len());
         for it in some {

@@ -10,8 +10,8 @@ use std::{
     time::{Duration, Instant},
 };
 use watchkeep_access::{
-    Identity, Origin, Via, account, device::Known, outside, password, second::Second, session,
-    throttle,
+    Identity, Origin, Via, account, device::KnownDevice, external, password,
+    second_factor::SecondFactor, session, throttle,
 };
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
@@ -37,7 +37,7 @@ const REFUSED_EVERY: Duration = Duration::from_secs(1);
 pub(super) async fn enter(
     deps: &Deps,
     form: SignIn,
-    from: (IpAddr, Option<Known>),
+    from: (IpAddr, Option<KnownDevice>),
     origin: &Origin,
 ) -> Result<(Identity, String), Problem> {
     let began = Instant::now();
@@ -45,7 +45,7 @@ pub(super) async fn enter(
     let refused = entered.as_ref().err().is_some_and(|it| {
         [StatusCode::UNAUTHORIZED, StatusCode::SERVICE_UNAVAILABLE].contains(&it.status)
     });
-    if refused && outside::settings(&deps.whole()).ldap.is_some() {
+    if refused && external::settings(&deps.whole()).ldap.is_some() {
         // A directory is asked about the password only for names without an account here: how long
         // that takes is not to say which names those are.
         let steps = 1 + began.elapsed().as_millis() / REFUSED_EVERY.as_millis();
@@ -58,7 +58,7 @@ pub(super) async fn enter(
 async fn try_to(
     deps: &Deps,
     form: SignIn,
-    (from, known): (IpAddr, Option<Known>),
+    (from, known): (IpAddr, Option<KnownDevice>),
     origin: &Origin,
 ) -> Result<(Identity, String), Problem> {
     let password = Secret::new(form.password);
@@ -147,7 +147,7 @@ async fn second_factor(
     code: Option<String>,
     counted: &throttle::Counted,
 ) -> Result<(Vec<Precondition>, Vec<Change>), Problem> {
-    let Some(second) = Second::of(&deps.store, &deps.key()?, &deps.whole(), user)? else {
+    let Some(second) = SecondFactor::of(&deps.store, &deps.key()?, &deps.whole(), user)? else {
         return Ok(Default::default());
     };
     let Some(code) = code.filter(|code| !code.is_empty()) else {

@@ -6,7 +6,9 @@ use axum::{
     http::{StatusCode, request::Parts},
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use watchkeep_access::{Identity, Policy, Via, own::Owner, second::Second, throttle, totp::Shared};
+use watchkeep_access::{
+    Identity, Policy, Via, account_data::Owner, second_factor::SecondFactor, throttle, totp::Shared,
+};
 use watchkeep_model::{
     Kind,
     audit::Verb,
@@ -84,7 +86,7 @@ async fn show_second_factor(
     Opened(deps): Opened,
     identity: Identity,
 ) -> Result<axum::Json<SecondFactor>, Problem> {
-    let second = Second::of(&deps.store, &deps.key()?, &deps.whole(), &identity.actor)?;
+    let second = SecondFactor::of(&deps.store, &deps.key()?, &deps.whole(), &identity.actor)?;
     let since = second.map(|second| second.since().to_string());
     Ok(axum::Json(SecondFactor { enabled: since.is_some(), since }))
 }
@@ -103,7 +105,7 @@ async fn begin_second_factor(
     let user = identity.actor.as_str();
     prove(&deps, user, Some(form.password), &parts).await?;
     let state = deps.whole();
-    if Second::of(&deps.store, &deps.key()?, &state, user)?.is_some() {
+    if SecondFactor::of(&deps.store, &deps.key()?, &state, user)?.is_some() {
         return Err(exists());
     }
     let shared = Shared::new();
@@ -132,7 +134,7 @@ async fn confirm_second_factor(
     let user = identity.actor.as_str();
     let counted = throttle::count_code(&deps.store, user).await?;
     let state = deps.whole();
-    if Second::of(&deps.store, &deps.key()?, &state, user)?.is_some() {
+    if SecondFactor::of(&deps.store, &deps.key()?, &state, user)?.is_some() {
         return Err(exists());
     }
     let waiting = owner.read::<String>(&deps.store, PLACE)?;
@@ -143,7 +145,7 @@ async fn confirm_second_factor(
     let Some(last) = shared.step_of(&form.code, now(), None) else { return Err(wrong()) };
     let made = state.get(Kind::User, user).map(|user| user.created);
     let made = made.ok_or_else(|| Problem::missing(format!("user {user}")))?;
-    let (unchanged, add) = Second::add(&deps.store, &key, user, made, &shared, last)?;
+    let (unchanged, add) = SecondFactor::add(&deps.store, &key, user, made, &shared, last)?;
     let changes = vec![add, owner.forget(PLACE), counted.give_back()];
     write(&deps, &identity, Verb::FactorSet, unchanged, changes).await
 }
@@ -161,7 +163,7 @@ async fn turn_off_second_factor(
     let user = identity.actor.as_str();
     prove(&deps, user, Some(form.password), &parts).await?;
     let counted = throttle::count_code(&deps.store, user).await?;
-    let second = Second::of(&deps.store, &deps.key()?, &deps.whole(), user)?;
+    let second = SecondFactor::of(&deps.store, &deps.key()?, &deps.whole(), user)?;
     let second = second.ok_or_else(|| Problem::missing("second factor of this account"))?;
     if second.take(&form.code).is_none() {
         return Err(wrong());
@@ -192,7 +194,7 @@ async fn reset_second_factor(
         return Err(Problem::missing(format!("user {name}")));
     }
     let note = identity.note(Verb::FactorRemove).about(format!("user/{name}"));
-    let changes = vec![Second::removal(&name), (&note).into()];
+    let changes = vec![SecondFactor::removal(&name), (&note).into()];
     deps.write(&identity.actor, "second factor taken away", Vec::new(), changes).await?;
     tracing::info!(actor = identity.actor, name, "second factor of an account was taken away");
     Ok(StatusCode::NO_CONTENT)

@@ -17,7 +17,7 @@ use tokio::{
     sync::{mpsc, watch},
     time::Instant,
 };
-use watchkeep_access::{Policy, Sight};
+use watchkeep_access::{Policy, Visibility};
 use watchkeep_model::{Revision, resource::Key, spec::RoleName};
 use watchkeep_store::{Event as StoreEvent, command::Space};
 use watchkeep_web::{
@@ -174,7 +174,7 @@ impl Source {
 
 /// Whether an object that is not seen now was, before or after a change: it was deleted, or is
 /// somebody else's since. Of what the history does not know nothing is told.
-fn was_seen(deps: &Deps, sight: &Sight, index: u64, key: &Key) -> bool {
+fn was_seen(deps: &Deps, sight: &Visibility, index: u64, key: &Key) -> bool {
     let entries = deps.store.history_of(Revision(index)).unwrap_or_default();
     let entries = entries.iter().filter(|entry| entry.key == *key);
     entries.flat_map(|entry| [&entry.before, &entry.after]).flatten().any(|it| sight.sees(it))
@@ -182,7 +182,12 @@ fn was_seen(deps: &Deps, sight: &Sight, index: u64, key: &Key) -> bool {
 
 impl LiveEvent {
     /// Adds what may be seen of a change, or might before it.
-    fn add(&mut self, change: StoreEvent, sight: &Sight, was_seen: impl Fn(u64, &Key) -> bool) {
+    fn add(
+        &mut self,
+        change: StoreEvent,
+        sight: &Visibility,
+        was_seen: impl Fn(u64, &Key) -> bool,
+    ) {
         match change {
             StoreEvent::Resync { index } => {
                 self.topics.insert("*".into());
@@ -240,7 +245,7 @@ mod tests {
     }
 
     /// Of somebody with this role everywhere.
-    fn sight(role: RoleName) -> Sight {
+    fn sight(role: RoleName) -> Visibility {
         let meta = ClusterMeta {
             cluster_id: "00".into(),
             name: "test".into(),
@@ -250,7 +255,7 @@ mod tests {
         };
         let (members, resources) = Default::default();
         let whole = DeclaredState { index: 1, meta, members, resources };
-        Sight::new(Access::everywhere(role), whole.into(), Parts::default())
+        Visibility::new(Access::everywhere(role), whole.into(), Parts::default())
     }
 
     #[test]

@@ -7,7 +7,7 @@ use axum::{
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use watchkeep_access::{Identity, Policy, own::Owner};
+use watchkeep_access::{Identity, Policy, account_data::Owner};
 use watchkeep_model::{Kind, kind::UnknownKind};
 use watchkeep_web::{
     error::Problem,

@@ -4,7 +4,7 @@ mod revert;
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use watchkeep_access::{Identity, Policy, Sight};
+use watchkeep_access::{Identity, Policy, Visibility};
 use watchkeep_admission::undo;
 use watchkeep_model::{Kind, Resource, Revision, resource::Key, spec::RoleName};
 use watchkeep_store::HistoryEntry;
@@ -109,7 +109,7 @@ async fn history(
 
 /// Which entries are asked for, and may be seen.
 struct Filter {
-    sight: Sight,
+    sight: Visibility,
     kind: Option<Kind>,
     name: Option<String>,
     by: Option<String>,
@@ -118,7 +118,7 @@ struct Filter {
 }
 
 impl Filter {
-    fn of(query: HistoryQuery, sight: Sight) -> Result<Self, Problem> {
+    fn of(query: HistoryQuery, sight: Visibility) -> Result<Self, Problem> {
         let kind = query.kind.as_deref().map(str::parse).transpose();
         let kind = kind
             .map_err(|e: watchkeep_model::kind::UnknownKind| Problem::bad_query(e.to_string()))?;
@@ -227,7 +227,7 @@ fn no_revision(text: &str) -> Problem {
 }
 
 /// What one revision changed, as far as it may be seen; 404 where that is nothing.
-fn seen_of(deps: &Deps, sight: &Sight, text: &str) -> Result<Vec<HistoryEntry>, Problem> {
+fn seen_of(deps: &Deps, sight: &Visibility, text: &str) -> Result<Vec<HistoryEntry>, Problem> {
     let mut entries = entries_of(deps, text)?;
     entries.retain(|entry| visible(entry, sight));
     if entries.is_empty() { Err(no_revision(text)) } else { Ok(entries) }

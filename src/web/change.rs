@@ -8,7 +8,9 @@ use crate::{
 use axum::http::{HeaderMap, StatusCode, request::Parts};
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeSet;
-use watchkeep_access::{Identity, second::Second, session::disabled_row, token, token_use, wall};
+use watchkeep_access::{
+    Identity, second_factor::SecondFactor, session::disabled_row, token, token_use, wall,
+};
 use watchkeep_admission::{
     Action, Code, Conflict, Delete, Expect, FieldError, ObjectPlan, Outcome, Request, SubmitError,
     attempt_ids,
@@ -257,7 +259,7 @@ async fn delete_with_secret(
     let mut request = author.request_to(verb, "deleted");
     request.rows.extend(rows.into_iter().map(|row| Change::DeleteRow(Space::Credential, row)));
     if key.kind == Kind::User {
-        request.rows.push(Second::removal(name));
+        request.rows.push(SecondFactor::removal(name));
     }
     request.deletes = vec![Delete { key: key.clone(), expect }];
     let outcome = judged(deps, author, request).await?;

@@ -4,7 +4,7 @@
 use super::error::Problem;
 use futures_util::future::BoxFuture;
 use std::sync::Arc;
-use watchkeep_access::{self as access, Identity, Sight};
+use watchkeep_access::{self as access, Identity, Visibility};
 use watchkeep_admission::{Admission, authorize::Authorizer};
 use watchkeep_base::redact::Secret;
 use watchkeep_channel::alert::Fingerprint;
@@ -188,8 +188,8 @@ impl Deps {
 
     /// What a client sees as of now.
     #[must_use]
-    pub fn sight(&self, identity: &Identity) -> Sight {
-        Sight::new(identity.access.clone(), self.whole(), self.parts.clone())
+    pub fn sight(&self, identity: &Identity) -> Visibility {
+        Visibility::new(identity.access.clone(), self.whole(), self.parts.clone())
     }
 
     /// Decides what a client may change, by the state as of now.

@@ -51,7 +51,7 @@ use std::{
     sync::{Arc, Mutex, OnceLock, PoisonError},
 };
 use tokio::sync::watch;
-use watchkeep_access::{audit::refusals::Refusals, late::CatchUp};
+use watchkeep_access::{audit::refusals::Refusals, catch_up::CatchUp};
 
 /// What the server knows before the cluster is formed.
 #[derive(Debug, Clone)]

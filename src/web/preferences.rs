@@ -11,7 +11,7 @@ use crate::{
 };
 use axum::http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
-use watchkeep_access::{Identity, Policy, own::Owner};
+use watchkeep_access::{Identity, Policy, account_data::Owner};
 use watchkeep_model::language::Language;
 
 const PLACE: &str = "preferences";

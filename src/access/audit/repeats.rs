@@ -27,7 +27,7 @@ const READ: u64 = 5_000;
 
 /// Who did what about what.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Deed {
+struct RepeatKey {
     actor: String,
     verb: Verb,
     about: String,
@@ -36,7 +36,7 @@ struct Deed {
 /// How often, look by look.
 #[derive(Default)]
 struct Tally {
-    looks: VecDeque<BTreeMap<Deed, u32>>,
+    looks: VecDeque<BTreeMap<RepeatKey, u32>>,
 }
 
 /// Hears what is to be said now; `None` = nobody repeats anything.
@@ -83,7 +83,7 @@ impl Tally {
         let mut counts = BTreeMap::new();
         // Refusals are merged before they are written.
         for record in records.iter().filter(|record| record.note.outcome == Ending::Done) {
-            *counts.entry(Deed::of(record)).or_insert(0) += 1;
+            *counts.entry(RepeatKey::of(record)).or_insert(0) += 1;
         }
         self.looks.push_back(counts);
         if self.looks.len() > LOOKS {
@@ -92,8 +92,8 @@ impl Tally {
     }
 
     /// What was done most often, where that is too often.
-    fn worst(&self) -> Option<(Deed, u32)> {
-        let mut sums: BTreeMap<&Deed, u32> = BTreeMap::new();
+    fn worst(&self) -> Option<(RepeatKey, u32)> {
+        let mut sums: BTreeMap<&RepeatKey, u32> = BTreeMap::new();
         for (deed, n) in self.looks.iter().flatten() {
             *sums.entry(deed).or_insert(0) += n;
         }
@@ -102,7 +102,7 @@ impl Tally {
     }
 }
 
-impl Deed {
+impl RepeatKey {
     fn of(record: &Record) -> Self {
         let objects = record.objects.iter().map(|it| format!("{}/{}", it.kind, it.name));
         let about = record.note.about.clone().into_iter().chain(objects).take(3);
@@ -114,8 +114,8 @@ impl Deed {
     }
 }
 
-fn words(deed: &Deed, n: u32, state: &DeclaredState) -> String {
-    let Deed { actor, verb, about } = deed;
+fn words(deed: &RepeatKey, n: u32, state: &DeclaredState) -> String {
+    let RepeatKey { actor, verb, about } = deed;
     let node = actor.strip_prefix("node/").and_then(|id| state.members.get(&id.parse().ok()?));
     let who = node.map_or_else(|| actor.clone(), |member| format!("node {}", member.name));
     let verb = serde_json::to_value(verb).unwrap_or_default();

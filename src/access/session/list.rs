@@ -16,7 +16,7 @@ const STRIDE: usize = 500;
 
 /// A session as people see it; the cookie cannot be told from it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Shown {
+pub struct SessionView {
     /// Names it in requests: 20 hexadecimal digits.
     pub handle: String,
     pub user: String,
@@ -31,7 +31,7 @@ pub struct Shown {
     key: Bytes,
 }
 
-impl Shown {
+impl SessionView {
     /// The change that ends it.
     pub fn end(&self) -> Change {
         Change::DeleteRow(Space::Session, self.key.clone())
@@ -39,9 +39,9 @@ impl Shown {
 }
 
 impl Row {
-    fn shown(self, key: Bytes, state: &DeclaredState) -> Shown {
+    fn shown(self, key: Bytes, state: &DeclaredState) -> SessionView {
         let expires = self.end(state);
-        Shown {
+        SessionView {
             handle: HEXLOWER.encode(&key[..HANDLE.min(key.len())]),
             user: self.user,
             created: self.created,
@@ -93,7 +93,7 @@ impl Selection<'_> {
 }
 
 /// Sessions that count now, newest first.
-pub fn all(store: &Store, whose: Selection<'_>) -> Result<Vec<Shown>, StoreError> {
+pub fn all(store: &Store, whose: Selection<'_>) -> Result<Vec<SessionView>, StoreError> {
     let (at, mut shown, mut start) = (now(), Vec::new(), Vec::new());
     let state = store.state();
     loop {
@@ -117,7 +117,7 @@ pub fn all(store: &Store, whose: Selection<'_>) -> Result<Vec<Shown>, StoreError
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Origin, Via, outside::Person, session::open_outside, write};
+    use crate::{Origin, Via, external::Person, session::open_outside, write};
     use serde_json::json;
     use std::sync::Arc;
     use watchkeep_model::{Kind, label::Labels};

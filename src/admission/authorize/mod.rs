@@ -22,7 +22,7 @@ use rights::{depends_on_owner, may_change, may_change_some, own_projects};
 use secret_binding::SecretBinding;
 use std::{cell::OnceCell, collections::BTreeSet, sync::Arc};
 use targets::Confinement;
-use watchkeep_access::{AccessError, Identity, Sight};
+use watchkeep_access::{AccessError, Identity, Visibility};
 use watchkeep_model::{
     Kind, Revision,
     cluster::DeclaredState,
@@ -85,7 +85,8 @@ impl Authorizer {
     /// The first object that is forbidden, or else all invalid fields.
     pub fn authorize(&self, request: &mut Request) -> Result<Vec<Key>, Denial> {
         let state = self.store.state();
-        let sight = Sight::new(self.identity.access.clone(), state.clone(), self.parts.clone());
+        let sight =
+            Visibility::new(self.identity.access.clone(), state.clone(), self.parts.clone());
         let mut unseen = Vec::new();
         for mut delete in std::mem::take(&mut request.deletes) {
             if self.check_delete(&state, &sight, &mut delete)? {
@@ -116,7 +117,7 @@ impl Authorizer {
     fn check_delete(
         &self,
         state: &DeclaredState,
-        sight: &Sight,
+        sight: &Visibility,
         delete: &mut Delete,
     ) -> Result<bool, Denial> {
         let Delete { key, expect } = delete;

@@ -11,7 +11,7 @@ mod line;
 use filter::Filter;
 pub(crate) use line::AuditLine;
 use serde::{Deserialize, Serialize};
-use watchkeep_access::{Identity, Policy, Sight};
+use watchkeep_access::{Identity, Policy, Visibility};
 use watchkeep_model::{
     audit::{self, Broken, Record, Walk},
     spec::RoleName,
@@ -98,11 +98,11 @@ async fn audit(
 struct Reader {
     actor: String,
     is_admin: bool,
-    sight: Sight,
+    sight: Visibility,
 }
 
 impl Reader {
-    fn of(identity: &Identity, sight: Sight) -> Self {
+    fn of(identity: &Identity, sight: Visibility) -> Self {
         let is_admin = identity.access.is_everywhere(RoleName::Admin);
         Self { actor: identity.actor.clone(), is_admin, sight }
     }

@@ -10,7 +10,7 @@ use std::{
     time::Duration,
 };
 use talk::Talk;
-use watchkeep_access::outside::{Person, Vouched, is_name, settings};
+use watchkeep_access::external::{Person, Vouched, is_name, settings};
 use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_model::spec::LdapSettings;

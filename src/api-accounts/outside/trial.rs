@@ -4,7 +4,7 @@
 
 use super::{ldap, oidc};
 use serde::Serialize;
-use watchkeep_access::outside::Provider;
+use watchkeep_access::external::Provider;
 use watchkeep_model::spec::SignInSettings;
 use watchkeep_web::deps::Deps;
 

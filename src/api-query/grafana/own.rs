@@ -8,7 +8,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
-use watchkeep_access::own::Owner;
+use watchkeep_access::account_data::Owner;
 use watchkeep_dashboard::{
     built_in,
     uid::{of_built_in, uids},

@@ -10,7 +10,7 @@ use axum::http::{Method, request::Parts};
 use serde_json::Value;
 use watchkeep_access::{
     AccessError, Identity, Via,
-    token::{self, Proven},
+    token::{self, VerifiedToken},
     token_use,
     wall::shown,
 };
@@ -35,7 +35,7 @@ pub(crate) fn visitor(front: &Front, parts: &Parts) -> Result<Option<Identity>, 
     if named.is_none_or(|token| token.spec.get("wall").is_none()) {
         return Ok(None);
     }
-    let Proven { id, spec, .. } = token::proven(&deps.store, &state, secret.expose())?;
+    let VerifiedToken { id, spec, .. } = token::proven(&deps.store, &state, secret.expose())?;
     let Some(wall) = &spec.wall else { return Ok(None) };
     let Some(projects) = shown(&deps.store, &state, &id, &spec, wall)? else {
         let detail = format!("whoever made the link {id} may not show this any more");

@@ -6,10 +6,10 @@ use watchkeep_model::level::FIRST_RELEASE;
 
 /// What a row is called here, the file of its type below `src`, and the type.
 const ROWS: &[(&str, &str, &str)] = &[
-    ("session-outside", "access/outside.rs", "Person"),
-    ("session-provider", "access/outside.rs", "Provider"),
-    ("own", "access/own.rs", "Kept"),
-    ("second-factor", "access/second.rs", "Row"),
+    ("session-outside", "access/external.rs", "Person"),
+    ("session-provider", "access/external.rs", "Provider"),
+    ("own", "access/account_data.rs", "StoredValue"),
+    ("second-factor", "access/second_factor.rs", "Row"),
     ("session", "access/session.rs", "Row"),
     ("session-grounds", "access/session.rs", "Grounds"),
     ("sign-in-count", "access/throttle.rs", "Count"),
@@ -74,8 +74,8 @@ const ROWS: &[(&str, &str, &str)] = &[
 /// Sources that write rows. Who writes a new type of row lists it above, and its file here; a row
 /// that the first release never reads may do without the former.
 const WRITERS: &[&str] = &[
-    "access/own.rs",
-    "access/second.rs",
+    "access/account_data.rs",
+    "access/second_factor.rs",
     "access/session.rs",
     "access/throttle.rs",
     "access/token.rs",

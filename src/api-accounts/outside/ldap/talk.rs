@@ -6,7 +6,7 @@ use ldap3::{
     ldap_escape,
 };
 use std::{net::SocketAddr, sync::Arc};
-use watchkeep_access::outside::{Provider, Vouched, is_name};
+use watchkeep_access::external::{Provider, Vouched, is_name};
 use watchkeep_base::{http_client, redact::Secret};
 use watchkeep_model::spec::LdapSettings;
 

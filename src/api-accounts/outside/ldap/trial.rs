@@ -5,7 +5,7 @@ use super::{
     talk::{Talk, refused},
 };
 use crate::outside::trial::{Step, Tried};
-use watchkeep_access::outside::{Provider::Ldap, settings};
+use watchkeep_access::external::{Provider::Ldap, settings};
 use watchkeep_base::redact::Secret;
 use watchkeep_web::deps::Deps;
 

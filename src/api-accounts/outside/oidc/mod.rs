@@ -32,7 +32,7 @@ use percent_encoding::{AsciiSet, CONTROLS};
 use serde::Deserialize;
 use serde_json::Value;
 use std::{borrow::Cow, sync::Arc};
-use watchkeep_access::outside::{self, Person, Provider, Vouched, is_name};
+use watchkeep_access::external::{self, Person, Provider, Vouched, is_name};
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_model::spec::{OidcSettings, SignInSettings};
 use watchkeep_web::deps::Deps;
@@ -111,7 +111,7 @@ impl<'d> Oidc<'d> {
     /// There is no provider, or it cannot be reached.
     pub(crate) async fn new(deps: &'d Deps, cache: &Cache) -> Result<Self, OidcError> {
         let state = deps.whole();
-        let all = outside::settings(&state);
+        let all = external::settings(&state);
         let settings = all.oidc.clone().ok_or(OidcError::None)?;
         let http = Http::new(settings.ca.as_deref(), Guard::of(&state), deps.lookup.clone())?;
         let known = cache.get(&settings, &http).await?;

@@ -2,7 +2,7 @@
 
 use super::{Guard, Http, Known, OidcError};
 use crate::outside::trial::{Step, Tried};
-use watchkeep_access::outside::Provider::Oidc;
+use watchkeep_access::external::Provider::Oidc;
 use watchkeep_model::spec::OidcSettings;
 use watchkeep_web::deps::Deps;
 

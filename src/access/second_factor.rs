@@ -14,7 +14,7 @@ use watchkeep_store::{
 };
 
 /// An account's second factor.
-pub struct Second {
+pub struct SecondFactor {
     key: Bytes,
     revision: Revision,
     row: Row,
@@ -45,7 +45,7 @@ fn unusable(user: &str, why: impl Into<Box<dyn Error + Send + Sync>>) -> AccessE
     AccessError::sealed(format!("the second factor of {user}"), why)
 }
 
-impl Second {
+impl SecondFactor {
     /// That of an account; `None` = it has none. What cannot be read is no "none".
     ///
     /// # Errors

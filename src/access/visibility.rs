@@ -7,13 +7,13 @@ use watchkeep_scope::{Access, Owner, Parts, Projects, declared, owner};
 
 /// As of when it was made.
 #[derive(Clone)]
-pub struct Sight {
+pub struct Visibility {
     access: Access,
     whole: Arc<DeclaredState>,
     parts: Parts,
 }
 
-impl Sight {
+impl Visibility {
     /// `parts` are those of `whole` that were worked out lately.
     pub fn new(access: Access, whole: Arc<DeclaredState>, parts: Parts) -> Self {
         Self { access, whole, parts }

@@ -25,7 +25,7 @@ pub struct Owner {
 
 /// One thing that is kept.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Kept<T> {
+pub struct StoredValue<T> {
     /// When the account was made.
     made: UnixMs,
     /// When this was written.
@@ -33,7 +33,6 @@ pub struct Kept<T> {
     /// Until when it is kept; `None` = as long as the account.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     until: Option<UnixMs>,
-    /// What.
     pub value: T,
 }
 
@@ -70,9 +69,9 @@ impl Owner {
         &self,
         store: &Store,
         what: &str,
-    ) -> Result<Option<Kept<T>>, StoreError> {
+    ) -> Result<Option<StoredValue<T>>, StoreError> {
         let row = store.row(Space::Account, &self.key(what))?;
-        let kept = row.and_then(|(_, row)| serde_json::from_slice::<Kept<T>>(&row).ok());
+        let kept = row.and_then(|(_, row)| serde_json::from_slice::<StoredValue<T>>(&row).ok());
         Ok(kept.filter(|kept| kept.made == self.made && !kept.is_over(now())))
     }
 
@@ -80,7 +79,7 @@ impl Owner {
     pub fn put<T: Serialize>(&self, what: &str, value: T, keep_ms: Option<u64>) -> Change {
         let at = now();
         let until = keep_ms.map(|keep| UnixMs(at.0 + keep));
-        let row = Kept { made: self.made, at, until, value };
+        let row = StoredValue { made: self.made, at, until, value };
         let row = serde_json::to_vec(&row).unwrap_or_default();
         Change::PutRow(Space::Account, self.key(what), row.into())
     }
@@ -91,7 +90,7 @@ impl Owner {
     }
 }
 
-impl<T> Kept<T> {
+impl<T> StoredValue<T> {
     fn is_over(&self, at: UnixMs) -> bool {
         self.until.is_some_and(|until| at >= until)
     }
@@ -102,7 +101,7 @@ pub(super) fn has_ended(state: &DeclaredState, key: &[u8], row: &[u8], at: UnixM
     let owner = key.split(|byte| *byte == b'/').next().unwrap_or_default();
     let owner = std::str::from_utf8(owner).unwrap_or_default();
     let made = state.get(Kind::User, owner).map(|user| user.created);
-    let kept = serde_json::from_slice::<Kept<serde::de::IgnoredAny>>(row);
+    let kept = serde_json::from_slice::<StoredValue<serde::de::IgnoredAny>>(row);
     if let Ok(kept) = kept.as_ref()
         && kept.made == NEVER
     {
