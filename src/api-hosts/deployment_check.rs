@@ -11,7 +11,7 @@ use watchkeep_model::{
     host::{Needs, Obstacle, StoredHost},
     spec::{Exporter, HOST_EXPORTER, Host},
 };
-use watchkeep_observe::prometheus::{self, Question};
+use watchkeep_observe::prometheus::{self, QueryRequest};
 use watchkeep_store::command::Space;
 use watchkeep_web::{deps::Deps, error::Problem};
 
@@ -90,7 +90,7 @@ struct Series {
 /// Hosts that Prometheus does not reach. None where it cannot be asked: that is no fault of theirs.
 async fn down(deps: &Deps) -> BTreeSet<String> {
     let query = format!("up{{job=\"{HOST_EXPORTER}\"}} == 0");
-    let question = Question::post("/api/v1/query", &[("query", &query)]);
+    let question = QueryRequest::post("/api/v1/query", &[("query", &query)]);
     let answer = prometheus::first::<Vector>(&deps.replicas(), &question, PATIENCE).await;
     let series = answer.ok().and_then(|(_, answer)| answer.data).map(|data| data.result);
     let series = series.unwrap_or_default().into_iter();

@@ -17,7 +17,7 @@ use watchkeep_model::{
 use watchkeep_observe::rules::{
     AlertLog, Fired, SeenAlert, SeenRule, SeenRules, State,
     log::FiredByRule,
-    seen::{self, ExternalLabels},
+    observed::{self, ExternalLabels},
 };
 use watchkeep_store::StoreError;
 use watchkeep_web::{
@@ -215,7 +215,7 @@ impl Observation {
 
 async fn fetch(deps: &Deps) -> Result<Observation, Problem> {
     let external = ExternalLabels::of(&deps.whole());
-    let rules = seen::rules(&deps.replicas(), "", &external, PATIENCE).await;
+    let rules = observed::rules(&deps.replicas(), "", &external, PATIENCE).await;
     let as_of = (!rules.answered.is_empty()).then(now);
     let fired = fired(deps).await?;
     Ok(Observation { rules, fired, as_of })

@@ -5,8 +5,8 @@ use watchkeep_access::Policy;
 use watchkeep_admission::{self as admission, Code};
 use watchkeep_model::{label::Labels, promql::may_be_newer, spec::RoleName};
 use watchkeep_observe::{
-    preview::{self, Drawn, Firing, Preview, PreviewError, Timing, Warning, Wish},
-    prometheus::AskError,
+    preview::{self, Firing, GridSeries, Preview, PreviewError, PreviewRequest, Timing, Warning},
+    prometheus::QueryError,
 };
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_scope::promql;
@@ -154,7 +154,7 @@ async fn preview_rule(
     Ok(axum::Json(preview.into()))
 }
 
-fn wish(request: PreviewRequest, is_known: bool) -> Result<Wish, Problem> {
+fn wish(request: PreviewRequest, is_known: bool) -> Result<PreviewRequest, Problem> {
     let mut errors = Vec::new();
     let mut note = |path: &str, code: Code, message: String| {
         errors.push(ProblemItem::new(path, code.as_str(), message));
@@ -184,14 +184,14 @@ fn wish(request: PreviewRequest, is_known: bool) -> Result<Wish, Problem> {
         PreviewRange::Day => 24 * 3_600,
         PreviewRange::Week => 7 * 24 * 3_600,
     };
-    Ok(Wish { expr: request.expr, timing, range_s, project: request.project })
+    Ok(PreviewRequest { expr: request.expr, timing, range_s, project: request.project })
 }
 
 fn problem(error: PreviewError) -> Problem {
     let refused =
         |message| Problem::invalid(vec![ProblemItem::new("expr", Code::Refused.as_str(), message)]);
     match error {
-        PreviewError::Ask(AskError::Refused(words)) => refused(words),
+        PreviewError::Ask(QueryError::Refused(words)) => refused(words),
         PreviewError::Ask(error) => Problem::no_replica(error.to_string()),
         error => refused(error.to_string()),
     }
@@ -199,7 +199,7 @@ fn problem(error: PreviewError) -> Problem {
 
 impl From<Preview> for RulePreview {
     fn from(it: Preview) -> Self {
-        let points = |drawn: Drawn| PreviewSeries {
+        let points = |drawn: GridSeries| PreviewSeries {
             labels: drawn.labels,
             values: (it.from_s..).step_by(step(it.step_s)).zip(drawn.values).collect(),
         };

@@ -5,7 +5,7 @@ use std::{collections::HashSet, time::Duration};
 use watchkeep_model::cluster::DeclaredState;
 use watchkeep_observe::rules::{
     State,
-    seen::{self, ExternalLabels},
+    observed::{self, ExternalLabels},
 };
 
 /// A Prometheus that takes longer is left out.
@@ -14,7 +14,7 @@ const PATIENCE: Duration = Duration::from_secs(2);
 /// All pending alerts; none when no Prometheus answers.
 pub async fn pending(replicas: &Replicas, state: &DeclaredState) -> Vec<KnownAlert> {
     let external = ExternalLabels::of(state);
-    let (seen, _) = seen::alerts(replicas, &external, PATIENCE).await;
+    let (seen, _) = observed::alerts(replicas, &external, PATIENCE).await;
     let pending = seen.into_iter().filter(|(_, alert)| alert.state == State::Pending);
     let as_of = now().to_string();
     pending

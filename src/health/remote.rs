@@ -10,7 +10,7 @@ use futures_util::{StreamExt as _, future::join_all};
 use serde::Deserialize;
 use std::{collections::BTreeMap, time::Duration};
 use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, label::Labels, shard::Shard};
-use watchkeep_observe::prometheus::{self, Question};
+use watchkeep_observe::prometheus::{self, QueryRequest};
 use watchkeep_peer::cluster::Cluster;
 use watchkeep_render::Placement;
 
@@ -112,7 +112,7 @@ pub async fn see(
 }
 
 async fn ask(replicas: &Replicas, query: &str) -> Vec<Sample> {
-    let question = Question::post("/api/v1/query", &[("query", query)]);
+    let question = QueryRequest::post("/api/v1/query", &[("query", query)]);
     let answer = prometheus::first::<Vector>(replicas, &question, PATIENCE).await;
     let data = answer.ok().and_then(|(_, answer)| answer.data);
     data.map(|data| data.result).unwrap_or_default()

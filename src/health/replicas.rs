@@ -7,7 +7,7 @@ use futures_util::future::BoxFuture;
 use http::{HeaderValue, Method, header};
 use std::sync::Arc;
 use watchkeep_model::{NodeId, observed::ProcessState, shard::Shard};
-use watchkeep_observe::prometheus::{Prometheus, Question, Replica};
+use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
 use watchkeep_peer::cluster::Cluster;
 use watchkeep_render::{entry, thanos};
 
@@ -60,7 +60,7 @@ impl Prometheus for Replicas {
     fn ask(
         &self,
         replica: Replica,
-        question: &Question,
+        question: &QueryRequest,
     ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
         let mut request = replica::get(&question.path);
         if let Some(form) = &question.form {

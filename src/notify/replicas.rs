@@ -22,7 +22,7 @@ use watchkeep_model::{
 };
 use watchkeep_observe::{
     http::LocalHttp,
-    prometheus::{Prometheus, Question, Replica},
+    prometheus::{Prometheus, QueryRequest, Replica},
 };
 use watchkeep_render::Placement;
 
@@ -112,7 +112,11 @@ impl Prometheus for Replicas {
             .collect()
     }
 
-    fn ask(&self, replica: Replica, _: &Question) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+    fn ask(
+        &self,
+        replica: Replica,
+        _: &QueryRequest,
+    ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
         let node = replica.node;
         Box::pin(async move {
             let answer = if node == self.cluster.node() {

@@ -16,10 +16,10 @@ use tokio::sync::Mutex;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_model::{NodeId, UnixMs, cluster::DeclaredState};
 use watchkeep_observe::{
-    prometheus::{Prometheus, Question, Replica},
+    prometheus::{Prometheus, QueryRequest, Replica},
     rules::{
         State,
-        seen::{self, ExternalLabels},
+        observed::{self, ExternalLabels},
     },
 };
 use watchkeep_render::Placement;
@@ -134,7 +134,7 @@ impl Looker {
     async fn one(&self, replica: Replica, external: &ExternalLabels) -> Option<Look> {
         let alone =
             Alone { prometheus: &*self.prometheus, replica, unsettled: AtomicBool::default() };
-        let (seen, answered) = seen::alerts(&alone, external, PATIENCE).await;
+        let (seen, answered) = observed::alerts(&alone, external, PATIENCE).await;
         let firing = seen.into_values().filter(|alert| alert.state == State::Firing);
         let firing = firing.map(|mut alert| {
             alert.labels.remove(DROPPED);
@@ -169,7 +169,7 @@ impl Prometheus for Alone<'_> {
     fn ask(
         &self,
         replica: Replica,
-        question: &Question,
+        question: &QueryRequest,
     ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
         let asked = self.prometheus.ask(replica, question);
         Box::pin(async move {

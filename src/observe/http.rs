@@ -19,7 +19,6 @@ pub enum LocalError {
     NoAnswer {
         /// What was asked.
         url: String,
-        /// Why.
         source: reqwest::Error,
     },
     /// An answer that says no.

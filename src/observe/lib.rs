@@ -4,8 +4,8 @@
 pub mod exposition;
 pub mod http;
 pub mod metadata;
-pub mod past;
 pub mod preview;
 pub mod prometheus;
+pub mod range_query;
 pub mod rules;
 pub mod templates;

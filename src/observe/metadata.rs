@@ -2,7 +2,7 @@
 //!
 //! The union over both replicas; refreshed by one task a node, read by everybody.
 
-use super::prometheus::{Prometheus, Question, each};
+use super::prometheus::{Prometheus, QueryRequest, each};
 use serde::Deserialize;
 use std::{
     collections::BTreeMap,
@@ -53,10 +53,10 @@ impl Metadata {
 
     /// Asks both replicas; nothing changes when none answers.
     pub async fn refresh(&self, prometheus: &dyn Prometheus) -> Refreshed {
-        let described = Question::get("/api/v1/metadata?limit_per_metric=1");
-        let named = Question::get("/api/v1/label/__name__/values");
+        let described = QueryRequest::get("/api/v1/metadata?limit_per_metric=1");
+        let named = QueryRequest::get("/api/v1/label/__name__/values");
         let (described, named) = tokio::join!(
-            each::<BTreeMap<String, Vec<Described>>>(prometheus, &described, PATIENCE),
+            each::<BTreeMap<String, Vec<MetricMetadata>>>(prometheus, &described, PATIENCE),
             each::<Vec<String>>(prometheus, &named, PATIENCE),
         );
         let described: Vec<_> =
@@ -91,7 +91,7 @@ impl Metadata {
 /// Metrics by what is said of them, and those of which only the name is known.
 #[must_use]
 pub fn union(
-    described: Vec<BTreeMap<String, Vec<Described>>>,
+    described: Vec<BTreeMap<String, Vec<MetricMetadata>>>,
     named: Vec<Vec<String>>,
 ) -> BTreeMap<String, Metric> {
     let mut metrics: BTreeMap<String, Metric> = BTreeMap::new();
@@ -134,7 +134,7 @@ impl MetricFacts for Metadata {
 
 /// What Prometheus' `/api/v1/metadata` says of a metric.
 #[derive(Debug, Deserialize)]
-pub struct Described {
+pub struct MetricMetadata {
     #[serde(rename = "type", default)]
     kind: String,
     #[serde(default)]
@@ -143,8 +143,8 @@ pub struct Described {
     unit: String,
 }
 
-impl From<Described> for Metric {
-    fn from(it: Described) -> Self {
+impl From<MetricMetadata> for Metric {
+    fn from(it: MetricMetadata) -> Self {
         let kind = if it.kind == "unknown" { String::new() } else { it.kind };
         let help = it.help.chars().take(MAX_HELP).collect();
         Self { kind, help, unit: it.unit }

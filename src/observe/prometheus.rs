@@ -26,14 +26,14 @@ pub struct Replica {
 
 /// A question to the query API.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Question {
+pub struct QueryRequest {
     /// `/api/v1/…`, with the query of a GET.
     pub path: String,
     /// Body of a POST (a form); `None` = GET.
     pub form: Option<String>,
 }
 
-impl Question {
+impl QueryRequest {
     /// A GET; `path` may carry a query.
     #[must_use]
     pub fn get(path: impl Into<String>) -> Self {
@@ -70,13 +70,13 @@ pub trait Prometheus: Send + Sync {
     fn ask(
         &self,
         replica: Replica,
-        question: &Question,
+        question: &QueryRequest,
     ) -> BoxFuture<'_, Result<(u16, Bytes), String>>;
 }
 
 /// Why a question brought nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum AskError {
+pub enum QueryError {
     /// No replica answers.
     #[error("no Prometheus is responding: {0}")]
     NoReplica(String),
@@ -85,12 +85,7 @@ pub enum AskError {
     Refused(String),
     /// An answer that cannot be read.
     #[error("the answer of Prometheus on node {node} cannot be read: {reason}")]
-    Odd {
-        /// Whose.
-        node: NodeId,
-        /// Why.
-        reason: String,
-    },
+    Odd { node: NodeId, reason: String },
 }
 
 /// What Prometheus wraps every answer in.
@@ -112,35 +107,35 @@ pub struct Envelope<T> {
 /// Asks one replica that knows all series after the other until one can answer.
 ///
 /// # Errors
-/// See [`AskError`]; a refusal is final, the other replica would say the same.
+/// See [`QueryError`]; a refusal is final, the other replica would say the same.
 pub async fn first<T: DeserializeOwned>(
     prometheus: &dyn Prometheus,
-    question: &Question,
+    question: &QueryRequest,
     patience: Duration,
-) -> Result<(NodeId, Envelope<T>), AskError> {
+) -> Result<(NodeId, Envelope<T>), QueryError> {
     let mut reasons = Vec::new();
     for replica in prometheus.entries() {
         match one(prometheus, replica, question, patience).await {
-            Err(AskError::NoReplica(why)) => reasons.push(why),
+            Err(QueryError::NoReplica(why)) => reasons.push(why),
             Ok(envelope) => return Ok((replica.node, envelope)),
             Err(error) => return Err(error),
         }
     }
     let why = if reasons.is_empty() { "none is installed".to_owned() } else { reasons.join("; ") };
-    Err(AskError::NoReplica(why))
+    Err(QueryError::NoReplica(why))
 }
 
 /// Asks every replica at once: each with its answer, in the order of [`Prometheus::replicas`].
 pub async fn each<T: DeserializeOwned>(
     prometheus: &dyn Prometheus,
-    question: &Question,
+    question: &QueryRequest,
     patience: Duration,
-) -> Vec<(Replica, Result<T, AskError>)> {
+) -> Vec<(Replica, Result<T, QueryError>)> {
     let replicas = prometheus.replicas();
     let asked = replicas.iter().map(|replica| async {
         let envelope = one::<T>(prometheus, *replica, question, patience).await?;
         let reason = "it has no data".to_owned();
-        envelope.data.ok_or(AskError::Odd { node: replica.node, reason })
+        envelope.data.ok_or(QueryError::Odd { node: replica.node, reason })
     });
     let answers = join_all(asked).await;
     replicas.into_iter().zip(answers).collect()
@@ -158,27 +153,29 @@ pub fn all_heard<T, E>(answers: &[(Replica, Result<T, E>)]) -> bool {
 async fn one<T: DeserializeOwned>(
     prometheus: &dyn Prometheus,
     replica: Replica,
-    question: &Question,
+    question: &QueryRequest,
     patience: Duration,
-) -> Result<Envelope<T>, AskError> {
+) -> Result<Envelope<T>, QueryError> {
     let node = replica.node;
     let asked = tokio::time::timeout(patience, prometheus.ask(replica, question)).await;
     let (status, body) = match asked {
-        Ok(answer) => answer.map_err(AskError::NoReplica)?,
-        Err(_) => return Err(AskError::NoReplica(format!("{node}: nothing within {patience:?}"))),
+        Ok(answer) => answer.map_err(QueryError::NoReplica)?,
+        Err(_) => {
+            return Err(QueryError::NoReplica(format!("{node}: nothing within {patience:?}")));
+        }
     };
     if status >= 500 && status != 503 || status == 404 {
-        return Err(AskError::NoReplica(format!("{node} answered {status}")));
+        return Err(QueryError::NoReplica(format!("{node} answered {status}")));
     }
     let envelope: Result<Envelope<T>, _> = serde_json::from_slice(&body);
     match (status, envelope) {
         (200..300, Ok(envelope)) => Ok(envelope),
-        (200..300, Err(error)) => Err(AskError::Odd { node, reason: error.to_string() }),
+        (200..300, Err(error)) => Err(QueryError::Odd { node, reason: error.to_string() }),
         // Prometheus answers 503 for a query that took too long, and says so.
         (_, Ok(envelope)) if !envelope.error.is_empty() => {
-            Err(AskError::Refused(envelope.error.chars().take(MAX_WORDS).collect()))
+            Err(QueryError::Refused(envelope.error.chars().take(MAX_WORDS).collect()))
         }
-        _ => Err(AskError::NoReplica(format!("{node} answered {status}"))),
+        _ => Err(QueryError::NoReplica(format!("{node} answered {status}"))),
     }
 }
 
@@ -192,10 +189,10 @@ pub mod testing {
     pub struct Scripted<F> {
         pub replicas: Vec<Replica>,
         pub says: F,
-        pub asked: Mutex<Vec<(u64, Question)>>,
+        pub asked: Mutex<Vec<(u64, QueryRequest)>>,
     }
 
-    impl<F: Fn(u64, &Question) -> Result<(u16, String), String> + Send + Sync> Scripted<F> {
+    impl<F: Fn(u64, &QueryRequest) -> Result<(u16, String), String> + Send + Sync> Scripted<F> {
         pub fn new(nodes: &[u64], says: F) -> Self {
             let replica = |node: &u64| Replica {
                 node: NodeId(*node),
@@ -206,7 +203,7 @@ pub mod testing {
         }
     }
 
-    impl<F: Fn(u64, &Question) -> Result<(u16, String), String> + Send + Sync> Prometheus
+    impl<F: Fn(u64, &QueryRequest) -> Result<(u16, String), String> + Send + Sync> Prometheus
         for Scripted<F>
     {
         fn replicas(&self) -> Vec<Replica> {
@@ -216,7 +213,7 @@ pub mod testing {
         fn ask(
             &self,
             replica: Replica,
-            question: &Question,
+            question: &QueryRequest,
         ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
             self.asked.lock().unwrap().push((replica.node.0, question.clone()));
             let answer = (self.says)(replica.node.0, question);
@@ -233,7 +230,7 @@ mod tests {
 
     async fn ask(says: impl Fn(u64) -> Result<(u16, String), String> + Send + Sync) -> String {
         let prometheus = Scripted::new(&[1, 2], move |node, _| says(node));
-        match first::<u32>(&prometheus, &Question::get("/x"), SOON).await {
+        match first::<u32>(&prometheus, &QueryRequest::get("/x"), SOON).await {
             Ok((node, envelope)) => format!("{node}: {:?}", envelope.data),
             Err(error) => error.to_string(),
         }

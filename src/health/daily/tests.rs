@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use std::{path::Path, sync::Arc};
 use watchkeep_model::{Name, NodeId, fingerprint::Fingerprint};
 use watchkeep_notify::{OverStore, book::Episode};
-use watchkeep_observe::rules::{State, track::Known};
+use watchkeep_observe::rules::{State, track::TrackedAlert};
 use watchkeep_store::{
     command::{Change, Command, Space},
     testing::{self, MemoryNetwork},
@@ -91,7 +91,8 @@ async fn a_day_without_a_critical_alert_is_left_out() {
         let labels = Labels::from([("alertname", alert), ("severity", severity)].map(own));
         let mut key = b"s".to_vec();
         key.extend(Fingerprint::of(&labels).0.to_be_bytes());
-        let known = Known { labels, group: "g".into(), state: State::Firing, since: at(since) };
+        let known =
+            TrackedAlert { labels, group: "g".into(), state: State::Firing, since: at(since) };
         let row = serde_json::to_vec(&known).unwrap();
         Change::PutRow(Space::AlertState, key.into(), row.into())
     };

@@ -12,7 +12,7 @@ use crate::{
 };
 use futures_util::future::join_all;
 use watchkeep_model::cluster::DeclaredState;
-use watchkeep_observe::prometheus::{Prometheus, Question, Replica};
+use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
 
 /// A long time is looked at in so many parts: a gap that is shorter than one hardly shows there.
 const PARTS: u64 = 1_000;
@@ -61,7 +61,7 @@ impl Look {
         self.step_ms + 6 * self.interval_ms
     }
 
-    fn question(&self) -> Question {
+    fn question(&self) -> QueryRequest {
         let [first, last] = self.points;
         scrapes(self.counted_ms(), first, &seconds(last), self.step_ms)
     }

@@ -19,7 +19,7 @@ use std::{
 use watchkeep_model::{
     Kind, NodeId, UnixMs, cluster::DeclaredState, promql::reach, spec::Settings,
 };
-use watchkeep_observe::prometheus::{Prometheus, Question, Replica};
+use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
 use watchkeep_render::{OWN_JOB, routing::duration_ms};
 use watchkeep_scope::params;
 
@@ -100,7 +100,7 @@ pub(super) async fn ask(
 
 /// A question whose answer may need what lies further back than a replica knows.
 struct Asked {
-    question: Question,
+    question: QueryRequest,
     /// Not over a span of time.
     is_of_one_moment: bool,
     /// How far back of a point its expression looks.
@@ -132,7 +132,7 @@ impl Asked {
         let longest = if is_of_one_moment { LONGEST_OF_ONE } else { LONGEST };
         let reach = reach(field("query")?, Duration::from_millis(stale_ms)).min(longest);
         let reach_ms = u64::try_from(reach.as_millis()).ok()?;
-        let question = Question { path: path.as_str().to_owned(), form };
+        let question = QueryRequest { path: path.as_str().to_owned(), form };
         if is_of_one_moment {
             let at_ms = field("time").map_or_else(|| Some(now().0), instant_ms)?;
             // After one scrape the latest values are there, and after some minutes what is looked at.
@@ -161,7 +161,7 @@ impl Asked {
     }
 
     /// How often a replica had scraped since the point before, from as far back as the expression looks.
-    fn scrapes(&self, state: &DeclaredState) -> Question {
+    fn scrapes(&self, state: &DeclaredState) -> QueryRequest {
         let counted_ms = self.step_ms.max(interval_ms(state).saturating_mul(COUNTED));
         let before_ms = self.n_before().saturating_mul(self.step_ms);
         scrapes(counted_ms, self.start_ms.saturating_sub(before_ms), &self.end, self.step_ms)
@@ -176,11 +176,11 @@ pub(crate) fn interval_ms(state: &DeclaredState) -> u64 {
 }
 
 /// How often a replica has scraped the cluster's own programs in the last `counted_ms`, every `step_ms`.
-pub(crate) fn scrapes(counted_ms: u64, start_ms: u64, end: &str, step_ms: u64) -> Question {
+pub(crate) fn scrapes(counted_ms: u64, start_ms: u64, end: &str, step_ms: u64) -> QueryRequest {
     let query = format!("max(count_over_time(up{{job=\"{OWN_JOB}\"}}[{counted_ms}ms]))");
     let (start, step) = (seconds(start_ms), format!("{step_ms}ms"));
     let fields = [("query", &*query), ("start", &*start), ("end", end), ("step", &*step)];
-    Question::post(PATH, &fields)
+    QueryRequest::post(PATH, &fields)
 }
 
 /// A moment, or if that is later the one at which the cluster was formed: nobody scraped before. Not the one at which
@@ -225,7 +225,7 @@ pub(crate) fn at_ms(at: At) -> u64 {
 pub(crate) async fn scraped(
     prometheus: &dyn Prometheus,
     replica: Replica,
-    question: &Question,
+    question: &QueryRequest,
 ) -> BTreeMap<At, f64> {
     let answer = tokio::time::timeout(PATIENCE, prometheus.ask(replica, question)).await;
     let Ok(Ok((200, answer))) = answer else { return BTreeMap::new() };

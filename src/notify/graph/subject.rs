@@ -15,8 +15,8 @@ use watchkeep_model::{
     threshold::{Op, Threshold, split},
 };
 use watchkeep_observe::{
-    past::{self, Past, Span},
     prometheus::Prometheus,
+    range_query::{self, RangeSeries, Span},
 };
 use watchkeep_picture::{Chart, MOST, Series};
 use watchkeep_scope::{Owner, Projects, projects::LABEL, promql::confine};
@@ -89,7 +89,7 @@ impl Subject {
     ) -> Option<Chart> {
         let to_s = now.0 / 1_000;
         let span = Span { from_s: to_s.saturating_sub(SPAN_S), to_s, step_s: STEP_S };
-        let found = past::series(prometheus, &self.expression, span, SERIES, for_each).await;
+        let found = range_query::series(prometheus, &self.expression, span, SERIES, for_each).await;
         match found {
             Ok(found) => self.drawn(found, span),
             Err(error) => {
@@ -99,9 +99,9 @@ impl Subject {
         }
     }
 
-    fn drawn(&self, found: Vec<Past>, span: Span) -> Option<Chart> {
+    fn drawn(&self, found: Vec<RangeSeries>, span: Span) -> Option<Chart> {
         let is_cut = found.len() >= SERIES;
-        let (mut meant, others): (Vec<Past>, Vec<Past>) =
+        let (mut meant, others): (Vec<RangeSeries>, Vec<RangeSeries>) =
             found.into_iter().partition(|series| self.is_about(&series.labels));
         // A rule may give its alerts other labels than the series have.
         if meant.is_empty() && others.len() <= MOST && !is_cut {
@@ -114,7 +114,7 @@ impl Subject {
         meant.sort_by(|a, b| self.extreme(b).total_cmp(&self.extreme(a)));
         let more = meant.len().saturating_sub(MOST);
         meant.truncate(MOST);
-        let series = |Past { labels, points }: Past| Series { labels, points };
+        let series = |RangeSeries { labels, points }: RangeSeries| Series { labels, points };
         Some(Chart {
             series: meant.into_iter().map(series).collect(),
             more,
@@ -137,7 +137,7 @@ impl Subject {
     }
 
     /// How far a series went to where the rule fires; without a threshold how high it was.
-    fn extreme(&self, series: &Past) -> f64 {
+    fn extreme(&self, series: &RangeSeries) -> f64 {
         let lowest = self.threshold.is_some_and(|it| matches!(it.op, Op::Less | Op::LessEqual));
         let values = series.points.iter().map(|(_, value)| *value).filter(|it| it.is_finite());
         values.map(|value| if lowest { -value } else { value }).fold(f64::NEG_INFINITY, f64::max)
@@ -170,10 +170,10 @@ mod tests {
         of(&message(alerts).data, &Declared::new().state())
     }
 
-    fn past(instance: &str, values: &[f64]) -> Past {
+    fn past(instance: &str, values: &[f64]) -> RangeSeries {
         let labels = [("__name__", "disk_used_ratio"), ("instance", instance)];
         let labels = labels.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
-        Past { labels, points: values.iter().map(|value| (1.0, *value)).collect() }
+        RangeSeries { labels, points: values.iter().map(|value| (1.0, *value)).collect() }
     }
 
     #[test]
@@ -217,7 +217,7 @@ mod tests {
     fn only_the_series_of_the_alerts_are_drawn_and_the_worst_come_first() {
         let span = Span { from_s: 0, to_s: 3_600, step_s: 15 };
         let (_, subject) = subject(vec![watching("DiskFull", "", &[], FULL)]).unwrap();
-        let drawn = |found: Vec<Past>| {
+        let drawn = |found: Vec<RangeSeries>| {
             let chart = subject.drawn(found, span)?;
             let names = chart.series.iter().map(|series| series.labels["instance"].clone());
             Some((names.collect::<Vec<_>>(), chart.more))

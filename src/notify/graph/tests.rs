@@ -6,7 +6,7 @@ use serde_json::json;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use watchkeep_channel::testing::messages::{alert, message};
 use watchkeep_model::fixture::Declared;
-use watchkeep_observe::prometheus::{Question, Replica, testing::Scripted};
+use watchkeep_observe::prometheus::{QueryRequest, Replica, testing::Scripted};
 use watchkeep_picture::testing::read;
 
 const UTC: Zone = Zone { ahead_min: 0 };
@@ -84,7 +84,7 @@ impl Prometheus for Hangs {
         (1..=3).map(replica).collect()
     }
 
-    fn ask(&self, _: Replica, _: &Question) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+    fn ask(&self, _: Replica, _: &QueryRequest) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
         self.0.fetch_add(1, Ordering::SeqCst);
         Box::pin(std::future::pending())
     }

@@ -24,7 +24,7 @@ use watchkeep_model::{
     heartbeat::{ALERT, SOURCE},
     label::Labels,
 };
-use watchkeep_observe::prometheus::Question;
+use watchkeep_observe::prometheus::QueryRequest;
 use watchkeep_render::{Placement, routing};
 use watchkeep_store::{StoreError, WriteError};
 
@@ -244,7 +244,7 @@ impl Watch {
 
     /// Whether any Prometheus has the heartbeat among its alerts.
     async fn evaluates(&self) -> bool {
-        let question = Question::get("/api/v1/alerts");
+        let question = QueryRequest::get("/api/v1/alerts");
         let asked =
             self.prometheus.replicas().into_iter().map(|replica| {
                 tokio::time::timeout(PATIENCE, self.prometheus.ask(replica, &question))

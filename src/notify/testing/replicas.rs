@@ -5,7 +5,7 @@ use futures_util::future::BoxFuture;
 use serde_json::json;
 use std::{collections::BTreeMap, sync::Mutex};
 use watchkeep_model::{NodeId, UnixMs};
-use watchkeep_observe::prometheus::{Prometheus, Question, Replica};
+use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
 
 /// None at first.
 #[derive(Default)]
@@ -26,7 +26,11 @@ impl Prometheus for Replicas {
         nodes.into_iter().map(|node| Replica { node, component, ready_since }).collect()
     }
 
-    fn ask(&self, replica: Replica, _: &Question) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+    fn ask(
+        &self,
+        replica: Replica,
+        _: &QueryRequest,
+    ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
         let alert = |name: &String| {
             json!({"labels": {"alertname": name, "severity": "critical"}, "state": "firing",
                    "activeAt": "1970-01-01T00:00:00Z", "value": "1"})

@@ -11,7 +11,7 @@ mod spans;
 pub use spans::{Span, Standing, Timing, spans};
 use watchkeep_model::threshold::{Op, Split, Threshold, split};
 
-use super::prometheus::{AskError, Envelope, Prometheus, Question, first};
+use super::prometheus::{Envelope, Prometheus, QueryError, QueryRequest, first};
 use samples::{Instant, Matrix, Sample, Series};
 use std::{cmp::Ordering, time::Duration};
 use watchkeep_model::label::Labels;
@@ -35,7 +35,7 @@ const QUERY_TIMEOUT: &str = "15s";
 
 /// What to preview.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Wish {
+pub struct PreviewRequest {
     /// `PromQL`, checked and of bounded size.
     pub expr: String,
     /// The rule's durations.
@@ -56,7 +56,7 @@ pub struct Preview {
     /// Distance of the points.
     pub step_s: i64,
     /// At most [`MAX_DRAWN`], the most telling first.
-    pub series: Vec<Drawn>,
+    pub series: Vec<GridSeries>,
     /// How many there are.
     pub n_series: usize,
     /// At most [`MAX_FIRINGS`], newest first.
@@ -96,7 +96,7 @@ impl Warning {
 
 /// A series on the grid.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Drawn {
+pub struct GridSeries {
     /// All labels, its name included.
     pub labels: Labels,
     /// One value a point; `None` where it has none or no finite one.
@@ -108,7 +108,6 @@ pub struct Drawn {
 pub struct Firing {
     /// Without the metric's name.
     pub labels: Labels,
-    /// When.
     pub span: Span,
 }
 
@@ -117,7 +116,7 @@ pub struct Firing {
 pub enum PreviewError {
     /// Prometheus did not answer, or refuses.
     #[error(transparent)]
-    Ask(#[from] AskError),
+    Ask(#[from] QueryError),
     /// Too much to look at.
     #[error(
         "the expression returns {0} series, more than {MAX_SERIES}: aggregate (`sum by (…)`) or \
@@ -133,7 +132,7 @@ pub enum PreviewError {
 /// See [`PreviewError`].
 pub async fn preview(
     prometheus: &dyn Prometheus,
-    wish: &Wish,
+    wish: &PreviewRequest,
     now_s: i64,
 ) -> Result<Preview, PreviewError> {
     let split = split(&wish.expr);
@@ -147,7 +146,8 @@ pub async fn preview(
     if all.len() > MAX_SERIES {
         return Err(PreviewError::TooManySeries(all.len()));
     }
-    let judged: Vec<Judged> = all.iter().map(|one| judge(one, &split, wish.timing, grid)).collect();
+    let judged: Vec<EvaluatedSeries> =
+        all.iter().map(|one| evaluate(one, &split, wish.timing, grid)).collect();
     let mut preview = summary(&all, &judged, grid);
     preview.series = drawn(&all, &judged, split.threshold, grid);
     preview.threshold = split.threshold;
@@ -198,13 +198,13 @@ impl Grid {
 }
 
 /// How many series there are now: what decides on the grid before much is fetched.
-async fn count(prometheus: &dyn Prometheus, split: &Split) -> Result<usize, AskError> {
+async fn count(prometheus: &dyn Prometheus, split: &Split) -> Result<usize, QueryError> {
     if split.scalar {
         return Ok(1);
     }
     let query = format!("count({}\n)", split.series);
     let fields = [("query", query.as_str()), ("timeout", QUERY_TIMEOUT)];
-    let question = Question::post("/api/v1/query", &fields);
+    let question = QueryRequest::post("/api/v1/query", &fields);
     let (_, envelope) = first::<Instant>(prometheus, &question, PATIENCE).await?;
     let series = envelope.data.and_then(|data| data.result.first().map(|one| one.value.value));
     #[expect(
@@ -220,7 +220,7 @@ async fn range(
     prometheus: &dyn Prometheus,
     query: &str,
     grid: Grid,
-) -> Result<Envelope<Matrix>, AskError> {
+) -> Result<Envelope<Matrix>, QueryError> {
     let limit = (MAX_SERIES + 1).to_string();
     let (start, end) = (grid.from_s.to_string(), grid.to_s.to_string());
     let step = grid.step_s.to_string();
@@ -232,27 +232,27 @@ async fn range(
         ("timeout", QUERY_TIMEOUT),
         ("limit", limit.as_str()),
     ];
-    let question = Question::post("/api/v1/query_range", &fields);
+    let question = QueryRequest::post("/api/v1/query_range", &fields);
     Ok(first(prometheus, &question, PATIENCE).await?.1)
 }
 
 /// A series with what its alert would have done.
-struct Judged {
+struct EvaluatedSeries {
     values: Vec<Option<f64>>,
     spans: Vec<Span>,
     standing: Standing,
 }
 
-fn judge(series: &Series, split: &Split, timing: Timing, grid: Grid) -> Judged {
+fn evaluate(series: &Series, split: &Split, timing: Timing, grid: Grid) -> EvaluatedSeries {
     let values = grid.lay(&series.values);
     let holds = |value: &Option<f64>| {
         value.is_some_and(|value| split.threshold.is_none_or(|threshold| threshold.holds(value)))
     };
     let (spans, standing) = spans(grid.points().zip(values.iter().map(holds)), timing);
-    Judged { values, spans, standing }
+    EvaluatedSeries { values, spans, standing }
 }
 
-fn summary(all: &[Series], judged: &[Judged], grid: Grid) -> Preview {
+fn summary(all: &[Series], judged: &[EvaluatedSeries], grid: Grid) -> Preview {
     let mut firings: Vec<Firing> = Vec::new();
     for (series, judged) in all.iter().zip(judged) {
         let mut labels = series.metric.clone();
@@ -285,12 +285,12 @@ fn summary(all: &[Series], judged: &[Judged], grid: Grid) -> Preview {
 /// Those that fired, then those that came nearest to the threshold, then the largest.
 fn drawn(
     all: &[Series],
-    judged: &[Judged],
+    judged: &[EvaluatedSeries],
     threshold: Option<Threshold>,
     grid: Grid,
-) -> Vec<Drawn> {
+) -> Vec<GridSeries> {
     let lowest_first = threshold.is_some_and(|t| matches!(t.op, Op::Less | Op::LessEqual));
-    let extreme = |judged: &Judged| {
+    let extreme = |judged: &EvaluatedSeries| {
         let finite = judged.values.iter().flatten().copied().filter(|value| value.is_finite());
         if lowest_first {
             finite.reduce(f64::min).map(|value| -value)
@@ -310,14 +310,14 @@ fn drawn(
         a.0.cmp(&b.0).then(by_value).then_with(|| all[a.2].metric.cmp(&all[b.2].metric))
     });
     debug_assert!(judged.iter().all(|judged| judged.values.len() == grid.points().count()));
-    let draw = |(.., n): &(bool, f64, usize)| Drawn {
+    let draw = |(.., n): &(bool, f64, usize)| GridSeries {
         labels: all[*n].metric.clone(),
         values: judged[*n].values.iter().map(|value| value.filter(|v| v.is_finite())).collect(),
     };
     order.iter().take(MAX_DRAWN).map(draw).collect()
 }
 
-fn warnings(wish: &Wish, all: &[Series], grid: Grid) -> Vec<Warning> {
+fn warnings(wish: &PreviewRequest, all: &[Series], grid: Grid) -> Vec<Warning> {
     let mut warnings = Vec::new();
     if all.is_empty() {
         warnings.push(Warning::plain("nothing", "the expression returned nothing in this range"));

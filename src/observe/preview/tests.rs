@@ -6,9 +6,9 @@ use serde_json::{Value, json};
 
 const NOW: i64 = 1_800_000_000;
 
-fn wish(expr: &str, for_s: f64) -> Wish {
+fn wish(expr: &str, for_s: f64) -> PreviewRequest {
     let timing = Timing { for_s, keep_firing_for_s: 0.0 };
-    Wish { expr: expr.into(), timing, range_s: 6 * 3600, project: None }
+    PreviewRequest { expr: expr.into(), timing, range_s: 6 * 3600, project: None }
 }
 
 fn vector(count: usize) -> String {
@@ -30,7 +30,11 @@ fn series(instance: &str, values: &[f64]) -> Value {
     json!({"metric": {"__name__": "m", "instance": instance}, "values": points})
 }
 
-async fn run(wish: &Wish, n_now: usize, answer: &[Value]) -> Result<Preview, PreviewError> {
+async fn run(
+    wish: &PreviewRequest,
+    n_now: usize,
+    answer: &[Value],
+) -> Result<Preview, PreviewError> {
     let (count, body) = (vector(n_now), matrix(answer));
     let prometheus = Scripted::new(&[1], move |_, question| {
         let range = question.path.ends_with("query_range");

@@ -3,7 +3,7 @@
 //! | space | key | value |
 //! | --- | --- | --- |
 //! | `AlertLog` | instant and sequence number, both inverted: newest first | one transition |
-//! | `AlertState` | `s` + fingerprint | what is pending or firing ([`Known`]) |
+//! | `AlertState` | `s` + fingerprint | what is pending or firing ([`TrackedAlert`]) |
 //! | `AlertState` | `c` + day + group + 0 + alert | how often it fired on that day ([`Fired`]) |
 //! | `AlertState` | `h` | [`Head`] |
 //!
@@ -20,7 +20,7 @@ pub use entry::{Entry, EntryId, Filter};
 pub use fired::{Fired, FiredByRule};
 pub use firings::Firing;
 
-use super::track::{Active, Known, Transition, apply};
+use super::track::{Active, TrackedAlert, Transition, apply};
 use bytes::Bytes;
 use key::{
     DAY_MS, after, count_key, count_prefix, day, day_of_count, fingerprint_of, rule_of_count,
@@ -160,9 +160,10 @@ impl AlertLog {
     }
 
     /// What is pending or firing, and where the history stands.
-    pub(super) fn load(&self) -> Result<Book, StoreError> {
+    pub(super) fn load(&self) -> Result<LogState, StoreError> {
         let head = self.store.row(Space::AlertState, HEAD)?;
-        let mut book = Book { revision: head.as_ref().map(|(at, _)| *at), ..Book::default() };
+        let mut book =
+            LogState { revision: head.as_ref().map(|(at, _)| *at), ..LogState::default() };
         book.head = head.and_then(|(_, value)| decode(&value)).unwrap_or_default();
         let mut start = b"s".to_vec();
         loop {
@@ -170,7 +171,7 @@ impl AlertLog {
             let Some((last, ..)) = rows.last() else { return Ok(book) };
             start = after(last);
             for (key, _, value) in &rows {
-                let known = fingerprint_of(key).zip(decode::<Known>(value));
+                let known = fingerprint_of(key).zip(decode::<TrackedAlert>(value));
                 book.active.extend(known);
             }
         }
@@ -179,10 +180,10 @@ impl AlertLog {
     /// The changes that write `transitions` and move the head, and the book afterwards.
     pub(super) fn draft(
         &self,
-        book: &Book,
+        book: &LogState,
         transitions: &[Transition],
         watched: UnixMs,
-    ) -> Result<(Book, Draft), StoreError> {
+    ) -> Result<(LogState, Draft), StoreError> {
         let mut next = book.clone();
         next.head.watched = watched;
         let mut changes = Vec::new();
@@ -219,9 +220,9 @@ impl AlertLog {
     /// The changes that remove what is too old or too much; none when there is nothing.
     pub(super) fn sweep(
         &self,
-        book: &Book,
+        book: &LogState,
         now: UnixMs,
-    ) -> Result<Option<(Book, Draft)>, StoreError> {
+    ) -> Result<Option<(LogState, Draft)>, StoreError> {
         let oldest = EntryId { at: UnixMs(now.0.saturating_sub(KEEP_MS)), sequence: 0 };
         let mut start = oldest.key().to_vec();
         if book.head.entries > KEEP_ENTRIES
@@ -260,14 +261,14 @@ impl AlertLog {
 
 /// What the leader remembers between looks.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(super) struct Book {
+pub(super) struct LogState {
     pub(super) active: Active,
     pub(super) head: Head,
     /// Of the head's row.
     pub(super) revision: Option<Revision>,
 }
 
-impl Book {
+impl LogState {
     fn condition(&self) -> Precondition {
         Precondition::Row(Space::AlertState, Bytes::from_static(HEAD), self.revision)
     }

@@ -14,12 +14,12 @@
 //! the history has is from before `watched`, so nothing is told twice.
 
 use super::{
-    seen::{ExternalLabels, SeenAlert, SeenRules, State},
+    observed::{ExternalLabels, SeenAlert, SeenRules, State},
     track::{Active, Transition},
 };
 use crate::{
     preview::samples::{Matrix, Series},
-    prometheus::{AskError, Prometheus, Question, each},
+    prometheus::{Prometheus, QueryError, QueryRequest, each},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -44,7 +44,7 @@ pub(super) struct Gap {
 }
 
 /// What was seen of the alerts right before their evaluations were read.
-pub(super) struct Seen<'a> {
+pub(super) struct ObservedAlerts<'a> {
     pub(super) alerts: &'a BTreeMap<Fingerprint, SeenAlert>,
     /// When the replicas were asked.
     pub(super) asked: UnixMs,
@@ -52,7 +52,7 @@ pub(super) struct Seen<'a> {
     pub(super) oldest_replica: Option<UnixMs>,
 }
 
-impl Seen<'_> {
+impl ObservedAlerts<'_> {
     /// Whether an alert that was last active at `last` is known to be over.
     fn is_over(&self, alert: &Fingerprint, last: UnixMs) -> bool {
         !self.alerts.contains_key(alert)
@@ -81,13 +81,13 @@ impl Gap {
         prometheus: &dyn Prometheus,
         external: &ExternalLabels,
         patience: Duration,
-    ) -> Result<Evaluations, AskError> {
+    ) -> Result<Evaluations, QueryError> {
         let span = self.now.since(self.from);
         let query = format!("ALERTS{{alertname!=\"{}\"}}[{span}ms]", heartbeat::ALERT);
         let time = UnixSeconds(self.now).to_string();
-        let question = Question::post("/api/v1/query", &[("query", &query), ("time", &time)]);
+        let question = QueryRequest::post("/api/v1/query", &[("query", &query), ("time", &time)]);
         let mut best: BTreeMap<&str, Vec<Series>> = BTreeMap::new();
-        let mut refused = AskError::NoReplica("none is installed".to_owned());
+        let mut refused = QueryError::NoReplica("none is installed".to_owned());
         for (replica, answer) in each::<Matrix>(prometheus, &question, patience).await {
             match answer {
                 Ok(matrix) => {
@@ -113,7 +113,7 @@ impl Gap {
         known: &Active,
         rules: &SeenRules,
         state: &DeclaredState,
-        seen: &Seen<'_>,
+        seen: &ObservedAlerts<'_>,
     ) -> Vec<Transition> {
         let mut found = Vec::new();
         for (fingerprint, (labels, said)) in evaluations {
@@ -311,7 +311,8 @@ mod tests {
         let nobody = BTreeMap::new();
         let other = Fingerprint::of(&Labels::from([("alertname".to_owned(), "Other".to_owned())]));
         let is_over = |alerts, asked, oldest: Option<u64>, alert| {
-            let seen = Seen { alerts, asked: UnixMs(asked), oldest_replica: oldest.map(UnixMs) };
+            let seen =
+                ObservedAlerts { alerts, asked: UnixMs(asked), oldest_replica: oldest.map(UnixMs) };
             seen.is_over(&alert, UnixMs(50_000))
         };
         let active = Fingerprint::of(&Labels::new());

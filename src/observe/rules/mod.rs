@@ -9,14 +9,14 @@
 //!                                ▲ missed: what nobody watched, from the series `ALERTS`
 //! ```
 
-mod answer;
 pub mod log;
 mod missed;
-pub mod seen;
+pub mod observed;
+mod response;
 pub mod track;
 mod watcher;
 
 pub use log::{AlertLog, Entry, EntryId, Filter, Fired, Firing};
-pub use seen::{SeenAlert, SeenGroup, SeenRule, SeenRules, State};
+pub use observed::{SeenAlert, SeenGroup, SeenRule, SeenRules, State};
 pub use track::Transition;
 pub use watcher::Watcher;

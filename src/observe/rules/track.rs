@@ -13,14 +13,14 @@
 //! A Prometheus that has just started knows nothing of what fired before for some evaluations:
 //! that an alert is gone is believed only of a replica that has run for a while.
 
-use super::seen::{SeenAlert, SeenRule, SeenRules, State};
+use super::observed::{SeenAlert, SeenRule, SeenRules, State};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels};
 
 /// An alert that is pending or firing as far as the history goes.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Known {
+pub struct TrackedAlert {
     /// Its identity.
     pub labels: Labels,
     /// Rule group of its rule.
@@ -51,11 +51,11 @@ pub struct Transition {
 }
 
 /// By fingerprint.
-pub type Active = BTreeMap<Fingerprint, Known>;
+pub type Active = BTreeMap<Fingerprint, TrackedAlert>;
 
 /// What the replicas showed at one look.
 #[derive(Debug, Clone, Copy)]
-pub struct Look<'a> {
+pub struct Observation<'a> {
     /// Pending and firing alerts.
     pub seen: &'a BTreeMap<Fingerprint, SeenAlert>,
     /// The previous look that brought an answer; 0 = never.
@@ -66,7 +66,7 @@ pub struct Look<'a> {
     pub oldest_replica: Option<UnixMs>,
 }
 
-impl Look<'_> {
+impl Observation<'_> {
     /// After its start a replica needs two evaluations before it restores what was pending, and
     /// a third before that fires again.
     fn settled(&self, interval_ms: u64) -> bool {
@@ -75,7 +75,7 @@ impl Look<'_> {
     }
 
     /// The alert began anew after we last looked.
-    fn renewed(&self, known: &Known, alert: &SeenAlert) -> bool {
+    fn renewed(&self, known: &TrackedAlert, alert: &SeenAlert) -> bool {
         let anew = alert.active_at > known.since;
         let unseen = self.watched.0 > 0 && alert.active_at > self.watched;
         let fell_back = known.state == State::Firing && alert.state == State::Pending;
@@ -85,7 +85,7 @@ impl Look<'_> {
 
 /// Alerts that may have changed, by name of their rule: those whose rules are worth reading.
 #[must_use]
-pub fn moved<'a>(known: &'a Active, look: &Look<'a>) -> Vec<&'a str> {
+pub fn moved<'a>(known: &'a Active, look: &Observation<'a>) -> Vec<&'a str> {
     let name = |labels: &'a Labels| labels.get("alertname").map_or("", String::as_str);
     let gone = known.iter().filter(|(of, _)| !look.seen.contains_key(of));
     let gone = gone.map(|(_, known)| name(&known.labels));
@@ -102,7 +102,7 @@ pub fn moved<'a>(known: &'a Active, look: &Look<'a>) -> Vec<&'a str> {
 /// All transitions since the last look, oldest first. `rules` are those of [`moved`]; an alert
 /// whose rule is not among them is left to the next look.
 #[must_use]
-pub fn transitions(known: &Active, look: &Look<'_>, rules: &SeenRules) -> Vec<Transition> {
+pub fn transitions(known: &Active, look: &Observation<'_>, rules: &SeenRules) -> Vec<Transition> {
     let mut found = Vec::new();
     for (fingerprint, was) in known.iter().filter(|(of, _)| !look.seen.contains_key(of)) {
         found.extend(gone(*fingerprint, was, look, rules));
@@ -140,8 +140,8 @@ fn homes(rules: &SeenRules) -> BTreeMap<Fingerprint, Home<'_>> {
 
 fn gone(
     fingerprint: Fingerprint,
-    was: &Known,
-    look: &Look<'_>,
+    was: &TrackedAlert,
+    look: &Observation<'_>,
     rules: &SeenRules,
 ) -> Option<Transition> {
     let name = was.labels.get("alertname");
@@ -156,7 +156,7 @@ fn gone(
     Some(end(fingerprint, was, at))
 }
 
-fn end(fingerprint: Fingerprint, was: &Known, at: UnixMs) -> Transition {
+fn end(fingerprint: Fingerprint, was: &TrackedAlert, at: UnixMs) -> Transition {
     let fired = was.state == State::Firing;
     Transition {
         at,
@@ -171,9 +171,9 @@ fn end(fingerprint: Fingerprint, was: &Known, at: UnixMs) -> Transition {
 
 fn active(
     fingerprint: Fingerprint,
-    known: Option<&Known>,
+    known: Option<&TrackedAlert>,
     alert: &SeenAlert,
-    look: &Look<'_>,
+    look: &Observation<'_>,
     home: &Home<'_>,
 ) -> Vec<Transition> {
     let mut life = Life { fingerprint, alert, home, now: look.now, found: Vec::new() };
@@ -236,7 +236,7 @@ pub fn apply(known: &mut Active, transition: &Transition) {
         known.remove(&transition.fingerprint);
         return;
     }
-    let now = Known {
+    let now = TrackedAlert {
         labels: transition.labels.clone(),
         group: transition.group.clone(),
         state: transition.to,

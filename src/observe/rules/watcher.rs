@@ -7,10 +7,10 @@
 
 use super::{
     AlertLog,
-    log::{Book, Draft},
+    log::{Draft, LogState},
     missed::{self, Gap},
-    seen::{self, ExternalLabels, SeenRules},
-    track::{Look, moved, transitions},
+    observed::{self, ExternalLabels, SeenRules},
+    track::{Observation, moved, transitions},
 };
 use crate::prometheus::{Prometheus, Replica, form};
 use std::{
@@ -126,7 +126,7 @@ impl Watcher {
     }
 
     /// One look; false when there is nothing to watch.
-    async fn look(&self, kept: &mut Option<Book>) -> Result<bool, LookError> {
+    async fn look(&self, kept: &mut Option<LogState>) -> Result<bool, LookError> {
         let begins = kept.is_none();
         let mut book = match kept.take() {
             Some(book) => book,
@@ -143,16 +143,16 @@ impl Watcher {
         }
         let external = ExternalLabels::of(&state);
         let asked = UnixMs(now_unix_ms());
-        let (seen, answered) = seen::alerts(&*self.prometheus, &external, PATIENCE).await;
+        let (seen, answered) = observed::alerts(&*self.prometheus, &external, PATIENCE).await;
         if !answered.is_empty() {
             let now = UnixMs(now_unix_ms());
             let oldest_replica = oldest(&self.prometheus.replicas(), &answered);
             let watched = book.head.watched;
             if begins {
-                let seen = missed::Seen { alerts: &seen, asked, oldest_replica };
+                let seen = missed::ObservedAlerts { alerts: &seen, asked, oldest_replica };
                 book = self.catch_up(book, now, &external, &seen).await?;
             }
-            let look = Look { seen: &seen, watched, now, oldest_replica };
+            let look = Observation { seen: &seen, watched, now, oldest_replica };
             book = self.write_down(book, &look, &external).await?;
         }
         *kept = Some(book);
@@ -161,10 +161,10 @@ impl Watcher {
 
     async fn write_down(
         &self,
-        mut book: Book,
-        look: &Look<'_>,
+        mut book: LogState,
+        look: &Observation<'_>,
         external: &ExternalLabels,
-    ) -> Result<Book, LookError> {
+    ) -> Result<LogState, LookError> {
         let names = moved(&book.active, look);
         let found = if names.is_empty() {
             Vec::new()
@@ -192,11 +192,11 @@ impl Watcher {
     /// tried once: that alerts are watched from now on matters more.
     async fn catch_up(
         &self,
-        mut book: Book,
+        mut book: LogState,
         now: UnixMs,
         external: &ExternalLabels,
-        seen: &missed::Seen<'_>,
-    ) -> Result<Book, LookError> {
+        seen: &missed::ObservedAlerts<'_>,
+    ) -> Result<LogState, LookError> {
         let Some(gap) = Gap::since(book.head.watched, now) else { return Ok(book) };
         let evaluations = match gap.read(&*self.prometheus, external, PATIENCE).await {
             Ok(evaluations) => evaluations,
@@ -226,10 +226,10 @@ impl Watcher {
                 names.iter().map(|name| ("rule_name[]", *name)).collect();
             query = format!("{query}&{}", form(&named));
         }
-        seen::rules(&*self.prometheus, &query, external, PATIENCE).await
+        observed::rules(&*self.prometheus, &query, external, PATIENCE).await
     }
 
-    async fn sweep(&self, kept: &mut Option<Book>) -> Result<(), LookError> {
+    async fn sweep(&self, kept: &mut Option<LogState>) -> Result<(), LookError> {
         while let Some(book) = kept.take() {
             let Some((next, draft)) = self.log().sweep(&book, UnixMs(now_unix_ms()))? else {
                 *kept = Some(book);
@@ -240,7 +240,7 @@ impl Watcher {
         Ok(())
     }
 
-    async fn commit(&self, mut next: Book, draft: Draft) -> Result<Book, LookError> {
+    async fn commit(&self, mut next: LogState, draft: Draft) -> Result<LogState, LookError> {
         let actor = format!("node/{}", self.node);
         let command = Command::new(actor, "alert states", vec![draft.condition], draft.changes)
             .map_err(LookError::Random)?;

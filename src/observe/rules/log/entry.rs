@@ -1,6 +1,6 @@
 //! One transition of the history: its place, and how it is looked for.
 
-use crate::rules::{seen::State, track::Transition};
+use crate::rules::{observed::State, track::Transition};
 use bytes::Bytes;
 use std::{collections::BTreeSet, sync::Arc};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels};

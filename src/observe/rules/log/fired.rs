@@ -1,6 +1,6 @@
 //! How often rules fired.
 
-use crate::rules::{seen::State, track::Transition};
+use crate::rules::{observed::State, track::Transition};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_model::UnixMs;

@@ -1,7 +1,7 @@
 //! When alerts fired: each firing with its beginning and its end, put together from the transitions.
 
 use super::{AlertLog, Filter, STRIDE};
-use crate::rules::seen::State;
+use crate::rules::observed::State;
 use std::collections::BTreeMap;
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels};
 use watchkeep_store::StoreError;

@@ -2,8 +2,8 @@
 
 use super::entry::{Entry, EntryId};
 use crate::rules::{
-    seen::State,
-    track::{Known, Transition},
+    observed::State,
+    track::{TrackedAlert, Transition},
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -38,8 +38,8 @@ impl Row {
     }
 }
 
-pub(super) fn fitting(known: &Known) -> Known {
-    Known { labels: cut(&known.labels), ..known.clone() }
+pub(super) fn fitting(known: &TrackedAlert) -> TrackedAlert {
+    TrackedAlert { labels: cut(&known.labels), ..known.clone() }
 }
 
 /// A row has a largest size; who writes novels into labels finds the usual ones here.

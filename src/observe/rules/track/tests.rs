@@ -55,7 +55,7 @@ impl Watched {
         let group = SeenGroup { interval_ms: INTERVAL * 1000, rules: vec![rule] };
         let groups = [("g".to_owned(), group)].into();
         let rules = SeenRules { groups, answered: vec![NodeId(1)] };
-        let look = Look {
+        let look = Observation {
             seen: &seen,
             watched: at(self.last),
             now: at(now),
@@ -158,7 +158,8 @@ fn a_rule_that_is_deleted_ends_its_alerts() {
     let mut rule = Watched::new(0);
     rule.look(101, None).look(112, Some((FIRING, 110)));
     let (seen, rules) = (BTreeMap::new(), SeenRules::default());
-    let look = Look { seen: &seen, watched: at(112), now: at(200), oldest_replica: Some(at(1)) };
+    let look =
+        Observation { seen: &seen, watched: at(112), now: at(200), oldest_replica: Some(at(1)) };
     let found = transitions(&rule.known, &look, &rules);
     assert_eq!((found.len(), found[0].to, found[0].at), (1, State::Resolved, at(200)));
 }

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::{
-    prometheus::{Question, Replica},
+    prometheus::{QueryRequest, Replica},
     rules::{Filter, State},
 };
 use bytes::Bytes;
@@ -41,7 +41,11 @@ impl Prometheus for Says {
         [1, 2].map(replica).to_vec()
     }
 
-    fn ask(&self, _: Replica, question: &Question) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+    fn ask(
+        &self,
+        _: Replica,
+        question: &QueryRequest,
+    ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
         self.asked.lock().unwrap().push(question.path.clone());
         let alerts = self.alerts.lock().unwrap().clone();
         let data = if question.path.starts_with("/api/v1/rules") {
@@ -72,7 +76,7 @@ struct Stage {
     _dir: tempfile::TempDir,
     says: Arc<Says>,
     watcher: Watcher,
-    book: Option<Book>,
+    book: Option<LogState>,
 }
 
 async fn stage() -> Stage {

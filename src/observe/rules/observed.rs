@@ -4,8 +4,8 @@
 //! both is one, in the more severe of its states, active since the earlier of the two. The heartbeat is
 //! none.
 
-use super::answer::{ActiveAlert, Alerts, Group, Rule, Rules};
-use crate::prometheus::{Prometheus, Question, all_heard, each};
+use super::response::{ActiveAlert, Alerts, Group, Rule, Rules};
+use crate::prometheus::{Prometheus, QueryRequest, all_heard, each};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, time::Duration};
 use watchkeep_model::{
@@ -133,7 +133,7 @@ pub async fn rules(
     external: &ExternalLabels,
     patience: Duration,
 ) -> SeenRules {
-    let question = Question::get(format!("/api/v1/rules{query}"));
+    let question = QueryRequest::get(format!("/api/v1/rules{query}"));
     let mut seen = SeenRules::default();
     let answers = each::<Rules>(prometheus, &question, patience).await;
     let complete = all_heard(&answers);
@@ -161,7 +161,7 @@ pub async fn alerts(
     external: &ExternalLabels,
     patience: Duration,
 ) -> (BTreeMap<Fingerprint, SeenAlert>, Vec<NodeId>) {
-    let question = Question::get("/api/v1/alerts");
+    let question = QueryRequest::get("/api/v1/alerts");
     let (mut seen, mut answered) = (BTreeMap::new(), Vec::new());
     let answers = each::<Alerts>(prometheus, &question, patience).await;
     let complete = all_heard(&answers);

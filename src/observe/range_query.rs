@@ -2,7 +2,7 @@
 
 use super::{
     preview::samples::{Matrix, Sample, Series},
-    prometheus::{AskError, Prometheus, Question, first},
+    prometheus::{Prometheus, QueryError, QueryRequest, first},
 };
 use std::time::Duration;
 use watchkeep_model::label::Labels;
@@ -20,7 +20,7 @@ pub struct Span {
 
 /// One series; where it had no value it has no point.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Past {
+pub struct RangeSeries {
     /// Its name among them, if it has one.
     pub labels: Labels,
     /// Unix seconds and values.
@@ -31,14 +31,14 @@ pub struct Past {
 /// the query.
 ///
 /// # Errors
-/// See [`AskError`].
+/// See [`QueryError`].
 pub async fn series(
     prometheus: &dyn Prometheus,
     expression: &str,
     span: Span,
     most: usize,
     patience: Duration,
-) -> Result<Vec<Past>, AskError> {
+) -> Result<Vec<RangeSeries>, QueryError> {
     let Span { from_s, to_s, step_s } = span;
     let [start, end, step] = [from_s, to_s, step_s].map(|seconds| seconds.to_string());
     let (limit, timeout) = (most.to_string(), format!("{}ms", patience.as_millis()));
@@ -50,11 +50,11 @@ pub async fn series(
         ("limit", limit.as_str()),
         ("timeout", timeout.as_str()),
     ];
-    let question = Question::post("/api/v1/query_range", &fields);
+    let question = QueryRequest::post("/api/v1/query_range", &fields);
     let (_, envelope) = first::<Matrix>(prometheus, &question, patience).await?;
     let found = envelope.data.map(|matrix| matrix.result).unwrap_or_default();
     let point = |sample: Sample| (sample.at_s, sample.value);
-    let past = |Series { metric, values }: Series| Past {
+    let past = |Series { metric, values }: Series| RangeSeries {
         labels: metric,
         points: values.into_iter().map(point).collect(),
     };
@@ -77,7 +77,7 @@ mod tests {
         let found = series(&prometheus, "up > 1", span, 7, Duration::from_secs(120)).await;
         let labels = [("job".to_owned(), "a".to_owned())].into();
         let points = vec![(10.0, 1.5), (25.5, f64::INFINITY)];
-        assert_eq!(found, Ok(vec![Past { labels, points }]));
+        assert_eq!(found, Ok(vec![RangeSeries { labels, points }]));
         let asked = prometheus.asked.lock().unwrap().remove(0).1;
         assert_eq!(asked.path, "/api/v1/query_range");
         let form = "query=up%20%3E%201&start=10&end=40&step=15&limit=7&timeout=120000ms";
