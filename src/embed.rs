@@ -34,10 +34,10 @@ use std::{
     thread::{self, JoinHandle},
 };
 use watchkeep_app::{
-    asked::Asked,
     conf::{ConfError, ConfFile},
     options::{NodeOptions, OptionsError},
     programs,
+    stop_signal::StopSignal,
 };
 use watchkeep_cli::up::UpArgs;
 use watchkeep_model::cluster::Member;
@@ -86,7 +86,7 @@ pub struct Addresses {
 #[derive(Debug)]
 pub struct Node {
     data_dir: PathBuf,
-    asked: Asked,
+    asked: StopSignal,
     ready: Receiver<Member>,
     addresses: Option<Addresses>,
     running: Option<JoinHandle<anyhow::Result<()>>>,
@@ -136,7 +136,7 @@ impl Node {
         }
         let (tell, ready) = mpsc::channel();
         options.embedded = Some(tell);
-        let (data_dir, asked) = (options.data_dir.clone(), Asked::default());
+        let (data_dir, asked) = (options.data_dir.clone(), StopSignal::default());
         let listens = asked.clone();
         let running = thread::Builder::new()
             .name("watchkeep".into())

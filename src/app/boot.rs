@@ -4,7 +4,7 @@
 //! after a while. One command with the precondition that there is no cluster row yet, so however
 //! many try, one set of rows and one account come of it.
 
-use super::first::{self, First, Given};
+use super::first::{self, First, FirstOptions};
 use bytes::Bytes;
 use std::{
     io,
@@ -58,7 +58,7 @@ pub enum BootError {
 pub async fn first_rows(
     store: &Store,
     formed: &Formed,
-    given: Given<'_>,
+    given: FirstOptions<'_>,
     data_dir: &Path,
     shutdown: &Shutdown,
 ) -> Result<bool, BootError> {

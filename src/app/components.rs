@@ -17,7 +17,6 @@ pub enum ComponentsError {
     Key {
         /// As given.
         text: String,
-        /// Why.
         source: BundleError,
     },
     /// A bundle or the library.

@@ -204,16 +204,10 @@ pub struct BrandConf {
 pub enum ConfError {
     /// It cannot be read.
     #[error("cannot read the conf file {path}")]
-    Read {
-        /// Which.
-        path: PathBuf,
-        /// Why.
-        source: std::io::Error,
-    },
+    Read { path: PathBuf, source: std::io::Error },
     /// It is not valid; the text names line, column and key.
     #[error("{path}: {reason}")]
     Invalid {
-        /// Which.
         path: PathBuf,
         /// The parser's words.
         reason: String,

@@ -47,7 +47,7 @@ const DEADLINE: Duration = Duration::from_secs(10);
 
 /// What a node was started with that counts for a new cluster.
 #[derive(Debug, Clone, Copy)]
-pub struct Given<'a> {
+pub struct FirstOptions<'a> {
     /// `[first]`
     pub conf: Option<&'a FirstConf>,
     /// Public keys whose bundles the node takes.
@@ -73,7 +73,7 @@ impl First {
     ///
     /// # Errors
     /// In words for whoever wrote the section.
-    pub(super) fn read(given: Given<'_>) -> anyhow::Result<Self> {
+    pub(super) fn read(given: FirstOptions<'_>) -> anyhow::Result<Self> {
         let mut puts = match given.conf.and_then(|conf| conf.resources.as_ref()) {
             Some(path) => resources(path).context("[first] resources")?,
             None => Vec::new(),
@@ -126,7 +126,7 @@ const ACTOR: &str = "system";
 /// # Errors
 /// What is wrong; it is tried again at the next start.
 pub(super) async fn declare(
-    given: Given<'_>,
+    given: FirstOptions<'_>,
     data_dir: &Path,
     store: &Store,
     admission: &Admission,
@@ -228,7 +228,10 @@ fn resources(path: &Path) -> anyhow::Result<Vec<Put>> {
 
 /// What the section itself says of the site, and the keys, are part of the settings object, whether the files
 /// have one or not. Keys that the files name are all that are wanted.
-fn merge_settings(puts: &mut Vec<Put>, Given { conf, trust }: Given<'_>) -> anyhow::Result<()> {
+fn merge_settings(
+    puts: &mut Vec<Put>,
+    FirstOptions { conf, trust }: FirstOptions<'_>,
+) -> anyhow::Result<()> {
     let said = conf.map(of_site).unwrap_or_default();
     if said.is_empty() && trust.is_empty() {
         return Ok(());

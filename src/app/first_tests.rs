@@ -8,8 +8,8 @@ use watchkeep_model::NodeId;
 use watchkeep_render::{Component, fixture};
 use watchkeep_store::testing;
 
-fn given(conf: Option<&FirstConf>) -> Given<'_> {
-    Given { conf, trust: &[] }
+fn given(conf: Option<&FirstConf>) -> FirstOptions<'_> {
+    FirstOptions { conf, trust: &[] }
 }
 
 fn first(lines: &str) -> anyhow::Result<First> {
@@ -24,7 +24,7 @@ fn keys_of_the_founders_are_the_clusters_unless_its_settings_name_some() {
     let other = SecretKey::generate().unwrap().public().to_string();
     let keys = |conf: Option<&FirstConf>| {
         let trust = [key.clone(), key.clone()];
-        let puts = First::read(Given { conf, trust: &trust }).unwrap().puts;
+        let puts = First::read(FirstOptions { conf, trust: &trust }).unwrap().puts;
         puts[0].declared.spec["bundles"]["trusted_keys"].clone()
     };
     assert_eq!(keys(None), json!([key]));

@@ -1,10 +1,10 @@
 //! `watchkeep agent` from its flags to [`agent::run`], and into place and away again.
 
 use super::{
-    asked::Asked,
     machine::{self, DataDir, MachineError},
     metrics, node,
     options::{self, OptionsError},
+    stop_signal::StopSignal,
 };
 use anyhow::{Context as _, anyhow, bail};
 use std::{
@@ -67,7 +67,7 @@ impl Settled {
         Ok(Self { token_file: args.token_file, data_dir: data_dir_of(data_dir)?, nodes, who })
     }
 
-    pub(super) async fn run(self, asked: Asked) -> anyhow::Result<()> {
+    pub(super) async fn run(self, asked: StopSignal) -> anyhow::Result<()> {
         let Self { token_file, data_dir, nodes, who } = self;
         let data = DataDir::take(&data_dir)?;
         let token = token_file.as_deref().map(NodeToken::read_for_host).transpose()?;

@@ -1,6 +1,5 @@
 //! The composition root: builds every part and owns the order of start and shutdown.
 
-pub mod asked;
 pub mod boot;
 pub mod cluster;
 pub mod components;
@@ -29,5 +28,6 @@ mod serve;
 pub mod share;
 pub mod sources;
 pub mod status;
+pub mod stop_signal;
 mod swap;
 pub mod upstream;

@@ -37,7 +37,6 @@ pub enum ListenerError {
     Public {
         /// Which file.
         path: PathBuf,
-        /// Why.
         reason: String,
     },
     /// The CA file for components.
@@ -45,7 +44,6 @@ pub enum ListenerError {
     Write {
         /// Which file.
         path: PathBuf,
-        /// Why.
         source: std::io::Error,
     },
 }
@@ -113,7 +111,7 @@ pub struct PublicListener {
 }
 
 /// How a port speaks TLS, and by what others can know it.
-type Shown = (ServerConfig, Option<String>);
+type PortTls = (ServerConfig, Option<String>);
 
 impl PublicListener {
     /// Plain, with the certificate of `[public]`, or self-signed until there is a CA.
@@ -177,7 +175,7 @@ impl PublicListener {
     }
 }
 
-fn server_config(issued: &Issued, ca_pem: Option<&str>) -> Result<Shown, ListenerError> {
+fn server_config(issued: &Issued, ca_pem: Option<&str>) -> Result<PortTls, ListenerError> {
     let mut chain =
         vec![watchkeep_peer::ca::parse_certificate(&issued.cert_pem).map_err(IdentityError::from)?];
     if let Some(ca) = ca_pem {
@@ -186,7 +184,7 @@ fn server_config(issued: &Issued, ca_pem: Option<&str>) -> Result<Shown, Listene
     build(chain, tls::private_key(issued)?)
 }
 
-fn given(cert: &Path, key: &Path) -> Result<Shown, ListenerError> {
+fn given(cert: &Path, key: &Path) -> Result<PortTls, ListenerError> {
     let unusable = |path: &Path, error: &dyn std::error::Error| ListenerError::Public {
         path: path.to_owned(),
         reason: ErrorChain(error).to_string(),
@@ -205,7 +203,7 @@ fn given(cert: &Path, key: &Path) -> Result<Shown, ListenerError> {
 fn build(
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
-) -> Result<Shown, ListenerError> {
+) -> Result<PortTls, ListenerError> {
     let pin = chain.first().and_then(cert::public_key_pin);
     let mut config = ServerConfig::builder_with_provider(tls::provider())
         .with_safe_default_protocol_versions()

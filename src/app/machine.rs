@@ -41,7 +41,6 @@ pub enum MachineError {
     Path {
         /// Which file or folder.
         path: PathBuf,
-        /// Why.
         source: io::Error,
     },
     /// Somebody else has it.

@@ -14,7 +14,6 @@
 //! and says so.
 
 use super::{
-    asked::Asked,
     components::{self, ComponentsError, Unpacked},
     first::First,
     leftovers,
@@ -24,6 +23,7 @@ use super::{
     options::NodeOptions,
     ports, removed,
     serve::Node,
+    stop_signal::StopSignal,
     swap,
 };
 use anyhow::Context as _;
@@ -65,7 +65,7 @@ use watchkeep_web::{self as web, Front, brand::Brand};
 #[derive(Clone)]
 pub(super) struct Signals {
     /// Somebody wants it to stop.
-    pub(super) asked: Asked,
+    pub(super) asked: StopSignal,
     /// Everything but the public port ends.
     pub(super) work: Shutdown,
     /// The public port closes.
@@ -76,7 +76,7 @@ pub(super) struct Signals {
 ///
 /// # Errors
 /// What keeps it from starting, in words for an operator.
-pub async fn run(options: NodeOptions, asked: Asked) -> anyhow::Result<()> {
+pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> {
     let signals = Signals { asked, work: Shutdown::new(), public: Shutdown::new() };
     let data = DataDir::take(&options.data_dir)?;
     tokio::spawn(end_for_good(signals.asked.clone(), data.path.clone()));
@@ -171,7 +171,7 @@ fn show(
 }
 
 /// Nobody brings a node back that was told to end with its programs.
-pub(super) async fn end_for_good(asked: Asked, data_dir: PathBuf) {
+pub(super) async fn end_for_good(asked: StopSignal, data_dir: PathBuf) {
     asked.to_end.cancelled().await;
     if asked.programs_end() {
         trial::call_off(&data_dir);

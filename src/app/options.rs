@@ -5,7 +5,7 @@ use super::{
         BrandConf, BundleConf, ComponentsConf, ConfError, ConfFile, FirstConf, LogConf, LogFormat,
         NotifyConf, ProfileName, PublicConf,
     },
-    first::Given,
+    first::FirstOptions,
 };
 use std::{
     env,
@@ -67,12 +67,7 @@ pub enum OptionsError {
     Conf(#[from] ConfError),
     /// Paths must not move with the working directory.
     #[error("cannot make {path} absolute")]
-    Path {
-        /// Which.
-        path: PathBuf,
-        /// Why.
-        source: std::io::Error,
-    },
+    Path { path: PathBuf, source: std::io::Error },
     /// The key must not lie with what it seals.
     #[error(
         "the key file {key} lies inside the data directory {data}: move it out, so that a copy of \
@@ -99,7 +94,6 @@ pub enum OptionsError {
     Trust {
         /// As given.
         text: String,
-        /// Why.
         source: BundleError,
     },
     /// No place for the data.
@@ -183,8 +177,8 @@ impl NodeOptions {
 
     /// What counts for a new cluster alone.
     #[must_use]
-    pub fn begins_with(&self) -> Given<'_> {
-        Given { conf: self.first.as_ref(), trust: &self.bundle.trust }
+    pub fn begins_with(&self) -> FirstOptions<'_> {
+        FirstOptions { conf: self.first.as_ref(), trust: &self.bundle.trust }
     }
 
     /// Whether logs are JSON.

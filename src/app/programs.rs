@@ -2,9 +2,9 @@
 //! runtime, listens for signals.
 
 use super::{
-    asked::{Asked, Successor},
     host, node,
     options::{NodeOptions, OptionsError},
+    stop_signal::{StopSignal, Successor},
 };
 use std::{
     io,
@@ -154,7 +154,7 @@ pub fn demo(args: DemoArgs) -> Outcome {
 ///
 /// # Errors
 /// What keeps it from running.
-pub fn embedded(options: NodeOptions, asked: Asked) -> anyhow::Result<()> {
+pub fn embedded(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> {
     let runtime = runtime()?;
     let ended = runtime.block_on(node::run(options, asked));
     runtime.shutdown_timeout(LEFTOVERS);
@@ -167,13 +167,13 @@ fn runtime() -> io::Result<Runtime> {
 }
 
 /// Runs to the end, or until a signal asks for it.
-fn run<F>(program: impl FnOnce(Asked) -> F) -> Outcome
+fn run<F>(program: impl FnOnce(StopSignal) -> F) -> Outcome
 where
     F: Future<Output = anyhow::Result<()>>,
 {
     let runtime = runtime()?;
     let ended = runtime.block_on(async {
-        let asked = Asked::default();
+        let asked = StopSignal::default();
         tokio::spawn(asked.clone().listen());
         tokio::spawn(tidy_memory());
         program(asked.clone()).await?;

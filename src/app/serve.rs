@@ -3,15 +3,15 @@
 //! folder.
 
 mod ending;
+mod endpoints;
+mod grafana_port;
 mod hosts;
 mod joining;
 mod members;
-mod one_address;
-mod people;
-mod settling;
-mod showing;
+mod startup;
+mod tasks;
 mod upgrading;
-mod working;
+mod virtual_ip;
 
 use super::{
     cluster::{board::Board, view::ClusterView},
@@ -27,7 +27,7 @@ use super::{
     options::NodeOptions,
     renewal::Renewal,
 };
-use showing::component_targets;
+use endpoints::component_targets;
 use std::sync::Arc;
 use tokio::{
     net::TcpListener,

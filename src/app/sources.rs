@@ -19,12 +19,12 @@ pub struct Sources {
     places: lookup::Places,
     /// Keys of flags and conf file, and the release keys.
     own: Trust,
-    seen: Option<Seen>,
+    seen: Option<ObservedFile>,
 }
 
 /// Something other than this is worth another look.
 #[derive(Debug, Clone, PartialEq)]
-struct Seen {
+struct ObservedFile {
     keys: Vec<PublicKey>,
     files: Vec<(PathBuf, u64, SystemTime)>,
 }
@@ -65,7 +65,7 @@ impl Sources {
         cluster: &[PublicKey],
         notes: &Notes,
     ) -> Result<bool, BundleError> {
-        let now = Seen { keys: cluster.to_vec(), files: lookup::files(&self.places) };
+        let now = ObservedFile { keys: cluster.to_vec(), files: lookup::files(&self.places) };
         if self.seen.as_ref() == Some(&now) {
             return Ok(false);
         }

@@ -72,7 +72,7 @@ pub async fn read(
 }
 
 #[derive(Deserialize)]
-struct Wanted {
+struct LogRequest {
     #[serde(default)]
     tail: usize,
     #[serde(default)]
@@ -87,7 +87,7 @@ pub fn router(logs_dir: PathBuf) -> Router {
 async fn serve(
     State(logs_dir): State<PathBuf>,
     Path(component): Path<String>,
-    Query(wanted): Query<Wanted>,
+    Query(wanted): Query<LogRequest>,
 ) -> Response {
     match read(&logs_dir, &component, wanted.tail, wanted.follow).await {
         Ok(stream) => Body::from_stream(stream).into_response(),

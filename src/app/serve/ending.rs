@@ -2,7 +2,7 @@
 //! removed is marked before anything else, so that it never comes back; programs end only when
 //! somebody wants that, or with the membership.
 
-use super::{Node, working::Reconciling};
+use super::{Node, tasks::Reconciling};
 use crate::{machine, removed};
 use std::time::Duration;
 use tokio::task::JoinSet;

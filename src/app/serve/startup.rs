@@ -3,7 +3,7 @@
 use super::Node;
 use crate::{
     boot,
-    first::{self, Given},
+    first::{self, FirstOptions},
     machine::DataDir,
     ready,
 };
@@ -53,7 +53,7 @@ impl Node {
     /// A mistake in it is shown among the node's faults: the cluster runs without.
     async fn declare_first(
         &self,
-        given: Given<'_>,
+        given: FirstOptions<'_>,
         admission: &Admission,
         facts: watch::Receiver<Option<Arc<NodeFacts>>>,
     ) {

@@ -22,7 +22,7 @@ use watchkeep_supervise::inherited_sockets::PersistentListeners;
 
 /// Told once, read by whoever ends the node. Cheap to clone.
 #[derive(Debug, Clone, Default)]
-pub struct Asked {
+pub struct StopSignal {
     /// Cancelled when the node is to end.
     pub to_end: Shutdown,
     programs_end: Arc<AtomicBool>,
@@ -38,7 +38,7 @@ pub struct Successor {
     pub ports: PersistentListeners,
 }
 
-impl Asked {
+impl StopSignal {
     /// Whether the programs are to end with the node. Until somebody asks for that they are not: a
     /// node that ends for a reason of its own comes back.
     #[must_use]
@@ -75,16 +75,16 @@ impl Asked {
         let Ok(mut signals) = Signals::new() else { return };
         while !self.programs_end() {
             match signals.next().await {
-                Wish::Restart => self.restart(),
-                Wish::Stop => self.stop(),
+                StopRequest::Restart => self.restart(),
+                StopRequest::Stop => self.stop(),
             }
         }
-        while !matches!(signals.next().await, Wish::Stop) {}
+        while !matches!(signals.next().await, StopRequest::Stop) {}
         std::process::exit(1);
     }
 }
 
-enum Wish {
+enum StopRequest {
     Restart,
     Stop,
 }
@@ -104,11 +104,11 @@ impl Signals {
         })
     }
 
-    async fn next(&mut self) -> Wish {
+    async fn next(&mut self) -> StopRequest {
         tokio::select! {
-            _ = self.interrupt.recv() => Wish::Stop,
-            _ = self.terminate.recv() => Wish::Stop,
-            _ = self.restart.recv() => Wish::Restart,
+            _ = self.interrupt.recv() => StopRequest::Stop,
+            _ = self.terminate.recv() => StopRequest::Stop,
+            _ = self.restart.recv() => StopRequest::Restart,
         }
     }
 }
@@ -119,7 +119,7 @@ mod tests {
 
     #[test]
     fn programs_end_only_when_somebody_says_so_and_then_for_good() {
-        let asked = Asked::default();
+        let asked = StopSignal::default();
         assert!(!asked.programs_end());
         asked.restart();
         assert!(asked.to_end.is_cancelled() && !asked.programs_end());
@@ -130,8 +130,8 @@ mod tests {
 
     #[test]
     fn the_process_goes_on_as_another_program_unless_all_is_to_end() {
-        let asked = Asked::default();
-        let program = |asked: &Asked| asked.successor().map(|next| next.program);
+        let asked = StopSignal::default();
+        let program = |asked: &StopSignal| asked.successor().map(|next| next.program);
         assert_eq!(program(&asked), None);
         asked.go_on_as("/new".into(), PersistentListeners::default());
         assert!(asked.to_end.is_cancelled() && !asked.programs_end());

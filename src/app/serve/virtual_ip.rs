@@ -1,6 +1,6 @@
 //! The address that the leader has: what of this node answers there.
 
-use super::{Node, people::has_grafana};
+use super::{Node, grafana_port::has_grafana};
 use axum::Router;
 use std::{
     net::{IpAddr, SocketAddr},
