@@ -16,11 +16,11 @@ use std::sync::Arc;
 use watchkeep_access::{Origin, Policy, external, session};
 use watchkeep_model::audit::{Note, Verb};
 use watchkeep_web::{
-    Front,
+    AppState,
     auth::cookie,
     deps::Deps,
     error::Problem,
-    extract::{Opened, Query},
+    extract::{Query, ScopedDeps},
     own_url::own_url,
     proxies::Scheme,
     router::GuardedRouter,
@@ -43,8 +43,8 @@ pub(crate) struct Begin {
     params(("next" = Option<String>, Query, description = "Path of the portal to go on with")),
     responses((status = 303, description = "To the provider, or to the sign-in page with `refused=WK-…`")))]
 async fn begin_oidc(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     Query(asked): Query<Begin>,
     scheme: Option<Extension<Scheme>>,
     uri: Uri,
@@ -77,8 +77,8 @@ async fn begin_oidc(
            ("error" = Option<String>, Query, description = "Why the provider refused")),
     responses((status = 303, description = "To the page that was asked for, with the session cookie, or to the sign-in page with `refused=WK-…`")))]
 async fn finish_oidc(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     Extension(origin): Extension<Arc<Origin>>,
     answer: Result<Query<oidc::Answer>, Problem>,
     headers: HeaderMap,
@@ -118,13 +118,13 @@ async fn finish_oidc(
 }
 
 /// What was begun is over, whatever came of it.
-fn forget(front: &Front) -> HeaderMap {
+fn forget(front: &AppState) -> HeaderMap {
     set_named_cookie(front, front.settings().oidc_cookie_name(), "", 0)
 }
 
 /// Where the provider is to send the browser back to: this portal as the browser names it.
 fn callback(
-    front: &Front,
+    front: &AppState,
     deps: &Deps,
     scheme: Option<Scheme>,
     uri: &Uri,
@@ -149,7 +149,7 @@ const fn code(error: &OidcError) -> &'static str {
 }
 
 /// The sign-in page, which tells what happened; details are for the log.
-fn refused(front: &Front, error: &OidcError) -> Response {
+fn refused(front: &AppState, error: &OidcError) -> Response {
     let code = code(error);
     // Anybody can come back without having begun: that must not fill the log.
     if matches!(error, OidcError::Unfinished(_)) {

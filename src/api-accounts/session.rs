@@ -15,11 +15,11 @@ use watchkeep_access::{
 };
 use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language, spec};
 use watchkeep_web::{
-    Front,
+    AppState,
     auth::{self, DEVICE_COOKIE, RemoteAddress, STRICT_DEVICE_COOKIE, cookie},
     deps::Deps,
     error::{CODE_NEEDED, Problem},
-    extract::{Hushed, Opened},
+    extract::{Hushed, ScopedDeps},
     preferences::{Home, Preferences},
     router::GuardedRouter,
     routes,
@@ -133,8 +133,8 @@ fn declared_roles(state: &DeclaredState, identity: &Identity) -> Vec<String> {
 #[utoipa::path(post, path = "/api/v1/session", tag = "session", request_body = SignIn,
     responses((status = 201, description = "Signed in", body = Session)))]
 async fn sign_in(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     request: Request,
 ) -> Result<Response, Problem> {
     let (parts, body) = request.into_parts();
@@ -148,7 +148,7 @@ async fn sign_in(
     let headers = parts.headers.clone();
     let request = Request::from_parts(parts, body);
     let Hushed(form) =
-        <Hushed<SignIn> as axum::extract::FromRequest<Front>>::from_request(request, &front)
+        <Hushed<SignIn> as axum::extract::FromRequest<AppState>>::from_request(request, &front)
             .await?;
     // Of nobody's name nothing is kept: it may be a password in the wrong field.
     let named = account(&deps.whole(), &form.user).map_or_else(String::new, |_| form.user.clone());
@@ -183,7 +183,7 @@ pub(super) fn known_browser(
 
 /// Adds the cookie by which the browser is known for the account that just signed in with it.
 pub(super) fn know_browser(
-    front: &Front,
+    front: &AppState,
     deps: &Deps,
     user: &str,
     cookies: &mut HeaderMap,
@@ -213,7 +213,7 @@ pub(crate) fn source(extensions: &axum::http::Extensions) -> IpAddr {
     }
 }
 
-pub fn set_cookie(front: &Front, value: &str, max_age: u64) -> HeaderMap {
+pub fn set_cookie(front: &AppState, value: &str, max_age: u64) -> HeaderMap {
     let (name, base_path) = (front.settings().cookie_name(), &front.settings().base_path);
     // Grafana's port, which asks for it too, is not below the path of the portal.
     let mut cookies = cookie_below(front, "/", name, value, max_age);
@@ -225,11 +225,16 @@ pub fn set_cookie(front: &Front, value: &str, max_age: u64) -> HeaderMap {
 }
 
 /// A cookie for our own pages only; `max_age` in seconds, 0 takes it away.
-pub(crate) fn set_named_cookie(front: &Front, name: &str, value: &str, max_age: u64) -> HeaderMap {
+pub(crate) fn set_named_cookie(
+    front: &AppState,
+    name: &str,
+    value: &str,
+    max_age: u64,
+) -> HeaderMap {
     cookie_below(front, &front.settings().base_path, name, value, max_age)
 }
 
-fn cookie_below(front: &Front, path: &str, name: &str, value: &str, max_age: u64) -> HeaderMap {
+fn cookie_below(front: &AppState, path: &str, name: &str, value: &str, max_age: u64) -> HeaderMap {
     let secure = if front.settings().tls { "; Secure" } else { "" };
     let text =
         format!("{name}={value}; Path={path}; HttpOnly; SameSite=Lax; Max-Age={max_age}{secure}");
@@ -243,7 +248,7 @@ fn cookie_below(front: &Front, path: &str, name: &str, value: &str, max_age: u64
 /// Who am I.
 #[utoipa::path(get, path = "/api/v1/session", tag = "session",
     responses((status = 200, description = "Who is signed in", body = Session)))]
-async fn who_am_i(Opened(deps): Opened, identity: Identity) -> axum::Json<Session> {
+async fn who_am_i(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::Json<Session> {
     axum::Json(Session::of(&deps, &identity))
 }
 
@@ -251,8 +256,8 @@ async fn who_am_i(Opened(deps): Opened, identity: Identity) -> axum::Json<Sessio
 #[utoipa::path(delete, path = "/api/v1/session", tag = "session",
     responses((status = 204, description = "Signed out")))]
 async fn sign_out(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {

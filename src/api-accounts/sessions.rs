@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy, Via, session, token_use};
 use watchkeep_model::{Kind, audit::Verb, spec::RoleName};
 use watchkeep_web::{
-    Front, auth,
+    AppState, auth,
     deps::Deps,
     error::Problem,
-    extract::{Opened, Path, Query},
+    extract::{Path, Query, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -81,7 +81,7 @@ impl SessionQuery {
 }
 
 /// Handle of the session that asks.
-fn current(front: &Front, identity: &Identity, headers: &HeaderMap) -> Option<String> {
+fn current(front: &AppState, identity: &Identity, headers: &HeaderMap) -> Option<String> {
     let cookie = auth::cookie(headers, front.settings().cookie_name());
     cookie.filter(|_| identity.via == Via::Session).map(session::handle)
 }
@@ -90,8 +90,8 @@ fn current(front: &Front, identity: &Identity, headers: &HeaderMap) -> Option<St
 #[utoipa::path(get, path = "/api/v1/sessions", tag = "session", params(SessionQuery),
     responses((status = 200, description = "Newest use first", body = Sessions)))]
 async fn list_sessions(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(whose): Query<SessionQuery>,
     headers: HeaderMap,
@@ -118,7 +118,7 @@ async fn list_sessions(
     params(("id" = String, Path, description = "Id of the session")),
     responses((status = 204, description = "Ended")))]
 async fn end_session(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
@@ -147,8 +147,8 @@ pub(crate) struct Ended {
 #[utoipa::path(delete, path = "/api/v1/sessions", tag = "session", params(SessionQuery),
     responses((status = 200, description = "Ended", body = Ended)))]
 async fn end_sessions(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(whose): Query<SessionQuery>,
     headers: HeaderMap,
@@ -198,7 +198,7 @@ pub(crate) struct TokenUses {
 /// When API tokens were last used, and from where.
 #[utoipa::path(get, path = "/api/v1/token-uses", tag = "tokens",
     responses((status = 200, description = "By name", body = TokenUses)))]
-async fn token_uses(Opened(deps): Opened) -> Result<axum::Json<TokenUses>, Problem> {
+async fn token_uses(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<TokenUses>, Problem> {
     let state = deps.whole();
     let line = |token: &watchkeep_model::Resource| {
         let used = token_use::read(&deps.store, token.name.as_str())?.unwrap_or_default();

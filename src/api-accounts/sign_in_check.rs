@@ -6,7 +6,7 @@ use watchkeep_access::Policy;
 use watchkeep_model::spec::{RoleName, SignInSettings};
 use watchkeep_web::{
     error::Problem,
-    extract::{Json, Opened},
+    extract::{Json, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -29,7 +29,7 @@ pub(crate) struct SignInChecked {
     request_body(content = serde_json::Value, description = "As `sign_in` of the settings"),
     responses((status = 200, description = "How it went", body = SignInChecked)))]
 async fn check_sign_in(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Json(settings): Json<SignInSettings>,
 ) -> Result<axum::Json<SignInChecked>, Problem> {
     Ok(axum::Json(SignInChecked { steps: trial::attempt(&deps, &settings).await }))

@@ -21,7 +21,7 @@ use watchkeep_store::{
 use watchkeep_web::{
     deps::now,
     error::Problem,
-    extract::{Json, Opened},
+    extract::{Json, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -64,7 +64,7 @@ pub(crate) struct MadeToken {
 #[utoipa::path(post, path = "/api/v1/tokens", tag = "tokens", request_body = NewToken,
     responses((status = 201, description = "Made", body = MadeToken)))]
 async fn make_token(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(new): Json<NewToken>,
 ) -> Result<(StatusCode, axum::Json<MadeToken>), Problem> {

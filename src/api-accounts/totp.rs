@@ -21,7 +21,7 @@ use watchkeep_store::{
 use watchkeep_web::{
     deps::{Deps, now},
     error::Problem,
-    extract::{Opened, Path, hushed, media_type, parse_name, unsupported},
+    extract::{Path, ScopedDeps, hushed, media_type, parse_name, unsupported},
     router::GuardedRouter,
     routes,
 };
@@ -83,7 +83,7 @@ pub(crate) struct PasswordAndCode {
 #[utoipa::path(get, path = "/api/v1/session/totp", tag = "session",
     responses((status = 200, description = "Whether it has", body = SecondFactor)))]
 async fn show_second_factor(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<axum::Json<SecondFactor>, Problem> {
     let second = SecondFactor::of(&deps.store, &deps.key()?, &deps.whole(), &identity.actor)?;
@@ -95,8 +95,8 @@ async fn show_second_factor(
 #[utoipa::path(post, path = "/api/v1/session/totp", tag = "session", request_body = Password,
     responses((status = 201, description = "The secret", body = NewFactor)))]
 async fn begin_second_factor(
-    State(front): State<watchkeep_web::Front>,
-    Opened(deps): Opened,
+    State(front): State<watchkeep_web::AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     request: Request,
 ) -> Result<(StatusCode, axum::Json<NewFactor>), Problem> {
@@ -125,7 +125,7 @@ async fn begin_second_factor(
 #[utoipa::path(put, path = "/api/v1/session/totp", tag = "session", request_body = Code,
     responses((status = 204, description = "It counts")))]
 async fn confirm_second_factor(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     request: Request,
 ) -> Result<StatusCode, Problem> {
@@ -154,7 +154,7 @@ async fn confirm_second_factor(
 #[utoipa::path(post, path = "/api/v1/session/totp/off", tag = "session",
     request_body = PasswordAndCode, responses((status = 204, description = "Off")))]
 async fn turn_off_second_factor(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     request: Request,
 ) -> Result<StatusCode, Problem> {
@@ -178,7 +178,7 @@ async fn turn_off_second_factor(
     params(("name" = String, Path, description = "The account")),
     responses((status = 204, description = "Taken away, or there was none")))]
 async fn reset_second_factor(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {

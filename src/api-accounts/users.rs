@@ -19,10 +19,10 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 use watchkeep_web::{
-    Front,
+    AppState,
     deps::Deps,
     error::Problem,
-    extract::{Opened, Path, hushed, parse_name},
+    extract::{Path, ScopedDeps, hushed, parse_name},
     router::GuardedRouter,
     routes,
 };
@@ -59,8 +59,8 @@ pub(crate) struct MadePassword {
     responses((status = 200, description = "A random one was made", body = MadePassword),
               (status = 204, description = "Set")))]
 async fn set_password(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
     request: Request,
@@ -147,7 +147,7 @@ async fn checked_hash(user: &str, password: Secret<String>) -> Result<String, Pr
 
 /// The session that changed its own password goes on: it has just proven itself.
 async fn renew(
-    front: &Front,
+    front: &AppState,
     deps: &Deps,
     identity: &Identity,
     grounds: Grounds,

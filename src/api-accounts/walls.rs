@@ -22,10 +22,10 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 use watchkeep_web::{
-    Front,
+    AppState,
     deps::{Deps, now},
     error::Problem,
-    extract::{Json, Opened, Path},
+    extract::{Json, Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -116,7 +116,7 @@ pub(crate) struct WallView {
 #[utoipa::path(get, path = "/api/v1/wall-links", tag = "tokens",
     responses((status = 200, description = "By name", body = WallLinks)))]
 async fn list_wall_links(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<axum::Json<WallLinks>, Problem> {
     let state = deps.whole();
@@ -146,7 +146,7 @@ async fn list_wall_links(
 #[utoipa::path(post, path = "/api/v1/wall-links", tag = "tokens", request_body = NewWallLink,
     responses((status = 201, description = "Made", body = MadeWallLink)))]
 async fn make_wall_link(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(new): Json<NewWallLink>,
 ) -> Result<(StatusCode, axum::Json<MadeWallLink>), Problem> {
@@ -190,7 +190,7 @@ async fn make_wall_link(
     params(("name" = String, Path, description = "As in the list")),
     responses((status = 204, description = "Ended")))]
 async fn end_wall_link(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
@@ -218,8 +218,8 @@ async fn end_wall_link(
 #[utoipa::path(get, path = "/api/v1/wall", tag = "tokens",
     responses((status = 200, description = "What it shows", body = WallView)))]
 async fn wall_view(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<axum::Json<WallView>, Problem> {
     let state = deps.whole();

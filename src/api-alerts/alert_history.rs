@@ -6,7 +6,7 @@ use watchkeep_model::{UnixMs, label::Labels, spec::RoleName};
 use watchkeep_observe::rules::{AlertLog, Entry, EntryId, Filter, State};
 use watchkeep_web::{
     error::Problem,
-    extract::{Opened, Query},
+    extract::{Query, ScopedDeps},
     list::{self, Scope},
     router::GuardedRouter,
     routes,
@@ -88,7 +88,7 @@ pub(crate) struct HistoryQuery {
 #[utoipa::path(get, path = "/api/v1/alert-history", tag = "alerts", params(HistoryQuery),
     responses((status = 200, description = "One page", body = AlertHistory)))]
 async fn alert_history(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Query(query): Query<HistoryQuery>,
 ) -> Result<axum::Json<AlertHistory>, Problem> {
     let (_, limit) = list::window(query.limit.as_deref(), None)?;

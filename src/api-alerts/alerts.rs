@@ -24,10 +24,10 @@ use watchkeep_notify::{book::Episode, receipt::Filter};
 use watchkeep_observe::rules::{AlertLog, Transition};
 use watchkeep_silence::Wanted;
 use watchkeep_web::{
-    Front,
+    AppState,
     deps::{Deps, now},
     error::Problem,
-    extract::{Opened, Path, Query},
+    extract::{Path, Query, ScopedDeps},
     list::{self, Page, Scope},
     router::GuardedRouter,
     routes,
@@ -155,8 +155,8 @@ pub(crate) struct AlertQuery {
 #[utoipa::path(get, path = "/api/v1/alerts", tag = "alerts", params(AlertQuery),
     responses((status = 200, description = "Merged over all reachable Alertmanagers", body = Alerts)))]
 async fn alerts(
-    AxumState(front): AxumState<Front>,
-    Opened(deps): Opened,
+    AxumState(front): AxumState<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     Query(query): Query<AlertQuery>,
 ) -> Result<axum::Json<Alerts>, Problem> {
     let window =
@@ -200,8 +200,8 @@ async fn alerts(
     params(("fingerprint" = String, Path, description = "Alertmanager's fingerprint")),
     responses((status = 200, description = "The alert", body = Alert)))]
 async fn alert(
-    AxumState(front): AxumState<Front>,
-    Opened(deps): Opened,
+    AxumState(front): AxumState<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     Path(fingerprint): Path<String>,
 ) -> Result<axum::Json<Alert>, Problem> {
     let wanted = parse(&fingerprint)?;
@@ -242,7 +242,7 @@ fn missing(fingerprint: impl std::fmt::Display) -> Problem {
 
 /// An alert as it is now, or as it was; 404 also where it may not be seen.
 pub(super) async fn find(
-    front: &Front,
+    front: &AppState,
     deps: &Deps,
     wanted: Fingerprint,
 ) -> Result<Known, Problem> {
@@ -271,7 +271,7 @@ pub(crate) type Cache = Shared<Everything>;
 
 /// What the Alertmanagers hold, and what is pending in Prometheus.
 pub async fn everywhere(
-    front: &Front,
+    front: &AppState,
     deps: &Deps,
     strong: bool,
 ) -> Result<Arc<Everything>, Problem> {

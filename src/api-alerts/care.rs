@@ -14,11 +14,11 @@ use watchkeep_model::{Kind, audit::Verb, fingerprint::Fingerprint, label::Labels
 use watchkeep_notify::care::{self, Act, Done, Holder, Person, TEXT_MAX, Wish};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{
-    Front,
+    AppState,
     alert_action::{contact, person, put, started},
     deps::{Deps, now},
     error::Problem,
-    extract::{Json, Opened, Path},
+    extract::{Json, Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -99,8 +99,8 @@ pub(crate) struct ReleaseAlert {
     request_body = AcknowledgeAlert,
     responses((status = 200, description = "You are handling it", body = AlertHolder)))]
 async fn acknowledge_alert(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(fingerprint): Path<String>,
     Json(form): Json<AcknowledgeAlert>,
@@ -115,8 +115,8 @@ async fn acknowledge_alert(
     request_body = AssignAlert,
     responses((status = 200, description = "Assigned", body = AlertHolder)))]
 async fn assign_alert(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(fingerprint): Path<String>,
     Json(form): Json<AssignAlert>,
@@ -131,8 +131,8 @@ async fn assign_alert(
     request_body = CommentAlert,
     responses((status = 200, description = "Comment added", body = AlertHolder)))]
 async fn comment_alert(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(fingerprint): Path<String>,
     Json(form): Json<CommentAlert>,
@@ -150,8 +150,8 @@ async fn comment_alert(
     request_body = ReleaseAlert,
     responses((status = 200, description = "Nobody is handling it", body = AlertHolder)))]
 async fn release_alert(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(fingerprint): Path<String>,
     Json(form): Json<ReleaseAlert>,
@@ -160,7 +160,7 @@ async fn release_alert(
 }
 
 async fn act(
-    front: &Front,
+    front: &AppState,
     deps: Deps,
     identity: &Identity,
     fingerprint: &str,

@@ -20,7 +20,7 @@ use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{
     change,
     error::Problem,
-    extract::{Json, Opened, parse_name},
+    extract::{Json, ScopedDeps, parse_name},
     router::GuardedRouter,
     routes,
 };
@@ -93,7 +93,7 @@ pub(crate) struct PushedMessage {
     params(("Idempotency-Key" = Option<String>, Header, description = "The same for the same message")),
     responses((status = 202, description = "It is on its way", body = PushedMessage)))]
 async fn push_message(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     headers: HeaderMap,
     Json(form): Json<NewMessage>,
@@ -186,7 +186,7 @@ pub(crate) struct TemplateFault {
 #[utoipa::path(post, path = "/api/v1/messages/preview", tag = "alerts", request_body = TemplateDraft,
     responses((status = 200, description = "What it says, or why not", body = TemplatePreview)))]
 async fn preview_message(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Json(draft): Json<TemplateDraft>,
 ) -> axum::Json<TemplatePreview> {
     let TemplateDraft { template, alert } = draft;

@@ -13,7 +13,7 @@ use watchkeep_notify::on_call;
 use watchkeep_web::{
     deps::now,
     error::Problem,
-    extract::{Opened, Query},
+    extract::{Query, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -109,7 +109,7 @@ pub(crate) struct OnCallDay {
 #[utoipa::path(get, path = "/api/v1/on-call", tag = "alerts", params(OnCallQuery),
     responses((status = 200, description = "Every rotation that may be seen", body = OnCallList)))]
 async fn on_call_list(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<OnCallQuery>,
 ) -> Result<axum::Json<OnCallList>, Problem> {

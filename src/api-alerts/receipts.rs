@@ -19,7 +19,7 @@ use watchkeep_notify::{
 use watchkeep_scope::Projects;
 use watchkeep_web::{
     error::Problem,
-    extract::{Opened, Path, Query},
+    extract::{Path, Query, ScopedDeps},
     list::{self, Scope},
     router::GuardedRouter,
     routes,
@@ -289,7 +289,7 @@ fn word(value: &impl Serialize) -> String {
 #[utoipa::path(get, path = "/api/v1/receipts", tag = "alerts", params(ReceiptsQuery),
     responses((status = 200, description = "Receipts", body = Receipts)))]
 async fn receipts(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Query(query): Query<ReceiptsQuery>,
 ) -> Result<axum::Json<Receipts>, Problem> {
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
@@ -307,7 +307,7 @@ async fn receipts(
     request_body(content = serde_json::Value, content_type = "application/json"),
     responses((status = 200, description = "Kept durably", body = String, content_type = "text/plain")))]
 async fn accept(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(receiver): Path<String>,
     request: Request,

@@ -25,7 +25,7 @@ use watchkeep_web::{
     change::{self, Author},
     deps::{Deps, now},
     error::Problem,
-    extract::{Json, Opened, Path},
+    extract::{Json, Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -80,7 +80,7 @@ pub(crate) struct Preview {
 #[utoipa::path(post, path = "/api/v1/silences/preview", tag = "silences",
     request_body = Matchers, responses((status = 200, description = "It would hide", body = Preview)))]
 async fn preview_silence(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Json(form): Json<Matchers>,
 ) -> Result<axum::Json<Preview>, Problem> {
     let prepared = wanted::prepare(&form.matchers)
@@ -157,7 +157,7 @@ pub(crate) struct SilenceState {
 /// What is silenced, and whether every Alertmanager has it.
 #[utoipa::path(get, path = "/api/v1/observed/silences", tag = "silences",
     responses((status = 200, description = "Declared silences", body = Silences)))]
-async fn observed_silences(Opened(deps): Opened) -> Result<axum::Json<Silences>, Problem> {
+async fn observed_silences(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Silences>, Problem> {
     let replicas = deps.replicas();
     let (held, firing) = tokio::join!(ask_all(&deps), gather(&replicas));
     let firing = firing.map(|(alerts, _)| alerts).unwrap_or_default();
@@ -253,7 +253,7 @@ fn observed(
     params(("name" = String, Path, description = "Name of the silence")),
     responses((status = 204, description = "Ended")))]
 async fn expire_silence(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
     request: Request,

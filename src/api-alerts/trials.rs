@@ -10,7 +10,7 @@ use watchkeep_notify::trial::{TestError, TestResult, Tried};
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
-    extract::{Opened, Path, parse_name},
+    extract::{Path, ScopedDeps, parse_name},
     router::GuardedRouter,
     routes,
 };
@@ -78,7 +78,7 @@ impl Answered {
     params(("name" = String, Path, description = "Name of the receiver")),
     responses((status = 200, description = "How each channel answered", body = ChannelTest)))]
 async fn test_receiver(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
 ) -> Result<axum::Json<ChannelTest>, Problem> {
@@ -90,7 +90,7 @@ async fn test_receiver(
     params(("name" = String, Path, description = "Name of the channel")),
     responses((status = 200, description = "How it answered", body = ChannelTest)))]
 async fn test_channel(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
 ) -> Result<axum::Json<ChannelTest>, Problem> {

@@ -10,7 +10,7 @@ use watchkeep_scope::access::DIMENSIONS;
 use watchkeep_web::{
     deps::{Deps, now},
     error::Problem,
-    extract::{Json, Opened},
+    extract::{Json, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -77,7 +77,7 @@ pub(crate) struct WhyStep {
 #[utoipa::path(post, path = "/api/v1/alerts/why", tag = "alerts", request_body = WhyQuestion,
     responses((status = 200, description = "One explanation, in order", body = WhyAnswer)))]
 async fn alert_why(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Json(question): Json<WhyQuestion>,
 ) -> Result<axum::Json<WhyAnswer>, Problem> {
     if !deps.seen.holds_labels(&question.labels) {

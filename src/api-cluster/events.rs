@@ -21,8 +21,8 @@ use watchkeep_access::{Policy, Visibility};
 use watchkeep_model::{Revision, resource::Key, spec::RoleName};
 use watchkeep_store::{Event as StoreEvent, command::Space};
 use watchkeep_web::{
-    auth::lasting::Lasting, deps::Deps, error::Problem, extract::Opened, router::GuardedRouter,
-    routes,
+    auth::stream_auth::StreamAuth, deps::Deps, error::Problem, extract::ScopedDeps,
+    router::GuardedRouter, routes,
 };
 
 /// A stream ends after so long and the client comes back with its last id. It ends sooner where
@@ -56,8 +56,8 @@ pub(crate) struct LiveEvent {
 #[utoipa::path(get, path = "/api/v1/events", tag = "cluster",
     responses((status = 200, description = "Server-sent events", body = LiveEvent, content_type = "text/event-stream")))]
 async fn events(
-    Opened(deps): Opened,
-    lasting: Lasting,
+    ScopedDeps(deps): ScopedDeps,
+    lasting: StreamAuth,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let since = match headers.get("last-event-id").map(|value| value.to_str()) {
@@ -86,7 +86,7 @@ async fn events(
 
 struct Source {
     deps: Deps,
-    lasting: Lasting,
+    lasting: StreamAuth,
     first: bool,
     /// The client has seen an index this cluster never had (it was restored): nothing it shows
     /// can be relied on.
@@ -97,7 +97,7 @@ struct Source {
 }
 
 impl Source {
-    fn new(deps: &Deps, lasting: Lasting, since: u64) -> Self {
+    fn new(deps: &Deps, lasting: StreamAuth, since: u64) -> Self {
         let mut nodes = deps.cluster.changed();
         nodes.mark_unchanged();
         // A node that is only behind its peers takes this for a restore, too: reading once more

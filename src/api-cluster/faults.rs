@@ -7,7 +7,7 @@ use watchkeep_admission::kept_fault;
 use watchkeep_model::{audit::Verb, spec::RoleName};
 use watchkeep_web::{
     error::Problem,
-    extract::{Json, Opened, Path},
+    extract::{Json, Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -29,7 +29,7 @@ pub(crate) struct Dismissed {
     params(("code" = String, Path, description = "Its code")), request_body = Dismissed,
     responses((status = 204, description = "Dismissed")))]
 async fn dismiss_fault(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(code): Path<String>,
     Json(body): Json<Dismissed>,

@@ -15,10 +15,10 @@ use watchkeep_model::{
 use watchkeep_render::routing::{self, Branch};
 use watchkeep_store::command::{Change, Space};
 use watchkeep_web::{
-    Front,
+    AppState,
     deps::{Deps, now},
     error::Problem,
-    extract::{Json, Opened},
+    extract::{Json, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -54,7 +54,7 @@ pub(crate) struct FirstSteps {
 }
 
 impl FirstSteps {
-    fn of(front: &Front, deps: &Deps) -> Result<Self, Problem> {
+    fn of(front: &AppState, deps: &Deps) -> Result<Self, Problem> {
         let state = deps.whole();
         let is_there = |row: &str| -> Result<bool, Problem> {
             Ok(deps.store.row(Space::Cluster, row.as_bytes())?.is_some())
@@ -110,8 +110,8 @@ fn fact(row: &'static str) -> Change {
 #[utoipa::path(get, path = "/api/v1/first-steps", tag = "cluster",
     responses((status = 200, description = "What is done", body = FirstSteps)))]
 async fn first_steps(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
 ) -> Result<axum::Json<FirstSteps>, Problem> {
     FirstSteps::of(&front, &deps).map(axum::Json)
 }
@@ -130,8 +130,8 @@ pub(crate) struct FirstStep {
 #[utoipa::path(post, path = "/api/v1/first-steps", tag = "cluster", request_body = FirstStep,
     responses((status = 200, description = "What is done now", body = FirstSteps)))]
 async fn take_first_step(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(step): Json<FirstStep>,
 ) -> Result<axum::Json<FirstSteps>, Problem> {

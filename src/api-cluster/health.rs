@@ -7,7 +7,7 @@ use axum::{
 };
 use watchkeep_access::Policy;
 use watchkeep_model::spec::RoleName;
-use watchkeep_web::{Front, error::Problem, extract::Opened, router::GuardedRouter, routes};
+use watchkeep_web::{AppState, error::Problem, extract::ScopedDeps, router::GuardedRouter, routes};
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -27,7 +27,7 @@ async fn healthy() -> &'static str {
 #[utoipa::path(get, path = "/-/ready", tag = "health",
     responses((status = 200, description = "Ready", body = String, content_type = "text/plain"),
               (status = 503, description = "Not yet; the text says what is waited for", body = String, content_type = "text/plain")))]
-async fn ready(State(front): State<Front>) -> (StatusCode, String) {
+async fn ready(State(front): State<AppState>) -> (StatusCode, String) {
     let Ok(deps) = front.deps() else {
         return (StatusCode::SERVICE_UNAVAILABLE, format!("not formed: {}\n", front.formation()));
     };
@@ -40,7 +40,7 @@ async fn ready(State(front): State<Front>) -> (StatusCode, String) {
 /// Metrics of this node's Watchkeep, in Prometheus' text format.
 #[utoipa::path(get, path = "/metrics", tag = "health",
     responses((status = 200, description = "Exposition", body = String, content_type = "text/plain")))]
-async fn metrics(Opened(deps): Opened) -> Result<impl IntoResponse, Problem> {
+async fn metrics(ScopedDeps(deps): ScopedDeps) -> Result<impl IntoResponse, Problem> {
     let text = (deps.metrics)();
     Ok(([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], text))
 }

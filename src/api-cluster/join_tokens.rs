@@ -20,7 +20,7 @@ use watchkeep_store::{Store, WriteError};
 use watchkeep_web::{
     deps::now,
     error::Problem,
-    extract::{Json, Opened, Path},
+    extract::{Json, Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -111,7 +111,7 @@ pub(crate) struct JoinTokens {
 #[utoipa::path(post, path = "/api/v1/join-tokens", tag = "cluster", request_body = NewJoinToken,
     responses((status = 201, description = "Made", body = MadeJoinToken)))]
 async fn make(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(new): Json<NewJoinToken>,
 ) -> Result<(StatusCode, axum::Json<MadeJoinToken>), Problem> {
@@ -195,7 +195,7 @@ fn check(new: &NewJoinToken) -> Result<Vec<IpAddr>, Problem> {
 /// All join tokens, without their secrets.
 #[utoipa::path(get, path = "/api/v1/join-tokens", tag = "cluster",
     responses((status = 200, description = "All join tokens", body = JoinTokens)))]
-async fn list(Opened(deps): Opened) -> Result<axum::Json<JoinTokens>, Problem> {
+async fn list(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<JoinTokens>, Problem> {
     let now = now();
     let line = |(id, token): (String, JoinToken)| JoinTokenLine {
         id,
@@ -221,7 +221,7 @@ async fn list(Opened(deps): Opened) -> Result<axum::Json<JoinTokens>, Problem> {
     params(("id" = String, Path, description = "Id of the token")),
     responses((status = 204, description = "Revoked")))]
 async fn revoke(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {

@@ -16,7 +16,7 @@ use watchkeep_store::WriteError;
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
-    extract::{Json, Opened},
+    extract::{Json, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -95,7 +95,7 @@ pub(crate) struct LevelPace {
 /// The feature level, the step that waits, what it brings and what it ends.
 #[utoipa::path(get, path = "/api/v1/level", tag = "cluster",
     responses((status = 200, description = "The feature level", body = Level)))]
-async fn show(Opened(deps): Opened) -> Result<axum::Json<Level>, Problem> {
+async fn show(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Level>, Problem> {
     answer(&deps)
 }
 
@@ -104,7 +104,7 @@ async fn show(Opened(deps): Opened) -> Result<axum::Json<Level>, Problem> {
 #[utoipa::path(post, path = "/api/v1/level", tag = "cluster", request_body = LevelConfirmed,
     responses((status = 200, description = "Taken, or taken before", body = Level)))]
 async fn confirm(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(LevelConfirmed { level: wanted }): Json<LevelConfirmed>,
 ) -> Result<axum::Json<Level>, Problem> {
@@ -147,7 +147,7 @@ async fn confirm(
 #[utoipa::path(put, path = "/api/v1/level", tag = "cluster", request_body = LevelPace,
     responses((status = 200, description = "Set", body = Level)))]
 async fn pace(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(LevelPace { wait_s }): Json<LevelPace>,
 ) -> Result<axum::Json<Level>, Problem> {

@@ -11,10 +11,10 @@ use serde::Deserialize;
 use watchkeep_access::Policy;
 use watchkeep_model::{NodeId, spec::RoleName};
 use watchkeep_web::{
-    auth::lasting::Lasting,
+    auth::stream_auth::StreamAuth,
     deps::{Deps, ReachError},
     error::Problem,
-    extract::{Opened, Path, Query, flag},
+    extract::{Path, Query, ScopedDeps, flag},
     router::GuardedRouter,
     routes,
 };
@@ -41,8 +41,8 @@ pub(crate) struct LogQuery {
            ("component" = String, Path, description = "`prometheus`, `alertmanager`, … or `watchkeep`"), LogQuery),
     responses((status = 200, description = "Lines", body = String, content_type = "text/plain")))]
 async fn log(
-    Opened(deps): Opened,
-    lasting: Lasting,
+    ScopedDeps(deps): ScopedDeps,
+    lasting: StreamAuth,
     Path((node, component)): Path<(String, String)>,
     Query(query): Query<LogQuery>,
 ) -> Result<Response, Problem> {

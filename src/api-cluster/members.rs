@@ -17,7 +17,7 @@ use watchkeep_store::{RaftStatus, WriteError};
 use watchkeep_web::{
     deps::{Deps, ObservedNode, now},
     error::Problem,
-    extract::{Opened, Path},
+    extract::{Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -80,7 +80,7 @@ pub(crate) struct Members {
 /// The members of the cluster, their part in it and where their portals answer.
 #[utoipa::path(get, path = "/api/v1/members", tag = "cluster",
     responses((status = 200, description = "All members", body = Members)))]
-async fn members(Opened(deps): Opened) -> Result<axum::Json<Members>, Problem> {
+async fn members(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Members>, Problem> {
     let raft = deps.store.raft().borrow().clone();
     let (seen, standings) = (deps.cluster.nodes(), rows::standings(&deps.store)?);
     let line = |member: &Member| {
@@ -183,7 +183,7 @@ pub(crate) struct Removal {
     params(("node" = String, Path, description = "Id or name of the node")),
     responses((status = 202, description = "Begun", body = Removal)))]
 async fn remove(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(node): Path<String>,
 ) -> Result<(StatusCode, axum::Json<Removal>), Problem> {

@@ -11,7 +11,7 @@ use watchkeep_region::{self as region, Handed, Lost, Seen};
 use watchkeep_web::{
     deps::{Deps, now},
     error::Problem,
-    extract::{Opened, Path},
+    extract::{Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -133,7 +133,7 @@ pub(crate) struct RegionDetail {
 /// Regions: how they are, and what they said last where they cannot be asked.
 #[utoipa::path(get, path = "/api/v1/observed/regions", tag = "observed",
     responses((status = 200, description = "By name", body = Vec<ObservedRegion>)))]
-async fn observed_regions(Opened(deps): Opened) -> axum::Json<Vec<ObservedRegion>> {
+async fn observed_regions(ScopedDeps(deps): ScopedDeps) -> axum::Json<Vec<ObservedRegion>> {
     let (state, seen) = (deps.whole(), deps.regions.seen());
     let names = state.of(Kind::Region).map(|region| region.name.as_str());
     let regions = names.filter_map(|name| observed(&deps, &state, name, seen.get(name)));
@@ -145,7 +145,7 @@ async fn observed_regions(Opened(deps): Opened) -> axum::Json<Vec<ObservedRegion
     params(("name" = String, Path, description = "Name of the region")),
     responses((status = 200, description = "As this node sees it", body = RegionDetail)))]
 async fn observed_region(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Path(name): Path<String>,
 ) -> Result<axum::Json<RegionDetail>, Problem> {
     let seen = deps.regions.seen().remove(&name);

@@ -21,7 +21,7 @@ use watchkeep_web::{
     change,
     deps::Deps,
     error::Problem,
-    extract::{Json, Opened, Path, parse_name},
+    extract::{Json, Path, ScopedDeps, parse_name},
     router::GuardedRouter,
     routes,
 };
@@ -135,7 +135,7 @@ impl RemoteSender {
 #[utoipa::path(get, path = "/api/v1/observed/remote-storages", tag = "observed",
     responses((status = 200, description = "By name", body = Vec<ObservedRemoteStorage>)))]
 async fn observed_remote_storages(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<axum::Json<Vec<ObservedRemoteStorage>>, Problem> {
     let state = deps.whole();
@@ -233,7 +233,7 @@ pub(crate) struct RemoteStorageTest {
     request_body = RemoteStorageDraft,
     responses((status = 200, description = "What it answered", body = RemoteStorageTest)))]
 async fn test_remote_storage(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
     Json(draft): Json<RemoteStorageDraft>,

@@ -13,7 +13,7 @@ use watchkeep_model::{
 };
 use watchkeep_observe::prometheus::form;
 use watchkeep_render::Placement;
-use watchkeep_web::{deps::Deps, extract::Opened, router::GuardedRouter, routes};
+use watchkeep_web::{deps::Deps, extract::ScopedDeps, router::GuardedRouter, routes};
 
 /// Who scrapes most. Of targets that are gone Prometheus tells for five more minutes.
 const OWNERS: &str = "topk(10, sum by (project, job) (scrape_samples_scraped))";
@@ -80,7 +80,7 @@ pub(crate) struct ShardMetric {
 /// Load and series of each shard, and who causes most of them.
 #[utoipa::path(get, path = "/api/v1/shards", tag = "cluster",
     responses((status = 200, description = "As one Prometheus of each says", body = Shards)))]
-async fn shards(Opened(deps): Opened) -> axum::Json<Shards> {
+async fn shards(ScopedDeps(deps): ScopedDeps) -> axum::Json<Shards> {
     let state = deps.whole();
     let placement = Placement::of(&state);
     let lines = Shard::all(&state).map(|shard| {

@@ -21,7 +21,7 @@ use watchkeep_base::{
 use watchkeep_model::{audit::Verb, spec::RoleName};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{
-    deps::WRITE_DEADLINE, error::Problem, extract::Opened, router::GuardedRouter, routes,
+    deps::WRITE_DEADLINE, error::Problem, extract::ScopedDeps, router::GuardedRouter, routes,
 };
 
 /// First bytes of the plain text.
@@ -41,7 +41,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     params(("x-wk-passphrase" = String, Header, description = "Passphrase, base64")),
     responses((status = 200, description = "The sealed backup", content_type = "application/octet-stream")))]
 async fn save(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {

@@ -14,7 +14,7 @@ use watchkeep_model::{
 };
 use watchkeep_scope::Owner;
 use watchkeep_store::RaftStatus;
-use watchkeep_web::{deps::Deps, extract::Opened, router::GuardedRouter, routes};
+use watchkeep_web::{deps::Deps, extract::ScopedDeps, router::GuardedRouter, routes};
 
 /// A quorum not heard of for so long is none.
 const QUORUM_AGE_MS: u64 = 5_000;
@@ -143,7 +143,7 @@ pub struct ConfigLine {
 /// The cluster: nodes, components, faults.
 #[utoipa::path(get, path = "/api/v1/status", tag = "cluster",
     responses((status = 200, description = "As this node sees it", body = Status)))]
-async fn status(Opened(deps): Opened) -> axum::Json<Status> {
+async fn status(ScopedDeps(deps): ScopedDeps) -> axum::Json<Status> {
     let whole = of(&deps);
     axum::Json(if deps.seen.is_all() { whole } else { whole.confined(&deps.state()) })
 }

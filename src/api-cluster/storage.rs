@@ -23,7 +23,7 @@ use watchkeep_render::{self as render, garage, thanos};
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
-    extract::{Json, Opened},
+    extract::{Json, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -63,7 +63,7 @@ pub(crate) struct StorageState {
 /// deleted. Counts are since each program started.
 #[utoipa::path(get, path = "/api/v1/storage", tag = "cluster",
     responses((status = 200, description = "As its programs say", body = StorageState)))]
-async fn storage(Opened(deps): Opened, identity: Identity) -> axum::Json<StorageState> {
+async fn storage(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::Json<StorageState> {
     let declared = declared(&deps.whole());
     let (kind, place) = match &declared {
         None => (None, String::new()),
@@ -262,7 +262,7 @@ pub(crate) struct StorageChecked {
         description = "`place` as in `storage` of the settings; without it the declared one is tried"),
     responses((status = 200, description = "How it went", body = StorageChecked)))]
 async fn check_storage_place(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Json(Tried { place }): Json<Tried>,
 ) -> Result<axum::Json<StorageChecked>, Problem> {
     let place = place.or_else(|| declared(&deps.whole()));

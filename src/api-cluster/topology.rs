@@ -8,7 +8,7 @@ use watchkeep_model::{Kind, cluster::DeclaredState, label::Labels, spec::RoleNam
 use watchkeep_render::{ALERTMANAGER, PROMETHEUS, entry, grafana, thanos};
 use watchkeep_web::{
     deps::{Deps, ObservedNode},
-    extract::Opened,
+    extract::ScopedDeps,
     router::GuardedRouter,
     routes,
 };
@@ -80,7 +80,7 @@ pub(crate) struct TopologyFlow {
 /// and the settings that lead there or back.
 #[utoipa::path(get, path = "/api/v1/topology", tag = "cluster",
     responses((status = 200, description = "As it is now", body = TopologyState)))]
-async fn topology(Opened(deps): Opened) -> axum::Json<TopologyState> {
+async fn topology(ScopedDeps(deps): ScopedDeps) -> axum::Json<TopologyState> {
     axum::Json(look(&deps))
 }
 

@@ -11,7 +11,7 @@ use watchkeep_access::{Identity, Policy, account_data::Owner};
 use watchkeep_model::{Kind, kind::UnknownKind};
 use watchkeep_web::{
     error::Problem,
-    extract::{Json, Opened, Path},
+    extract::{Json, Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -64,7 +64,7 @@ fn place(kind: &str) -> Result<String, Problem> {
     responses((status = 200, description = "What was typed", body = Draft),
               (status = 204, description = "There is none")))]
 async fn draft(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(kind): Path<String>,
 ) -> Result<Response, Problem> {
@@ -81,7 +81,7 @@ async fn draft(
     params(("kind" = String, Path, description = "`rule-group`, …")),
     request_body = DraftContent, responses((status = 204, description = "Kept")))]
 async fn put_draft(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(kind): Path<String>,
     Json(draft): Json<DraftContent>,
@@ -97,7 +97,7 @@ async fn put_draft(
     params(("kind" = String, Path, description = "`rule-group`, …")),
     responses((status = 204, description = "There is none any more")))]
 async fn delete_draft(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(kind): Path<String>,
 ) -> Result<StatusCode, Problem> {

@@ -11,7 +11,7 @@ use watchkeep_model::{Kind, spec::RoleName};
 use watchkeep_web::{
     context::INDEX,
     error::Problem,
-    extract::{Opened, Query},
+    extract::{Query, ScopedDeps},
     list::Selector,
     router::GuardedRouter,
     routes,
@@ -36,7 +36,7 @@ pub(crate) struct ExportQuery {
 #[utoipa::path(get, path = "/api/v1/export", tag = "config", params(ExportQuery),
     responses((status = 200, description = "YAML documents", body = String, content_type = "application/yaml")))]
 async fn export(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<ExportQuery>,
 ) -> Result<Response, Problem> {

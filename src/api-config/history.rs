@@ -11,7 +11,7 @@ use watchkeep_store::HistoryEntry;
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
-    extract::{Opened, Path, Query},
+    extract::{Path, Query, ScopedDeps},
     history::visible,
     list,
     router::GuardedRouter,
@@ -79,7 +79,7 @@ pub(crate) struct HistoryQuery {
 #[utoipa::path(get, path = "/api/v1/history", tag = "history", params(HistoryQuery),
     responses((status = 200, description = "Newest first", body = History)))]
 async fn history(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<HistoryQuery>,
 ) -> Result<axum::Json<History>, Problem> {
@@ -179,7 +179,7 @@ pub(crate) struct RevisionQuery {
     params(("revision" = String, Path, description = "A revision"), RevisionQuery),
     responses((status = 200, description = "Its changes", body = History)))]
 async fn one_revision(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(text): Path<String>,
     Query(query): Query<RevisionQuery>,

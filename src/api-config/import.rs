@@ -27,7 +27,7 @@ use watchkeep_web::{
     context::INDEX,
     deps::Deps,
     error::Problem,
-    extract::{Opened, Query, flag},
+    extract::{Query, ScopedDeps, flag},
     router::GuardedRouter,
     routes,
 };
@@ -177,8 +177,8 @@ pub(crate) struct ImportFinding {
     request_body(content((String = "application/octet-stream"), (Value = "application/json"))),
     responses((status = 200, description = "Done, or what would be done", body = Imported)))]
 async fn import(
-    State(front): State<watchkeep_web::Front>,
-    Opened(deps): Opened,
+    State(front): State<watchkeep_web::AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<ImportQuery>,
     request: axum::extract::Request,

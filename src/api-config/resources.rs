@@ -1,12 +1,12 @@
 //! `/api/v1/KINDS` and `/api/v1/KINDS/NAME`: the declared objects, one pair of paths a kind.
 
 use watchkeep_web::{
-    Front,
+    AppState,
     change::{self, Author, strip_tag},
     context::INDEX,
     deps::Deps,
     error::Problem,
-    extract::{Json, Opened, Path, Query, parse_name},
+    extract::{Json, Path, Query, ScopedDeps, parse_name},
     list::{self, ListQuery, Page, Selector},
     route::by_hand,
     router::GuardedRouter,
@@ -68,8 +68,8 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
 
 async fn list_objects(
     kind: Kind,
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<ListQuery>,
 ) -> Result<Response, Problem> {
@@ -111,8 +111,8 @@ fn has_words(object: &Resource, q: Option<&str>) -> bool {
 
 async fn read_object(
     kind: Kind,
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
     headers: HeaderMap,
@@ -140,8 +140,8 @@ async fn read_object(
 
 async fn put_object(
     kind: Kind,
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
     request: Request,
@@ -203,7 +203,7 @@ fn document_of(kind: Kind, name: &str, mut body: Value) -> Result<Declared, Prob
 
 async fn delete_object(
     kind: Kind,
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
     request: Request,

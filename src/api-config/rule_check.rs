@@ -15,7 +15,7 @@ use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{
     apply, change,
     error::Problem,
-    extract::{Json, Opened, Raw, media_type},
+    extract::{Json, Raw, ScopedDeps, media_type},
     router::GuardedRouter,
     routes,
 };
@@ -53,7 +53,7 @@ pub(crate) struct RuleChecked {
 #[utoipa::path(post, path = "/api/v1/rules/check", tag = "rules", request_body = RuleDraft,
     responses((status = 200, description = "What is wrong, if anything", body = RuleChecked)))]
 async fn check_rule(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(draft): Json<RuleDraft>,
 ) -> Result<axum::Json<RuleChecked>, Problem> {
@@ -127,8 +127,8 @@ pub(crate) struct Tested {
     request_body(content((TestDraft = "application/json"), (String = "application/yaml"))),
     responses((status = 200, description = "How it ended", body = Tested)))]
 async fn test_rules(
-    State(front): State<watchkeep_web::Front>,
-    Opened(deps): Opened,
+    State(front): State<watchkeep_web::AppState>,
+    ScopedDeps(deps): ScopedDeps,
     request: axum::extract::Request,
 ) -> Result<axum::Json<Tested>, Problem> {
     let draft = draft(&front, request).await?;
@@ -150,7 +150,7 @@ async fn test_rules(
 
 /// The body as JSON, or as YAML: promtool's file with `rule_groups` in place of `rule_files`.
 async fn draft(
-    front: &watchkeep_web::Front,
+    front: &watchkeep_web::AppState,
     request: axum::extract::Request,
 ) -> Result<TestDraft, Problem> {
     if !apply::YAML.contains(&media_type(request.headers()).as_str()) {

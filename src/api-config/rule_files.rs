@@ -16,7 +16,7 @@ use watchkeep_web::{
     apply::{self, Applied, Received},
     context::INDEX,
     error::Problem,
-    extract::{Opened, Query, flag, unsupported},
+    extract::{Query, ScopedDeps, flag, unsupported},
     router::GuardedRouter,
     routes,
 };
@@ -45,8 +45,8 @@ pub(crate) struct ImportQuery {
     request_body(content((String = "application/yaml"))),
     responses((status = 200, description = "Done, or what would be done", body = Applied)))]
 async fn import_rules(
-    State(front): State<watchkeep_web::Front>,
-    Opened(deps): Opened,
+    State(front): State<watchkeep_web::AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<ImportQuery>,
     request: axum::extract::Request,
@@ -94,7 +94,7 @@ pub(crate) struct ExportQuery {
 #[utoipa::path(get, path = "/api/v1/rules/export", tag = "rules", params(ExportQuery),
     responses((status = 200, description = "A rule file", body = String, content_type = "application/yaml")))]
 async fn export_rules(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Query(query): Query<ExportQuery>,
 ) -> Result<Response, Problem> {
     let state = deps.state();

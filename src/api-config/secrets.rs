@@ -12,7 +12,7 @@ use watchkeep_store::{WriteError, command::Precondition};
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
-    extract::{Hushed, Opened, Path, parse_name},
+    extract::{Hushed, Path, ScopedDeps, parse_name},
     router::GuardedRouter,
     routes,
 };
@@ -34,7 +34,7 @@ pub(crate) struct SecretValue {
     params(("name" = String, Path, description = "Name of the secret")),
     request_body = SecretValue, responses((status = 204, description = "Set")))]
 async fn set_secret(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
     Hushed(form): Hushed<SecretValue>,

@@ -26,11 +26,11 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 use watchkeep_web::{
-    Front,
+    AppState,
     change::{self, Author},
     deps::{Deps, WRITE_DEADLINE, now},
     error::Problem,
-    extract::{Json, Opened, Path, Query, flag},
+    extract::{Json, Path, Query, ScopedDeps, flag},
     router::GuardedRouter,
     routes,
 };
@@ -99,8 +99,8 @@ pub(crate) struct DeploymentPlan {
     request_body = DeploymentWish,
     responses((status = 200, description = "What is done, host by host", body = DeploymentPlan)))]
 async fn deploy(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
     Query(query): Query<DeploymentQuery>,
@@ -256,7 +256,7 @@ fn put(exporter: &str, deployment: &Deployment) -> Result<Change, Problem> {
         ("action" = String, Path, description = "`stop`, `resume`, or `undo`: takes it from the hosts again")),
     responses((status = 204, description = "Done")))]
 async fn steer(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path((name, action)): Path<(String, String)>,
     request: axum::extract::Request,

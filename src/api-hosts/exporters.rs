@@ -10,7 +10,7 @@ use watchkeep_model::{
     host::{ExporterReport, ExporterState},
     spec::RoleName,
 };
-use watchkeep_web::{error::Problem, extract::Opened, router::GuardedRouter, routes};
+use watchkeep_web::{error::Problem, extract::ScopedDeps, router::GuardedRouter, routes};
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Role(RoleName::Viewer), routes!(exporter_programs))
@@ -100,7 +100,7 @@ pub(crate) struct ProgramVersion {
 #[utoipa::path(get, path = "/api/v1/exporter-programs", tag = "hosts",
     responses((status = 200, description = "By name", body = Vec<ExporterProgram>)))]
 async fn exporter_programs(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
 ) -> Result<axum::Json<Vec<ExporterProgram>>, Problem> {
     let version = |(version, machines)| ProgramVersion { version, machines };
     let program = |it: programs::Program| ExporterProgram {

@@ -24,7 +24,7 @@ use watchkeep_pack::Monitored;
 use watchkeep_render::Placement;
 use watchkeep_store::{Store, StoreError, command::Space};
 use watchkeep_web::{
-    Front,
+    AppState,
     cache::Fresh,
     deps::{Deps, off_runtime},
     error::Problem,
@@ -115,7 +115,7 @@ pub struct Look {
 
 impl Look {
     /// With everything that clients have been told of by now.
-    pub async fn of(front: &Front, deps: &Deps, identity: &Identity) -> Result<Self, Problem> {
+    pub async fn of(front: &AppState, deps: &Deps, identity: &Identity) -> Result<Self, Problem> {
         let reports = Reports::now(&front.cache::<Cache>(), deps).await?;
         let reads_logs = identity.access.within(RoleName::Operator).is_all();
         let state = deps.whole();

@@ -10,7 +10,7 @@ use watchkeep_model::{
 };
 use watchkeep_web::{
     error::Problem,
-    extract::{Opened, Path},
+    extract::{Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -34,7 +34,7 @@ pub(crate) struct TargetGroup {
     params(("job" = String, Path, description = "Name of the scrape job")),
     responses((status = 200, description = "All of them", body = Vec<TargetGroup>)))]
 async fn http_sd(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Path(job): Path<String>,
 ) -> Result<axum::Json<Vec<TargetGroup>>, Problem> {
     let state = deps.state();

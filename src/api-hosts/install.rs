@@ -21,10 +21,10 @@ use watchkeep_model::{
     spec::RoleName,
 };
 use watchkeep_web::{
-    Front,
+    AppState,
     deps::{Deps, Program},
     error::Problem,
-    extract::Opened,
+    extract::ScopedDeps,
     own_url::own_url,
     proxies::Scheme,
     router::GuardedRouter,
@@ -60,7 +60,9 @@ pub(crate) struct HostInstaller {
 /// The line that makes a machine a host. It holds no secret.
 #[utoipa::path(get, path = "/api/v1/host-installer", tag = "hosts",
     responses((status = 200, description = "The line and what it is made of", body = HostInstaller)))]
-async fn host_installer(Opened(deps): Opened) -> Result<axum::Json<HostInstaller>, Problem> {
+async fn host_installer(
+    ScopedDeps(deps): ScopedDeps,
+) -> Result<axum::Json<HostInstaller>, Problem> {
     let state = deps.whole();
     let me = state.members.get(&deps.node).cloned();
     let (state, me) = match me {
@@ -102,8 +104,8 @@ fn line(url: &str, pin: Option<&str>, servers: &[String]) -> String {
 #[utoipa::path(get, path = "/install", tag = "hosts",
     responses((status = 200, description = "For `sh`", body = String, content_type = "text/x-shellscript")))]
 async fn install_script(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     scheme: Option<Extension<Scheme>>,
     uri: Uri,
     headers: HeaderMap,
@@ -140,7 +142,7 @@ fn unreadable(error: std::io::Error) -> Problem {
 /// The program of this node, for machines that become hosts.
 #[utoipa::path(get, path = "/install/watchkeep", tag = "hosts",
     responses((status = 200, description = "A Linux program", content_type = "application/octet-stream")))]
-async fn install_program(Opened(deps): Opened) -> Result<Response, Problem> {
+async fn install_program(ScopedDeps(deps): ScopedDeps) -> Result<Response, Problem> {
     let Program { file, bytes, .. } = deps.installer.program().await.map_err(unreadable)?;
     let body = Body::from_stream(ReaderStream::with_capacity(file.take(bytes), 64 << 10));
     let mime = "application/octet-stream".to_owned();

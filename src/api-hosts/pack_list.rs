@@ -15,7 +15,7 @@ use watchkeep_model::{
 use watchkeep_pack::{self as pack, Field, PACK, Pack, SERVICE};
 use watchkeep_web::{
     error::Problem,
-    extract::{Opened, Query},
+    extract::{Query, ScopedDeps},
     preferences,
     router::GuardedRouter,
     routes,
@@ -90,7 +90,7 @@ pub(crate) struct PackService {
 #[utoipa::path(get, path = "/api/v1/packs", tag = "packs", params(PackQuery),
     responses((status = 200, description = "In the order in which they are shown", body = Vec<PackLine>)))]
 async fn list_packs(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     headers: HeaderMap,
     Query(query): Query<PackQuery>,

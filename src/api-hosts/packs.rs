@@ -25,13 +25,13 @@ use watchkeep_pack::{self as pack, Declaration, Given, PACK, Pack, SERVICE};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_store::command::Change;
 use watchkeep_web::{
-    Front,
+    AppState,
     apply::{self, Applied},
     change::{self, Author},
     context::INDEX,
     deps::Deps,
     error::Problem,
-    extract::{Hushed, Opened, Path, Query, flag},
+    extract::{Hushed, Path, Query, ScopedDeps, flag},
     preferences,
     router::GuardedRouter,
     routes,
@@ -84,8 +84,8 @@ pub(crate) struct MonitorOutcome {
     request_body = Monitored,
     responses((status = 200, description = "Done, or what would be done", body = MonitorOutcome)))]
 async fn monitor(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(pack): Path<String>,
     Query(query): Query<MonitorQuery>,
@@ -225,7 +225,7 @@ pub(crate) struct StopQuery {
     responses((status = 200, description = "What would go", body = Applied),
         (status = 204, description = "Nothing of it is left")))]
 async fn stop_monitoring(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path((pack, service)): Path<(String, String)>,
     Query(query): Query<StopQuery>,

@@ -24,7 +24,7 @@ use watchkeep_store::{
 use watchkeep_web::{
     deps::{Deps, WRITE_DEADLINE, now},
     error::Problem,
-    extract::{Opened, Path},
+    extract::{Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -145,7 +145,7 @@ fn observed(
             description = "`stop`, `resume`, or `undo`: all hosts run the version before again")),
     responses((status = 204, description = "Done")))]
 async fn steer_renewal(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path((name, action)): Path<(String, String)>,
 ) -> Result<StatusCode, Problem> {

@@ -8,7 +8,7 @@ use watchkeep_discovery::rows::{self, Ask, Pull};
 use watchkeep_model::Kind;
 use watchkeep_web::{
     error::Problem,
-    extract::{Opened, Path, Query, flag},
+    extract::{Path, Query, ScopedDeps, flag},
     router::GuardedRouter,
     routes,
 };
@@ -96,7 +96,7 @@ impl ObservedSource {
 #[utoipa::path(get, path = "/api/v1/observed/sources", tag = "sources",
     responses((status = 200, description = "By name", body = Vec<ObservedSource>)))]
 async fn observed_sources(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
 ) -> Result<axum::Json<Vec<ObservedSource>>, Problem> {
     let state = deps.state();
     let sources = state.of(Kind::Source).map(|source| {
@@ -120,7 +120,7 @@ pub(crate) struct PullQuery {
     params(("name" = String, Path, description = "Name of the source"), PullQuery),
     responses((status = 202, description = "It is asked within seconds")))]
 async fn pull_source(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
     Query(query): Query<PullQuery>,

@@ -30,12 +30,12 @@ use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_scope::Projects;
 use watchkeep_store::command::Change;
 use watchkeep_web::{
-    Front,
+    AppState,
     apply::{self, Applied, BATCH_LIMIT_BYTES},
     change::{self, Author},
     deps::{Deps, WRITE_DEADLINE, now, off_runtime},
     error::Problem,
-    extract::{Large, Opened, Query, flag},
+    extract::{Large, Query, ScopedDeps, flag},
     router::GuardedRouter,
     routes,
 };
@@ -116,8 +116,8 @@ pub(crate) struct Synced {
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_hosts(
-    front: State<Front>,
-    opened: Opened,
+    front: State<AppState>,
+    opened: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
@@ -131,8 +131,8 @@ async fn sync_hosts(
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_targets(
-    front: State<Front>,
-    opened: Opened,
+    front: State<AppState>,
+    opened: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
@@ -146,8 +146,8 @@ async fn sync_targets(
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_rule_groups(
-    front: State<Front>,
-    opened: Opened,
+    front: State<AppState>,
+    opened: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
@@ -161,8 +161,8 @@ async fn sync_rule_groups(
     request_body = SaidList,
     responses((status = 200, description = "Done, or what would be done", body = Synced)))]
 async fn sync_dashboards(
-    front: State<Front>,
-    opened: Opened,
+    front: State<AppState>,
+    opened: ScopedDeps,
     identity: Identity,
     query: Query<SyncQuery>,
     request: axum::extract::Request,
@@ -172,8 +172,8 @@ async fn sync_dashboards(
 
 async fn sync(
     kind: Kind,
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<SyncQuery>,
     request: axum::extract::Request,

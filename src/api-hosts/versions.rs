@@ -11,7 +11,7 @@ use watchkeep_model::{
 };
 use watchkeep_web::{
     error::Problem,
-    extract::{Json, Opened},
+    extract::{Json, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -57,7 +57,7 @@ pub(crate) struct WentBack {
 /// The version that each component would go back to, where there is one.
 #[utoipa::path(get, path = "/api/v1/bundles/back", tag = "cluster",
     responses((status = 200, description = "Components with an older version", body = WaysBack)))]
-async fn ways_back(Opened(deps): Opened) -> Result<axum::Json<WaysBack>, Problem> {
+async fn ways_back(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<WaysBack>, Problem> {
     let ways = versions::ways(&deps.store)?.into_iter();
     let items = ways.map(|(component, way)| WentBack { component, from: way.from, to: way.to });
     Ok(axum::Json(WaysBack { items: items.collect() }))
@@ -69,7 +69,7 @@ async fn ways_back(Opened(deps): Opened) -> Result<axum::Json<WaysBack>, Problem
     responses((status = 200, description = "It is wanted now; `GET /api/v1/status` shows what runs",
         body = WentBack)))]
 async fn back(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(wish): Json<GoBack>,
 ) -> Result<axum::Json<WentBack>, Problem> {

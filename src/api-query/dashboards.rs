@@ -10,7 +10,7 @@ use watchkeep_dashboard::{self as dashboard, built_in};
 use watchkeep_model::{Kind, Resource, language::Language};
 use watchkeep_web::{
     error::Problem,
-    extract::{Opened, Path, Query},
+    extract::{Path, Query, ScopedDeps},
     list::{self, Page, Scope},
     preferences,
     router::GuardedRouter,
@@ -108,7 +108,7 @@ impl DashboardLine {
 #[utoipa::path(get, path = "/api/v1/dashboard-list", tag = "dashboards", params(DashboardQuery),
     responses((status = 200, description = "One page", body = DashboardList)))]
 async fn dashboard_list(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     headers: HeaderMap,
     Query(query): Query<DashboardQuery>,
@@ -162,7 +162,7 @@ pub(crate) struct BuiltInDashboard {
     params(("name" = String, Path, description = "`machines`, …"), LanguageQuery),
     responses((status = 200, description = "The dashboard", body = BuiltInDashboard)))]
 async fn built_in_dashboard(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     headers: HeaderMap,
     Path(name): Path<String>,

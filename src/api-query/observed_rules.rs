@@ -21,11 +21,11 @@ use watchkeep_observe::rules::{
 };
 use watchkeep_store::StoreError;
 use watchkeep_web::{
-    Front,
+    AppState,
     cache::Fresh,
     deps::{Deps, now},
     error::Problem,
-    extract::{Opened, Query},
+    extract::{Query, ScopedDeps},
     list::{self, Page, Scope},
     router::GuardedRouter,
     routes,
@@ -170,8 +170,8 @@ pub(crate) type Cache = Fresh<Observation>;
 #[utoipa::path(get, path = "/api/v1/observed/rules", tag = "observed", params(RuleQuery),
     responses((status = 200, description = "One item per rule", body = ObservedRules)))]
 async fn observed_rules(
-    AxumState(front): AxumState<Front>,
-    Opened(deps): Opened,
+    AxumState(front): AxumState<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     Query(query): Query<RuleQuery>,
 ) -> Result<axum::Json<ObservedRules>, Problem> {
     let window =
@@ -202,7 +202,7 @@ async fn observed_rules(
 ///
 /// # Errors
 /// The store cannot be read.
-pub(super) async fn observe(front: &Front, deps: &Deps) -> Result<Arc<Observation>, Problem> {
+pub(super) async fn observe(front: &AppState, deps: &Deps) -> Result<Arc<Observation>, Problem> {
     front.cache::<Cache>().get(fetch(deps)).await
 }
 

@@ -28,11 +28,11 @@ use watchkeep_model::{
 };
 use watchkeep_silence::Held;
 use watchkeep_web::{
-    Front,
+    AppState,
     change::{self, Author},
     deps::Deps,
     error::Problem,
-    extract::{Json, Opened, Path},
+    extract::{Json, Path, ScopedDeps},
     route::by_hand,
     router::GuardedRouter,
     silenced,
@@ -103,8 +103,8 @@ struct Postable {
 }
 
 async fn posted(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     request: Request,
 ) -> Result<axum::Json<Value>, Problem> {
@@ -132,7 +132,7 @@ async fn posted(
 }
 
 async fn deleted(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
     request: Request,

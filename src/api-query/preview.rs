@@ -13,7 +13,7 @@ use watchkeep_scope::promql;
 use watchkeep_web::{
     deps::now,
     error::Problem,
-    extract::{Json, Opened},
+    extract::{Json, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -137,7 +137,7 @@ struct PreviewThreshold {
     responses((status = 200, description = "Series, firings and counts", body = RulePreview),
         (status = 422, description = "The rule is not valid, or gives too many series")))]
 async fn preview_rule(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Json(request): Json<PreviewRequest>,
 ) -> Result<axum::Json<RulePreview>, Problem> {
     // What is newer than our parser Prometheus itself judges, where nothing has to be confined.

@@ -29,7 +29,7 @@ use watchkeep_scope::{
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
-    extract::{Opened, Raw},
+    extract::{Raw, ScopedDeps},
     route::by_hand,
     router::GuardedRouter,
 };
@@ -49,9 +49,10 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
             }
             let verb = if method == HttpMethod::Get { "get" } else { "post" };
             let operation = move || operation(component, verb);
-            let handler = move |opened: Opened, uri: OriginalUri, method: Method, headers, body| {
-                pass(program, opened, uri, method, headers, body)
-            };
+            let handler =
+                move |opened: ScopedDeps, uri: OriginalUri, method: Method, headers, body| {
+                    pass(program, opened, uri, method, headers, body)
+                };
             let routes = by_hand(method, &path, operation, on(filter, handler));
             router = router.add(Policy::Within(RoleName::Viewer), routes);
         }
@@ -88,7 +89,7 @@ async fn own<T: DeserializeOwned>(
 
 /// Reading one of Alertmanager's paths that is changed under the same path as well.
 pub(super) async fn read_alertmanager(
-    opened: Opened,
+    opened: ScopedDeps,
     uri: OriginalUri,
     method: Method,
     headers: HeaderMap,
@@ -114,7 +115,7 @@ fn entry(program: &Known, path: &str, method: &Method) -> Option<&'static Path> 
 
 async fn pass(
     program: &'static Known,
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     OriginalUri(uri): OriginalUri,
     method: Method,
     headers: HeaderMap,

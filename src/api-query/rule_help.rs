@@ -8,7 +8,7 @@ use watchkeep_model::{metric::unit_in_name, spec::RoleName};
 use watchkeep_observe::{metadata::Metric, templates};
 use watchkeep_web::{
     error::Problem,
-    extract::{Opened, Query},
+    extract::{Query, ScopedDeps},
     list,
     router::GuardedRouter,
     routes,
@@ -130,7 +130,7 @@ struct RuleMetric {
 #[utoipa::path(get, path = "/api/v1/rules/metrics", tag = "rules", params(MetricsQuery),
     responses((status = 200, description = "Those that match", body = RuleMetrics)))]
 async fn rule_metrics(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Query(query): Query<MetricsQuery>,
 ) -> Result<axum::Json<RuleMetrics>, Problem> {
     let (_, limit) = list::window(query.limit.as_deref(), None)?;

@@ -18,11 +18,11 @@ use watchkeep_model::{
 };
 use watchkeep_scope::Projects;
 use watchkeep_web::{
-    Front,
+    AppState,
     cache::{FRESH, Fresh},
     deps::{Deps, off_runtime},
     error::Problem,
-    extract::{Opened, Query},
+    extract::{Query, ScopedDeps},
     list::{self, Page, Scope},
     router::GuardedRouter,
     routes,
@@ -106,8 +106,8 @@ pub(crate) type Cache = Fresh<SeenTargets>;
 #[utoipa::path(get, path = "/api/v1/observed/targets", tag = "observed", params(TargetQuery),
     responses((status = 200, description = "One item per scraped address", body = ObservedTargets)))]
 async fn observed_targets(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     Query(query): Query<TargetQuery>,
 ) -> Result<axum::Json<ObservedTargets>, Problem> {
     let window =
@@ -147,7 +147,7 @@ fn in_job(target: &ObservedTarget, query: &TargetQuery) -> bool {
 }
 
 /// What Prometheus sees, asked at most once a second; less often on a large site.
-pub(super) async fn observe(front: &Front, deps: &Deps) -> Arc<SeenTargets> {
+pub(super) async fn observe(front: &AppState, deps: &Deps) -> Arc<SeenTargets> {
     let state = deps.whole();
     let fetched = async { Ok::<_, Infallible>(see(&deps.replicas(), &state).await) };
     let Ok(observation) = front.cache::<Cache>().get_for(FRESH + longer(&state), fetched).await;

@@ -8,13 +8,13 @@ use axum::{
 };
 use watchkeep_api_query::grafana;
 use watchkeep_web::{
-    Front,
+    AppState,
     router::{Built, GuardedRouter, is_own, no_such_path},
 };
 
 /// Builds the server.
 #[must_use]
-pub fn build(front: &Front) -> Built {
+pub fn build(front: &AppState) -> Built {
     let subjects = [
         watchkeep_api_accounts::routes,
         watchkeep_api_alerts::routes,
@@ -33,7 +33,7 @@ pub fn build(front: &Front) -> Built {
 }
 
 async fn fallback(
-    axum::extract::State(front): axum::extract::State<Front>,
+    axum::extract::State(front): axum::extract::State<AppState>,
     method: Method,
     uri: Uri,
     request: Request,

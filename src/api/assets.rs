@@ -23,7 +23,7 @@ use watchkeep_model::{Kind, spec};
 use watchkeep_render::routing::duration_ms;
 use watchkeep_web::error::Problem;
 use watchkeep_web::{
-    Front, auth, language,
+    AppState, auth, language,
     router::{GuardedRouter, no_such_path},
     routes,
 };
@@ -52,7 +52,7 @@ async fn asset(OriginalUri(uri): OriginalUri, headers: HeaderMap) -> Response {
 }
 
 /// Everything that no route takes: the page for people, a file of the build, or 404.
-pub(crate) async fn page_or_file(front: &Front, request: Request) -> Response {
+pub(crate) async fn page_or_file(front: &AppState, request: Request) -> Response {
     let (parts, _) = request.into_parts();
     let path = parts.uri.path().to_owned();
     let name = path.trim_start_matches('/');
@@ -67,7 +67,7 @@ pub(crate) async fn page_or_file(front: &Front, request: Request) -> Response {
     page(front, &parts)
 }
 
-fn page(front: &Front, parts: &axum::http::request::Parts) -> Response {
+fn page(front: &AppState, parts: &axum::http::request::Parts) -> Response {
     let nonce = STANDARD.encode(unguessable::bytes::<16>());
     let Some(template) = Dist::get("index.html") else {
         return Problem::internal("the portal's build has no index.html").into_response();
@@ -83,7 +83,12 @@ fn page(front: &Front, parts: &axum::http::request::Parts) -> Response {
     answer
 }
 
-fn fill(template: &str, nonce: &str, front: &Front, parts: &axum::http::request::Parts) -> String {
+fn fill(
+    template: &str,
+    nonce: &str,
+    front: &AppState,
+    parts: &axum::http::request::Parts,
+) -> String {
     let identity = auth::identify(front, parts).ok().flatten();
     let session = identity.zip(front.deps().ok()).map(|(who, deps)| Session::of(deps, &who));
     let chosen = session.as_ref().and_then(|session| session.language);
@@ -98,7 +103,7 @@ fn fill(template: &str, nonce: &str, front: &Front, parts: &axum::http::request:
 }
 
 /// What the portal would ask for first: saves it a round trip.
-fn boot(front: &Front, session: Option<&Session>) -> String {
+fn boot(front: &AppState, session: Option<&Session>) -> String {
     let settings = front.deps().ok().and_then(|deps| {
         deps.whole().get(Kind::Settings, "default")?.spec_as::<spec::Settings>().ok()
     });

@@ -10,7 +10,7 @@ use watchkeep_access::Policy;
 use watchkeep_model::Kind;
 use watchkeep_web::{
     error::Problem,
-    extract::{Opened, Path},
+    extract::{Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -43,7 +43,7 @@ fn unpacked(packed: &[u8]) -> Result<Vec<u8>, Problem> {
 #[utoipa::path(get, path = "/api/v1/schemas/{kind}", tag = "document",
     params(("kind" = String, Path, description = "`rule-group`, …")),
     responses((status = 200, description = "JSON Schema", body = Value)))]
-async fn schema(_: Opened, Path(kind): Path<String>) -> Result<axum::Json<Value>, Problem> {
+async fn schema(_: ScopedDeps, Path(kind): Path<String>) -> Result<axum::Json<Value>, Problem> {
     let kind: Kind = kind.parse().map_err(|error: watchkeep_model::kind::UnknownKind| {
         Problem::missing(format!("kind: {error}"))
     })?;

@@ -13,9 +13,9 @@ use watchkeep_base::html::escape;
 use watchkeep_model::language::Language;
 use watchkeep_protocol::codes::{self, Words};
 use watchkeep_web::{
-    Front,
+    AppState,
     error::Problem,
-    extract::{Opened, Path},
+    extract::{Path, ScopedDeps},
     language, preferences,
     router::GuardedRouter,
     routes,
@@ -52,8 +52,8 @@ async fn list_codes(headers: HeaderMap) -> axum::Json<Vec<CodeTitle>> {
     params(("code" = String, Path, description = "`WK-1234`, or `codes` for the list of all")),
     responses((status = 200, description = "The page", body = String, content_type = "text/html")))]
 async fn help(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     headers: HeaderMap,
     Path(code): Path<String>,
@@ -71,7 +71,7 @@ async fn help(
 /// The manual. Whoever is not signed in signs in there.
 #[utoipa::path(get, path = "/help", tag = "document",
     responses((status = 200, description = "The portal's page", body = String, content_type = "text/html")))]
-async fn index(State(front): State<Front>, request: Request) -> Response {
+async fn index(State(front): State<AppState>, request: Request) -> Response {
     assets::page_or_file(&front, request).await
 }
 

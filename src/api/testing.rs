@@ -2,11 +2,11 @@
 
 use axum::Router;
 use watchkeep_web::{
-    Front,
+    AppState,
     testing::site::{Site, site_with},
 };
 
-pub fn service(front: &Front) -> Router {
+pub fn service(front: &AppState) -> Router {
     crate::build(front).router
 }
 

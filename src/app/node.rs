@@ -59,7 +59,7 @@ use watchkeep_store::{self as store, Store};
 use watchkeep_supervise as supervise;
 use watchkeep_telemetry::kept;
 use watchkeep_upgrade::trial;
-use watchkeep_web::{self as web, Front, brand::Brand};
+use watchkeep_web::{self as web, AppState, brand::Brand};
 
 /// The signals that end a node, in the order of its stop.
 #[derive(Clone)]
@@ -137,11 +137,11 @@ fn show(
     public: &PublicListener,
     status: watch::Receiver<String>,
     shutdown: &Shutdown,
-) -> anyhow::Result<(Front, JoinSet<()>)> {
+) -> anyhow::Result<(AppState, JoinSet<()>)> {
     let brand = Brand::read(options.brand.name.as_deref(), options.brand.logo.as_deref())?;
     let own_uid = rustix::process::geteuid().as_raw();
     let proxies = options.public.trusted_proxies.clone();
-    let front = Front::new(
+    let front = AppState::new(
         web::Settings {
             version: env!("CARGO_PKG_VERSION").into(),
             tls: public.swap.is_some(),

@@ -63,13 +63,13 @@ use watchkeep_silence::sync::Syncer;
 use watchkeep_store::Store;
 use watchkeep_supervise::{Supervisor, inherited_sockets::PersistentListeners};
 use watchkeep_upgrade::{conductor::Conductor, files::Files};
-use watchkeep_web::{self as web, Front, deps::Cluster};
+use watchkeep_web::{self as web, AppState, deps::Cluster};
 
 /// What a formed node is made of.
 pub(super) struct Node {
     options: NodeOptions,
     data: DataDir,
-    front: Front,
+    front: AppState,
     say: watch::Sender<String>,
     signals: Signals,
     /// Ends all work; the same as in `signals`.
@@ -108,7 +108,7 @@ impl Node {
         options: NodeOptions,
         data: DataDir,
         public: PublicListener,
-        (front, say): (Front, watch::Sender<String>),
+        (front, say): (AppState, watch::Sender<String>),
         started: Started,
         signals: Signals,
     ) -> anyhow::Result<(Self, Unpacking)> {

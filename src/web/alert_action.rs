@@ -26,7 +26,6 @@ pub(crate) struct Doing<'a> {
     pub(crate) fingerprint: Fingerprint,
     /// When it began to fire, for one without an open episode.
     pub(crate) starts_at: UnixMs,
-    /// What.
     pub(crate) act: &'a Act,
 }
 

@@ -14,7 +14,7 @@ use crate::{
     context::INDEX,
     deps::{Deps, off_runtime},
     error::Problem,
-    extract::{Opened, Query, Raw, flag, media_type},
+    extract::{Query, Raw, ScopedDeps, flag, media_type},
     router::GuardedRouter,
     routes,
 };
@@ -53,8 +53,8 @@ pub(crate) struct ApplyQuery {
     request_body(content((serde_json::Value = "application/json"), (String = "application/yaml"))),
     responses((status = 200, description = "Done, or what would be done", body = Applied)))]
 async fn apply(
-    State(front): State<crate::Front>,
-    Opened(deps): Opened,
+    State(front): State<crate::AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<ApplyQuery>,
     request: axum::extract::Request,
@@ -85,7 +85,7 @@ pub struct Received {
 
 /// Reads who sends what; whoever may not say why is refused before the body is read.
 pub async fn receive(
-    front: &crate::Front,
+    front: &crate::AppState,
     identity: Identity,
     request: axum::extract::Request,
 ) -> Result<Received, Problem> {

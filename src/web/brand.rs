@@ -2,7 +2,7 @@
 //! of. Both are shown before anybody signs in.
 
 use super::{
-    Front,
+    AppState,
     error::Problem,
     router::{GuardedRouter, no_such_path},
 };
@@ -53,18 +53,10 @@ pub enum BrandError {
     Name,
     /// The file of the logo.
     #[error("[brand] logo: cannot read {path}")]
-    Read {
-        /// Which.
-        path: PathBuf,
-        /// Why.
-        source: io::Error,
-    },
+    Read { path: PathBuf, source: io::Error },
     /// It is no picture that can be shown.
     #[error("[brand] logo: {path} must be an SVG or PNG file of at most {} KiB", LOGO_MOST_BYTES >> 10)]
-    Logo {
-        /// Which.
-        path: PathBuf,
-    },
+    Logo { path: PathBuf },
 }
 
 impl Default for Brand {
@@ -138,7 +130,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
 #[utoipa::path(get, path = "/brand/manifest", tag = "portal",
     responses((status = 200, description = "Web application manifest", body = serde_json::Value,
         content_type = "application/manifest+json")))]
-async fn manifest(State(front): State<Front>) -> Response {
+async fn manifest(State(front): State<AppState>) -> Response {
     let settings = front.settings();
     let (brand, base_path) = (&settings.brand, &settings.base_path);
     let (icon, mime) = brand.icon();
@@ -157,7 +149,7 @@ async fn manifest(State(front): State<Front>) -> Response {
 #[utoipa::path(get, path = "/brand/logo", tag = "portal",
     responses((status = 200, description = "SVG or PNG"),
         (status = 404, description = "The conf file names none")))]
-async fn logo(State(front): State<Front>) -> Result<Response, Problem> {
+async fn logo(State(front): State<AppState>) -> Result<Response, Problem> {
     let Some(logo) = &front.settings().brand.logo else {
         return Err(no_such_path("/brand/logo"));
     };

@@ -2,7 +2,7 @@
 //! proxy passed it on, writes problems with that id, and catches panics.
 
 use super::{
-    Front, auth::RemoteAddress, error::Problem, guard::Recognised, language, proxies::Scheme,
+    AppState, auth::RemoteAddress, error::Problem, guard::Recognised, language, proxies::Scheme,
 };
 use crate::origin::RequestId;
 use axum::{
@@ -21,7 +21,7 @@ pub const INDEX: HeaderName = HeaderName::from_static("x-wk-index");
 const HSTS: &str = "max-age=15552000";
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 
-pub async fn context(State(front): State<Front>, mut request: Request, next: Next) -> Response {
+pub async fn context(State(front): State<AppState>, mut request: Request, next: Next) -> Response {
     let request_id = unguessable::text::<12>();
     request.extensions_mut().insert(RequestId(request_id.as_str().into()));
     let path = request.uri().path().to_owned();
@@ -57,7 +57,7 @@ pub async fn context(State(front): State<Front>, mut request: Request, next: Nex
 }
 
 /// From here on the request is from whom a trusted proxy has it from.
-fn look_behind_proxies(front: &Front, request: &mut Request) {
+fn look_behind_proxies(front: &AppState, request: &mut Request) {
     let Some(RemoteAddress(peer)) = request.extensions().get().copied() else { return };
     let proxies = &front.settings().proxies;
     let source = proxies.source(peer, request.headers());
@@ -88,7 +88,7 @@ fn log(problem: &Problem, method: &axum::http::Method, path: &str, request_id: &
     }
 }
 
-fn finish(front: &Front, api: bool, recognised: bool, request_id: &str, answer: &mut Response) {
+fn finish(front: &AppState, api: bool, recognised: bool, request_id: &str, answer: &mut Response) {
     let headers = answer.headers_mut();
     if let Ok(id) = HeaderValue::from_str(request_id) {
         headers.insert(REQUEST_ID, id);

@@ -1,7 +1,7 @@
 //! Extractors whose refusals are problem documents.
 
 use super::{
-    Front,
+    AppState,
     deps::{Deps, off_runtime},
     error::Problem,
     guard::Seen,
@@ -17,11 +17,11 @@ use watchkeep_access::Identity;
 use watchkeep_model::{Kind, Name};
 
 /// The formed node's handles, confined to what the request may see; 503 before.
-pub struct Opened(pub Deps);
+pub struct ScopedDeps(pub Deps);
 
-impl FromRequestParts<Front> for Opened {
+impl FromRequestParts<AppState> for ScopedDeps {
     type Rejection = Problem;
-    async fn from_request_parts(parts: &mut Parts, front: &Front) -> Result<Self, Problem> {
+    async fn from_request_parts(parts: &mut Parts, front: &AppState) -> Result<Self, Problem> {
         let deps = front.deps()?.clone();
         Ok(Self(match parts.extensions.get::<Seen>() {
             Some(Seen(projects)) => deps.confined(projects.clone()),
@@ -30,9 +30,9 @@ impl FromRequestParts<Front> for Opened {
     }
 }
 
-impl FromRequestParts<Front> for Identity {
+impl FromRequestParts<AppState> for Identity {
     type Rejection = Problem;
-    async fn from_request_parts(parts: &mut Parts, _: &Front) -> Result<Self, Problem> {
+    async fn from_request_parts(parts: &mut Parts, _: &AppState) -> Result<Self, Problem> {
         parts.extensions.get().cloned().ok_or_else(|| Problem::sign_in("sign in first"))
     }
 }
@@ -40,9 +40,9 @@ impl FromRequestParts<Front> for Identity {
 /// Query parameters; unknown ones are refused where the type says so.
 pub struct Query<T>(pub T);
 
-impl<T: DeserializeOwned> FromRequestParts<Front> for Query<T> {
+impl<T: DeserializeOwned> FromRequestParts<AppState> for Query<T> {
     type Rejection = Problem;
-    async fn from_request_parts(parts: &mut Parts, _: &Front) -> Result<Self, Problem> {
+    async fn from_request_parts(parts: &mut Parts, _: &AppState) -> Result<Self, Problem> {
         axum::extract::Query::try_from_uri(&parts.uri)
             .map(|axum::extract::Query(value)| Self(value))
             .map_err(|refused| Problem::bad_query(refused.body_text()))
@@ -52,9 +52,9 @@ impl<T: DeserializeOwned> FromRequestParts<Front> for Query<T> {
 /// Path parameters, percent-decoded.
 pub struct Path<T>(pub T);
 
-impl<T: DeserializeOwned + Send> FromRequestParts<Front> for Path<T> {
+impl<T: DeserializeOwned + Send> FromRequestParts<AppState> for Path<T> {
     type Rejection = Problem;
-    async fn from_request_parts(parts: &mut Parts, front: &Front) -> Result<Self, Problem> {
+    async fn from_request_parts(parts: &mut Parts, front: &AppState) -> Result<Self, Problem> {
         axum::extract::Path::from_request_parts(parts, front)
             .await
             .map(|axum::extract::Path(value)| Self(value))
@@ -65,9 +65,9 @@ impl<T: DeserializeOwned + Send> FromRequestParts<Front> for Path<T> {
 /// The whole body, up to the limit of the route.
 pub struct Raw(pub Bytes);
 
-impl FromRequest<Front> for Raw {
+impl FromRequest<AppState> for Raw {
     type Rejection = Problem;
-    async fn from_request(request: Request, front: &Front) -> Result<Self, Problem> {
+    async fn from_request(request: Request, front: &AppState) -> Result<Self, Problem> {
         Bytes::from_request(request, front).await.map(Self).map_err(|refused| {
             if refused.status() == StatusCode::PAYLOAD_TOO_LARGE {
                 Problem::new(refused.status(), "WK-2004", "the body is too large for this path")
@@ -84,9 +84,9 @@ impl FromRequest<Front> for Raw {
 /// A JSON object as body: 415 for another type, 400 with line, column and path for malformed text.
 pub struct Json<T>(pub T);
 
-impl<T: DeserializeOwned> FromRequest<Front> for Json<T> {
+impl<T: DeserializeOwned> FromRequest<AppState> for Json<T> {
     type Rejection = Problem;
-    async fn from_request(request: Request, front: &Front) -> Result<Self, Problem> {
+    async fn from_request(request: Request, front: &AppState) -> Result<Self, Problem> {
         object(&json_body(request, front).await?).map(Self)
     }
 }
@@ -94,16 +94,16 @@ impl<T: DeserializeOwned> FromRequest<Front> for Json<T> {
 /// As [`Json`], for a body that may hold a hundred thousand objects.
 pub struct Large<T>(pub T);
 
-impl<T: DeserializeOwned + Send + 'static> FromRequest<Front> for Large<T> {
+impl<T: DeserializeOwned + Send + 'static> FromRequest<AppState> for Large<T> {
     type Rejection = Problem;
-    async fn from_request(request: Request, front: &Front) -> Result<Self, Problem> {
+    async fn from_request(request: Request, front: &AppState) -> Result<Self, Problem> {
         let body = json_body(request, front).await?;
         off_runtime(move || object(&body)).await?.map(Self)
     }
 }
 
 /// The body of a request that says it is JSON.
-async fn json_body(request: Request, front: &Front) -> Result<Bytes, Problem> {
+async fn json_body(request: Request, front: &AppState) -> Result<Bytes, Problem> {
     let mime = media_type(request.headers());
     if mime != "application/json" {
         return Err(unsupported(&mime, "application/json"));
@@ -123,9 +123,9 @@ pub(crate) fn object<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
 /// A JSON object that holds a secret: its errors say where, and never what was sent.
 pub struct Hushed<T>(pub T);
 
-impl<T: DeserializeOwned> FromRequest<Front> for Hushed<T> {
+impl<T: DeserializeOwned> FromRequest<AppState> for Hushed<T> {
     type Rejection = Problem;
-    async fn from_request(request: Request, front: &Front) -> Result<Self, Problem> {
+    async fn from_request(request: Request, front: &AppState) -> Result<Self, Problem> {
         hushed(&json_body(request, front).await?).map(Self)
     }
 }

@@ -1,6 +1,6 @@
 //! Reads as fresh as they ask to be. Only for those who are signed in: waiting costs a connection.
 
-use super::{Front, error::Problem};
+use super::{AppState, error::Problem};
 use axum::http::{HeaderName, HeaderValue, StatusCode, request::Parts};
 use std::time::Duration;
 
@@ -41,7 +41,7 @@ impl Wish {
     ///
     /// # Errors
     /// 503 when it is not in time, or there is no quorum to ask.
-    pub(crate) async fn wait(self, front: &Front) -> Result<(), Problem> {
+    pub(crate) async fn wait(self, front: &AppState) -> Result<(), Problem> {
         if let Some(wanted) = self.min_index
             && !front.deps()?.store.wait_applied(wanted, FRESH_DEADLINE).await
         {

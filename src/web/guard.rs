@@ -1,7 +1,7 @@
 //! The one middleware that enforces policies. Every route goes through it (see `router`).
 
 use super::{
-    Front, auth,
+    AppState, auth,
     error::Problem,
     fresh::Wish,
     listener::body::{OpenBody, whole_within},
@@ -26,7 +26,7 @@ pub(crate) struct Seen(pub(crate) Projects);
 pub(crate) struct Recognised;
 
 pub(crate) async fn guard(
-    State((front, policy)): State<(Front, Policy)>,
+    State((front, policy)): State<(AppState, Policy)>,
     request: Request,
     next: Next,
 ) -> Response {
@@ -77,7 +77,7 @@ fn declared_route(parts: &axum::http::request::Parts) -> String {
 }
 
 async fn admit(
-    front: &Front,
+    front: &AppState,
     policy: Policy,
     parts: &axum::http::request::Parts,
     who: &mut Option<Who>,
@@ -139,7 +139,7 @@ async fn admit(
 }
 
 /// Before formation nobody can be signed in: say that rather than "sign in".
-fn nobody(front: &Front) -> Problem {
+fn nobody(front: &AppState) -> Problem {
     match front.deps() {
         Ok(_) => Problem::sign_in("sign in first"),
         Err(problem) => problem,

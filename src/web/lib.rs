@@ -10,8 +10,8 @@
 //! proxy has an allow-list). It answers from the first moment of a node on: before the cluster
 //! is formed everything that needs the store says 503 and what is waited for.
 //!
-//! The routes are in the `api-*` crates. `app` builds a [`Front`], serves the router of `watchkeep-api` with
-//! [`listener`], and calls [`Front::open`] once the store is there.
+//! The routes are in the `api-*` crates. `app` builds a [`AppState`], serves the router of `watchkeep-api` with
+//! [`listener`], and calls [`AppState::open`] once the store is there.
 
 pub mod alert_action;
 pub mod apply;
@@ -102,7 +102,7 @@ impl Settings {
 
 /// The server's shared state. Cheap to clone.
 #[derive(Clone)]
-pub struct Front {
+pub struct AppState {
     inner: Arc<Inner>,
 }
 
@@ -116,7 +116,7 @@ struct Inner {
     caches: Mutex<HashMap<TypeId, Arc<dyn Any + Send + Sync>>>,
 }
 
-impl Front {
+impl AppState {
     /// A server that knows nothing yet but what formation waits for.
     #[must_use]
     pub fn new(settings: Settings, formation: watch::Receiver<String>) -> Self {
@@ -176,7 +176,7 @@ impl Front {
     /// Everything else.
     ///
     /// # Errors
-    /// 503 before [`Front::open`] and after [`Front::close`].
+    /// 503 before [`AppState::open`] and after [`AppState::close`].
     pub fn deps(&self) -> Result<&Deps, Problem> {
         let unavailable = axum::http::StatusCode::SERVICE_UNAVAILABLE;
         if let Some(reason) = self.inner.closed.get() {

@@ -1,11 +1,11 @@
 //! This portal as whoever asks names it.
 
-use super::{Front, proxies::Scheme};
+use super::{AppState, proxies::Scheme};
 use axum::http::{HeaderMap, Uri, header};
 
 /// `https://mon1:8420/`, with the base path; `None` where the request names no host.
 pub fn own_url(
-    front: &Front,
+    front: &AppState,
     scheme: Option<Scheme>,
     uri: &Uri,
     headers: &HeaderMap,

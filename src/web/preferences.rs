@@ -4,7 +4,7 @@
 use crate::{
     deps::Deps,
     error::Problem,
-    extract::{Json, Opened},
+    extract::{Json, ScopedDeps},
     language,
     router::GuardedRouter,
     routes,
@@ -80,7 +80,7 @@ pub(crate) struct LanguageChoice {
 #[utoipa::path(put, path = "/api/v1/session/language", tag = "session",
     request_body = LanguageChoice, responses((status = 204, description = "Chosen")))]
 async fn set_language(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(LanguageChoice { language }): Json<LanguageChoice>,
 ) -> Result<StatusCode, Problem> {
@@ -101,7 +101,7 @@ pub(crate) struct HomeChoice {
 #[utoipa::path(put, path = "/api/v1/session/home", tag = "session",
     request_body = HomeChoice, responses((status = 204, description = "Chosen")))]
 async fn set_home(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(HomeChoice { home }): Json<HomeChoice>,
 ) -> Result<StatusCode, Problem> {

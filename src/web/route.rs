@@ -3,7 +3,7 @@
 //! A handler's `#[utoipa::path]` says both, and describes it for the OpenAPI document. Only tests
 //! run the descriptions: a node serves the committed document, which they compare with the code.
 
-use super::Front;
+use super::AppState;
 use axum::{handler::Handler, routing::MethodRouter};
 use utoipa::openapi::{
     Components, HttpMethod, OpenApi,
@@ -20,7 +20,7 @@ pub type Description = Box<dyn FnOnce(&mut OpenApi)>;
 /// Routes that share a policy, made by [`routes!`] or [`by_hand`].
 #[derive(Default)]
 pub struct Routes {
-    pub(super) methods: MethodRouter<Front>,
+    pub(super) methods: MethodRouter<AppState>,
     /// Path → methods (`GET`, …).
     pub paths: Vec<(String, Vec<String>)>,
     pub description: Option<Description>,
@@ -31,7 +31,7 @@ impl Routes {
     pub fn with<P, H, T>(mut self, _: P, handler: H) -> Self
     where
         P: utoipa::Path,
-        H: Handler<T, Front>,
+        H: Handler<T, AppState>,
         T: 'static,
     {
         let methods = P::methods();
@@ -43,7 +43,7 @@ impl Routes {
 
     /// Takes the description from what utoipa makes of the same handlers.
     #[must_use]
-    pub fn described_by(self, describe: fn() -> UtoipaMethodRouter<Front>) -> Self {
+    pub fn described_by(self, describe: fn() -> UtoipaMethodRouter<AppState>) -> Self {
         let description = move |document: &mut OpenApi| {
             let (schemas, paths, _) = describe();
             for (path, item) in paths.paths {
@@ -70,7 +70,7 @@ pub fn by_hand(
     method: HttpMethod,
     path: &str,
     operation: impl FnOnce() -> Operation + 'static,
-    methods: MethodRouter<Front>,
+    methods: MethodRouter<AppState>,
 ) -> Routes {
     let routes = Routes { methods, ..Routes::default() };
     let routes = routes.at(path, std::slice::from_ref(&method));

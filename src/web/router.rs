@@ -1,7 +1,7 @@
 //! All routes, each with its policy. A route can only be added through [`GuardedRouter::add`], whose
 //! first argument is the policy: one without does not compile.
 
-use super::{Front, context, error::Problem, guard};
+use super::{AppState, context, error::Problem, guard};
 use crate::route::{Description, Routes};
 use axum::{
     Router,
@@ -29,8 +29,8 @@ pub struct Declared {
 
 /// Collects routes with their policies.
 pub struct GuardedRouter {
-    front: Front,
-    router: Router<Front>,
+    front: AppState,
+    router: Router<AppState>,
     declared: Vec<Declared>,
     descriptions: Vec<Description>,
 }
@@ -46,13 +46,13 @@ pub struct Built {
 
 impl GuardedRouter {
     #[must_use]
-    pub fn new(front: &Front) -> Self {
+    pub fn new(front: &AppState) -> Self {
         let (declared, descriptions) = (Vec::new(), Vec::new());
         Self { front: front.clone(), router: Router::new(), declared, descriptions }
     }
 
     /// Completes the server; `fallback` takes the paths that no route has.
-    pub fn finish<H: Handler<T, Front>, T: 'static>(self, fallback: H) -> Built {
+    pub fn finish<H: Handler<T, AppState>, T: 'static>(self, fallback: H) -> Built {
         let Self { front, router, declared, descriptions } = self;
         let router = router
             .fallback(fallback)

@@ -13,7 +13,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use watchkeep_access::Identity;
 use watchkeep_model::audit::{self, AuditFileHead, Verb};
 use watchkeep_store::Store;
-use watchkeep_web::{deps::WRITE_DEADLINE, error::Problem, extract::Opened};
+use watchkeep_web::{deps::WRITE_DEADLINE, error::Problem, extract::ScopedDeps};
 
 /// Everything, oldest first, one JSON object a line: first where the chain begins, then the records
 /// as they were written down, each with its hash: SHA-256 over the bytes of the hash before and
@@ -21,7 +21,7 @@ use watchkeep_web::{deps::WRITE_DEADLINE, error::Problem, extract::Opened};
 #[utoipa::path(get, path = "/api/v1/audit/export", tag = "audit",
     responses((status = 200, description = "JSON lines", content_type = "application/x-ndjson")))]
 pub(super) async fn export_audit(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<Response, Problem> {
     // First, so that nobody takes it away without a record.

@@ -20,7 +20,7 @@ use watchkeep_store::Store;
 use watchkeep_web::{
     deps::WRITE_DEADLINE,
     error::Problem,
-    extract::{Opened, Query},
+    extract::{Query, ScopedDeps},
     list,
     router::GuardedRouter,
     routes,
@@ -78,7 +78,7 @@ pub(crate) struct AuditQuery {
 #[utoipa::path(get, path = "/api/v1/audit", tag = "audit", params(AuditQuery),
     responses((status = 200, description = "Newest first", body = AuditPage)))]
 async fn audit(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<AuditQuery>,
 ) -> Result<axum::Json<AuditPage>, Problem> {
@@ -159,7 +159,7 @@ pub(crate) struct Verified {
 /// Follow the audit of the answering node from its first to its newest record.
 #[utoipa::path(get, path = "/api/v1/audit/verify", tag = "audit",
     responses((status = 200, description = "What was found", body = Verified)))]
-async fn verify_audit(Opened(deps): Opened) -> Result<axum::Json<Verified>, Problem> {
+async fn verify_audit(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Verified>, Problem> {
     deps.store.barrier(WRITE_DEADLINE).await?;
     let store = deps.store.clone();
     let walked = tokio::task::spawn_blocking(move || walk(&store))

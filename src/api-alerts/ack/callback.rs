@@ -27,7 +27,7 @@ use watchkeep_store::WriteError;
 use watchkeep_web::{
     deps::{Deps, now},
     error::Problem,
-    extract::{Opened, Path, Raw},
+    extract::{Path, Raw, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -48,7 +48,7 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
     responses((status = 200, description = "What the service wants to hear", content(
         (String = "application/json"), (String = "text/plain"), (String = "text/xml")))))]
 async fn call_back(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Extension(origin): Extension<Arc<Origin>>,
     Path(name): Path<String>,
     uri: Uri,
@@ -86,7 +86,7 @@ async fn call_back(
     responses((status = 200, description = "What the service wants to hear", body = String,
         content_type = "text/plain")))]
 async fn check_callback(
-    deps: Opened,
+    deps: ScopedDeps,
     origin: Extension<Arc<Origin>>,
     name: Path<String>,
     uri: Uri,

@@ -31,9 +31,9 @@ use watchkeep_notify::{
     receipt::Receipt,
 };
 use watchkeep_web::{
-    Front,
+    AppState,
     deps::{Deps, now},
-    extract::{Opened, Query},
+    extract::{Query, ScopedDeps},
     language,
     router::GuardedRouter,
     routes,
@@ -69,8 +69,8 @@ struct Looked {
         (status = "4XX", description = "The link leads nowhere, or no more", body = String,
             content_type = "text/html")))]
 async fn ack_page(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     Query(query): Query<AckQuery>,
     headers: HeaderMap,
 ) -> Response {
@@ -94,8 +94,8 @@ async fn ack_page(
         (status = "4XX", description = "The link leads nowhere, or no more", body = String,
             content_type = "text/html")))]
 async fn ack(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     Extension(origin): Extension<Arc<Origin>>,
     Query(query): Query<AckQuery>,
     headers: HeaderMap,
@@ -179,7 +179,7 @@ fn told(state: &DeclaredState, receipt: &Receipt) -> Person {
     }
 }
 
-fn shown(front: &Front, looked: &Looked, link: &str) -> Shown {
+fn shown(front: &AppState, looked: &Looked, link: &str) -> Shown {
     let Looked { episode, told, holder } = looked;
     let alert = &episode.alert;
     let holder = holder.as_ref();

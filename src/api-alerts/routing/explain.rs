@@ -16,7 +16,7 @@ use watchkeep_web::{
     apply, change,
     deps::{Deps, now},
     error::Problem,
-    extract::{Json, Opened},
+    extract::{Json, ScopedDeps},
 };
 
 /// One alert, one instant, and what should be thought to be different.
@@ -121,7 +121,7 @@ pub(crate) struct HeldBack {
 #[utoipa::path(post, path = "/api/v1/routes/explain", tag = "alerts", request_body = Question,
     responses((status = 200, description = "All ways it takes", body = Explained)))]
 pub(super) async fn routes_explain(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(question): Json<Question>,
 ) -> Result<axum::Json<Explained>, Problem> {

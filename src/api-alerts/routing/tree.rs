@@ -3,7 +3,7 @@
 use super::part::{From, Part};
 use serde::Serialize;
 use watchkeep_render::routing::{self, Branch, Timing};
-use watchkeep_web::{error::Problem, extract::Opened};
+use watchkeep_web::{error::Problem, extract::ScopedDeps};
 
 /// One branch of the route tree. Of an alert, the first child that takes it (and those after it
 /// while `continue`) is told; the branch itself only if no child takes it.
@@ -42,7 +42,9 @@ pub(crate) struct RouteNode {
 /// The route tree, made from settings, routes, policies and teams.
 #[utoipa::path(get, path = "/api/v1/routes/tree", tag = "alerts",
     responses((status = 200, description = "The root with all below it", body = RouteNode)))]
-pub(super) async fn routes_tree(Opened(deps): Opened) -> Result<axum::Json<RouteNode>, Problem> {
+pub(super) async fn routes_tree(
+    ScopedDeps(deps): ScopedDeps,
+) -> Result<axum::Json<RouteNode>, Problem> {
     let tree =
         routing::tree(&deps.state()).map_err(|error| Problem::internal(error.to_string()))?;
     Ok(axum::Json(node(&tree, &Timing::default())))

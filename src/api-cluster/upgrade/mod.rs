@@ -25,7 +25,7 @@ use watchkeep_upgrade::{
 use watchkeep_web::{
     deps::{Deps, now},
     error::Problem,
-    extract::{Json, Opened, Query, flag},
+    extract::{Json, Query, ScopedDeps, flag},
     listener::body::TooSlow,
     router::GuardedRouter,
     routes,
@@ -91,7 +91,7 @@ pub(crate) struct UpgradePrograms {
 /// The newest upgrade, and how far each node is.
 #[utoipa::path(get, path = "/api/v1/upgrade", tag = "cluster",
     responses((status = 200, description = "The newest upgrade", body = Upgrade)))]
-async fn show_upgrade(Opened(deps): Opened) -> Result<axum::Json<Upgrade>, Problem> {
+async fn show_upgrade(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Upgrade>, Problem> {
     answer(&deps)
 }
 
@@ -101,7 +101,7 @@ async fn show_upgrade(Opened(deps): Opened) -> Result<axum::Json<Upgrade>, Probl
     request_body(content((String = "application/octet-stream"))),
     responses((status = 200, description = "It is good", body = UpgradeFile)))]
 async fn take_upgrade_file(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Query(query): Query<TakeQuery>,
     body: Body,
@@ -144,7 +144,7 @@ async fn take_upgrade_file(
 #[utoipa::path(post, path = "/api/v1/upgrade", tag = "cluster", request_body = UpgradeWish,
     responses((status = 202, description = "It has begun", body = Upgrade)))]
 async fn begin_upgrade(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Json(wish): Json<UpgradeWish>,
 ) -> Result<(StatusCode, axum::Json<Upgrade>), Problem> {
@@ -198,7 +198,7 @@ async fn begin_upgrade(
 #[utoipa::path(delete, path = "/api/v1/upgrade", tag = "cluster",
     responses((status = 200, description = "Stopped", body = Upgrade)))]
 async fn stop_upgrade(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<axum::Json<Upgrade>, Problem> {
     let (same, last) = rows::plan(&deps.store)?;

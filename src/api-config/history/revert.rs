@@ -11,7 +11,7 @@ use watchkeep_web::{
     change::{self, Author},
     context::INDEX,
     error::Problem,
-    extract::{Opened, Path, Query, flag},
+    extract::{Path, Query, ScopedDeps, flag},
     history::visible,
 };
 
@@ -45,7 +45,7 @@ pub(crate) struct Reverted {
     params(("revision" = String, Path, description = "A revision"), RevertQuery),
     responses((status = 200, description = "Undone", body = Reverted)))]
 pub(super) async fn revert(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(text): Path<String>,
     Query(query): Query<RevertQuery>,

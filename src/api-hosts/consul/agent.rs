@@ -18,10 +18,10 @@ use watchkeep_access::{
 use watchkeep_model::{Kind, cluster::DeclaredState, spec::RoleName};
 use watchkeep_scope::Projects;
 use watchkeep_web::{
-    Front,
+    AppState,
     deps::{Deps, WRITE_DEADLINE, now},
     error::Problem,
-    extract::{Opened, Path},
+    extract::{Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -64,7 +64,7 @@ struct AgentConfig {
 /// The node that answers, as an agent of Consul.
 #[utoipa::path(get, path = "/v1/agent/self", tag = "consul",
     responses((status = 200, description = "Who it is", body = AgentSelf)))]
-async fn agent_self(Opened(deps): Opened) -> axum::Json<AgentSelf> {
+async fn agent_self(ScopedDeps(deps): ScopedDeps) -> axum::Json<AgentSelf> {
     let state = deps.whole();
     let node = state.members.get(&deps.node).map(|member| member.name.clone());
     axum::Json(AgentSelf {
@@ -80,7 +80,9 @@ async fn agent_self(Opened(deps): Opened) -> axum::Json<AgentSelf> {
 /// All instances of all services.
 #[utoipa::path(get, path = "/v1/agent/services", tag = "consul",
     responses((status = 200, description = "By id", body = BTreeMap<String, AgentService>)))]
-async fn agent_services(Opened(deps): Opened) -> axum::Json<BTreeMap<String, AgentService>> {
+async fn agent_services(
+    ScopedDeps(deps): ScopedDeps,
+) -> axum::Json<BTreeMap<String, AgentService>> {
     let all = instances(&deps.state(), None, &BTreeMap::new());
     axum::Json(all.iter().map(|it| (it.id.clone(), it.into())).collect())
 }
@@ -91,8 +93,8 @@ async fn agent_services(Opened(deps): Opened) -> axum::Json<BTreeMap<String, Age
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
 async fn agent_check_pass(
-    front: State<Front>,
-    opened: Opened,
+    front: State<AppState>,
+    opened: ScopedDeps,
     identity: Identity,
     id: Path<String>,
     query: RawQuery,
@@ -106,8 +108,8 @@ async fn agent_check_pass(
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
 async fn agent_check_warn(
-    front: State<Front>,
-    opened: Opened,
+    front: State<AppState>,
+    opened: ScopedDeps,
     identity: Identity,
     id: Path<String>,
     query: RawQuery,
@@ -121,8 +123,8 @@ async fn agent_check_warn(
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
 async fn agent_check_fail(
-    front: State<Front>,
-    opened: Opened,
+    front: State<AppState>,
+    opened: ScopedDeps,
     identity: Identity,
     id: Path<String>,
     query: RawQuery,
@@ -131,8 +133,8 @@ async fn agent_check_fail(
 }
 
 async fn report(
-    front: &Front,
-    Opened(deps): Opened,
+    front: &AppState,
+    ScopedDeps(deps): ScopedDeps,
     identity: &Identity,
     (Path(id), RawQuery(query)): (Path<String>, RawQuery),
     status: Status,
@@ -162,7 +164,7 @@ async fn report(
 
 /// A check of the projects of whoever reports it, with the name of its target.
 fn find(
-    front: &Front,
+    front: &AppState,
     deps: &Deps,
     identity: &Identity,
     id: &str,

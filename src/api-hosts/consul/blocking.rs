@@ -21,7 +21,7 @@ use tokio::{
 use watchkeep_model::{UnixMs, cluster::DeclaredState};
 use watchkeep_store::{Event, command::Space};
 use watchkeep_web::{
-    auth::lasting::Lasting,
+    auth::stream_auth::StreamAuth,
     deps::{Deps, now},
     error::Problem,
 };
@@ -63,7 +63,7 @@ pub(super) async fn answer<T: Serialize + PartialEq>(
     deps: &Deps,
     asked: &Asked,
     source: Source<'_>,
-    mut lasting: Lasting,
+    mut lasting: StreamAuth,
     make: impl Fn(&Deps) -> Result<Made<T>, Problem>,
 ) -> Result<Response, Problem> {
     let until = Instant::now() + asked.patience();

@@ -12,10 +12,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::Policy;
 use watchkeep_model::{UnixMs, label::Labels, spec::RoleName};
 use watchkeep_web::{
-    auth::lasting::Lasting,
+    auth::stream_auth::StreamAuth,
     deps::{Deps, now},
     error::Problem,
-    extract::{Opened, Path},
+    extract::{Path, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
@@ -143,9 +143,9 @@ impl From<&Instance> for AgentService {
         ("wait" = Option<String>, Query, description = "For how long a change is waited for: `5m`")),
     responses((status = 200, description = "By name", body = BTreeMap<String, Vec<String>>)))]
 async fn catalog_services(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     asked: Asked,
-    lasting: Lasting,
+    lasting: StreamAuth,
 ) -> Result<Response, Problem> {
     answer(&deps, &asked, Source::Declared, lasting, |deps| {
         let mut services: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
@@ -166,10 +166,10 @@ async fn catalog_services(
     responses((status = 200, description = "None where there is no such service",
         body = Vec<CatalogService>)))]
 async fn catalog_service(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Path(name): Path<String>,
     asked: Asked,
-    lasting: Lasting,
+    lasting: StreamAuth,
 ) -> Result<Response, Problem> {
     answer(&deps, &asked, Source::Declared, lasting, |deps| {
         let state = deps.state();
@@ -202,10 +202,10 @@ async fn catalog_service(
     responses((status = 200, description = "None where there is no such service",
         body = Vec<HealthService>)))]
 async fn health_service(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     Path(name): Path<String>,
     asked: Asked,
-    lasting: Lasting,
+    lasting: StreamAuth,
 ) -> Result<Response, Problem> {
     let source = Source::Checks(&name);
     answer(&deps, &asked, source, lasting, |deps| health(deps, &name, &asked, now())).await

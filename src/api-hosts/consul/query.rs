@@ -2,7 +2,7 @@
 
 use axum::{extract::FromRequestParts, http::request::Parts};
 use std::time::Duration;
-use watchkeep_web::{Front, error::Problem};
+use watchkeep_web::{AppState, error::Problem};
 
 /// Longest wait for a change, as Consul has it.
 const WAIT_MAX: Duration = Duration::from_mins(10);
@@ -22,9 +22,9 @@ pub(super) struct Asked {
     pub(super) passing: bool,
 }
 
-impl FromRequestParts<Front> for Asked {
+impl FromRequestParts<AppState> for Asked {
     type Rejection = Problem;
-    async fn from_request_parts(parts: &mut Parts, _: &Front) -> Result<Self, Problem> {
+    async fn from_request_parts(parts: &mut Parts, _: &AppState) -> Result<Self, Problem> {
         let pairs = axum::extract::Query::<Vec<(String, String)>>::try_from_uri(&parts.uri);
         let pairs = pairs.map_err(|refused| Problem::bad_query(refused.body_text()))?;
         Self::of(&pairs.0)

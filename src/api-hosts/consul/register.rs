@@ -27,12 +27,12 @@ use watchkeep_model::{
 };
 use watchkeep_scope::Projects;
 use watchkeep_web::{
-    Front,
+    AppState,
     auth::RemoteAddress,
     change::{self, Author},
     deps::{Deps, WRITE_DEADLINE, now, off_runtime},
     error::Problem,
-    extract::{Opened, Path, Raw, json},
+    extract::{Path, Raw, ScopedDeps, json},
     router::GuardedRouter,
     routes,
 };
@@ -86,8 +86,8 @@ pub(super) struct Registration {
     request_body = Registration,
     responses((status = 200, description = "It is one")))]
 async fn register_service(
-    State(front): State<Front>,
-    Opened(deps): Opened,
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     request: axum::extract::Request,
 ) -> Result<StatusCode, Problem> {
@@ -145,7 +145,7 @@ async fn register(
     params(("id" = String, Path, description = "Id of the service")),
     responses((status = 200, description = "It is gone")))]
 async fn deregister_service(
-    Opened(deps): Opened,
+    ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(id): Path<String>,
     request: axum::extract::Request,

@@ -14,7 +14,7 @@ use watchkeep_health::replica;
 use watchkeep_model::{Kind, spec::RoleName};
 use watchkeep_render::grafana::{NAME, PERSON_COOKIE, ROLE_HEADER, TITLE_HEADER};
 use watchkeep_scope::Access;
-use watchkeep_web::{Front, auth::handed, error::Problem, extract::Raw};
+use watchkeep_web::{AppState, auth::handed, error::Problem, extract::Raw};
 
 /// What Grafana learns of a request besides who it is from.
 const PASS_IN: [HeaderName; 6] = [
@@ -48,7 +48,11 @@ pub(super) struct Visitor {
 }
 
 impl Visitor {
-    pub(super) fn new(front: &Front, parts: &Parts, identity: Identity) -> Result<Self, Problem> {
+    pub(super) fn new(
+        front: &AppState,
+        parts: &Parts,
+        identity: Identity,
+    ) -> Result<Self, Problem> {
         let deps = front.deps()?;
         let title = Session::of(deps, &identity).title;
         let cookie = format!("{PERSON_COOKIE}={}", handed::seal(front, parts)?);
@@ -106,9 +110,9 @@ pub(super) struct Call {
     pub(super) body: Bytes,
 }
 
-impl FromRequest<Front> for Call {
+impl FromRequest<AppState> for Call {
     type Rejection = Problem;
-    async fn from_request(request: Request, front: &Front) -> Result<Self, Problem> {
+    async fn from_request(request: Request, front: &AppState) -> Result<Self, Problem> {
         let (mut parts, body) = request.into_parts();
         if parts.uri.path().starts_with("/api") {
             // Some of it is read here.
@@ -132,7 +136,7 @@ impl Call {
     }
 
     /// What Grafana says to it as it is.
-    pub(super) async fn pass(&self, front: &Front) -> Result<Response, Problem> {
+    pub(super) async fn pass(&self, front: &AppState) -> Result<Response, Problem> {
         let method = &self.parts.method;
         let answer = self.ask(front, method, self.target(), self.body.clone()).await?;
         Ok(outward(answer))
@@ -141,7 +145,7 @@ impl Call {
     /// What Grafana says to something else that is asked in the same name.
     pub(super) async fn ask(
         &self,
-        front: &Front,
+        front: &AppState,
         method: &Method,
         target: &str,
         body: Bytes,
@@ -160,7 +164,7 @@ impl Call {
     /// What can be read there in the same name.
     pub(super) async fn read(
         &self,
-        front: &Front,
+        front: &AppState,
         target: &str,
     ) -> Result<http::Response<Bytes>, Problem> {
         self.ask(front, &Method::GET, target, Bytes::new()).await

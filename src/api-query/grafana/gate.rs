@@ -14,19 +14,19 @@ use tower::ServiceExt as _;
 use watchkeep_access::Via;
 use watchkeep_model::{language::Language, spec::RoleName};
 use watchkeep_protocol::codes;
-use watchkeep_web::{Front, auth, context, error::Problem, language};
+use watchkeep_web::{AppState, auth, context, error::Problem, language};
 
 /// What no address of Grafana has, and what it could take for another one than we do.
 const ODD: [&str; 10] = ["//", "/./", "/../", "\\", ";", "%25", "%2e", "%2f", "%5c", "%00"];
 
 #[derive(Clone)]
 struct Gate {
-    front: Front,
+    front: AppState,
     paths: Router,
 }
 
 /// The service of the port.
-pub fn router(front: &Front) -> Router {
+pub fn router(front: &AppState) -> Router {
     let gate = Gate { front: front.clone(), paths: paths::router(front) };
     Router::new()
         .fallback(enter)
@@ -58,7 +58,7 @@ async fn enter(State(gate): State<Gate>, request: Request) -> Response {
 }
 
 /// Puts a [`Visitor`] to the request, and its path into the one form that is judged and passed on.
-fn admit(front: &Front, parts: &mut Parts) -> Result<(), Problem> {
+fn admit(front: &AppState, parts: &mut Parts) -> Result<(), Problem> {
     front.deps()?;
     let identity = auth::identify(front, parts)?;
     let mut identity = identity.ok_or_else(|| Problem::sign_in("sign in first"))?;

@@ -12,7 +12,7 @@ use axum::{
 use watchkeep_dashboard::uid::{of_built_in, uids};
 use watchkeep_model::{Kind, Name, cluster::Ports, spec};
 use watchkeep_render::grafana::{NAME, PORTAL};
-use watchkeep_web::{Front, auth, deps::Deps, own_url::own_url, proxies::Scheme};
+use watchkeep_web::{AppState, auth, deps::Deps, own_url::own_url, proxies::Scheme};
 
 const PREFIX: &str = "/grafana";
 
@@ -24,7 +24,7 @@ pub fn is_there(deps: &Deps) -> bool {
 
 /// Where a page of the portal leads that stands for one of Grafana; `None` = it is no such page, or nobody is
 /// signed in.
-pub fn onward(front: &Front, parts: &Parts) -> Option<Response> {
+pub fn onward(front: &AppState, parts: &Parts) -> Option<Response> {
     let path = parts.uri.path().strip_prefix(PREFIX)?;
     if !(path.is_empty() || path.starts_with('/')) {
         return None;
@@ -49,19 +49,19 @@ pub fn onward(front: &Front, parts: &Parts) -> Option<Response> {
 }
 
 /// The page of the portal where somebody signs in who wants to see a page of Grafana.
-pub(super) fn sign_in(front: &Front, parts: &Parts) -> Option<String> {
+pub(super) fn sign_in(front: &AppState, parts: &Parts) -> Option<String> {
     let target = parts.uri.path_and_query().map_or("/", |target| target.as_str());
     Some(format!("{}{PREFIX}{target}", portal(front, parts)?))
 }
 
 /// The page of the portal that a link in a dashboard means.
-pub(super) fn back(front: &Front, parts: &Parts) -> Option<String> {
+pub(super) fn back(front: &AppState, parts: &Parts) -> Option<String> {
     let target = parts.uri.path_and_query()?.as_str().strip_prefix(PORTAL)?;
     Some(format!("{}{target}", portal(front, parts)?))
 }
 
 /// Where the portal is for whoever asks, without a slash at the end.
-fn portal(front: &Front, parts: &Parts) -> Option<String> {
+fn portal(front: &AppState, parts: &Parts) -> Option<String> {
     let state = front.deps().ok()?.whole();
     let settings = state.get(Kind::Settings, "default");
     let settings = settings.and_then(|settings| settings.spec_as::<spec::Settings>().ok());
@@ -75,7 +75,7 @@ fn portal(front: &Front, parts: &Parts) -> Option<String> {
 }
 
 /// This host as whoever asks names it, at another port of this node: `https://mon1:8430`.
-fn beside(front: &Front, parts: &Parts, port: impl Fn(&Ports) -> u16) -> Option<String> {
+fn beside(front: &AppState, parts: &Parts, port: impl Fn(&Ports) -> u16) -> Option<String> {
     let deps = front.deps().ok()?;
     let port = port(&deps.whole().members.get(&deps.node)?.ports);
     let scheme = parts.extensions.get::<Scheme>().copied();

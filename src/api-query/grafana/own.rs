@@ -14,7 +14,7 @@ use watchkeep_dashboard::{
     uid::{of_built_in, uids},
 };
 use watchkeep_model::Kind;
-use watchkeep_web::{Front, auth, deps::Deps, error::Problem, extract};
+use watchkeep_web::{AppState, auth, deps::Deps, error::Problem, extract};
 
 /// Of the row, behind the account.
 const PLACE: &str = "grafana";
@@ -59,7 +59,7 @@ struct Own {
 ///
 /// # Errors
 /// It could not be kept, and would be gone one day.
-pub(super) async fn copy(front: &Front, call: &Call) -> Result<(), Problem> {
+pub(super) async fn copy(front: &AppState, call: &Call) -> Result<(), Problem> {
     let Some(changed) = Changed::by(&call.parts.method, call.path()) else { return Ok(()) };
     let deps = front.deps()?;
     let Some(owner) = Owner::of(&deps.whole(), &call.visitor.identity) else { return Ok(()) };
@@ -86,14 +86,14 @@ pub(super) async fn copy(front: &Front, call: &Call) -> Result<(), Problem> {
 
 /// Gives Grafana back what it does not have of whoever opens a page. What cannot be given back now is at the
 /// next one.
-pub(super) async fn give_back(front: &Front, call: &Call) {
+pub(super) async fn give_back(front: &AppState, call: &Call) {
     if let Err(problem) = given_back(front, call).await {
         let cause = problem.log.as_ref().unwrap_or(&problem.detail);
         tracing::warn!(%cause, "Grafana did not get back somebody's stars and preferences");
     }
 }
 
-async fn given_back(front: &Front, call: &Call) -> Result<(), Problem> {
+async fn given_back(front: &AppState, call: &Call) -> Result<(), Problem> {
     let deps = front.deps()?;
     let state = deps.whole();
     let Some(owner) = Owner::of(&state, &call.visitor.identity) else { return Ok(()) };
@@ -157,7 +157,7 @@ impl Changed {
 
 impl Own {
     /// As Grafana has it now.
-    async fn there(front: &Front, call: &Call) -> Result<Self, Problem> {
+    async fn there(front: &AppState, call: &Call) -> Result<Self, Problem> {
         let call = call.anew();
         let (starred, preferences) =
             tokio::try_join!(call.read(front, STARRED), call.read(front, PREFERENCES))?;

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use watchkeep_render::grafana::{PORTAL, SOURCE};
 use watchkeep_scope::params;
-use watchkeep_web::{Front, error::Problem, extract};
+use watchkeep_web::{AppState, error::Problem, extract};
 
 /// A dashboard has a megabyte, and its resource says some of it twice.
 const BODY_LIMIT_BYTES: usize = 4 * 1024 * 1024;
@@ -117,7 +117,7 @@ pub fn ruled() -> impl Iterator<Item = (&'static str, bool)> {
 }
 
 /// For somebody who came in.
-pub(super) fn router(front: &Front) -> Router {
+pub(super) fn router(front: &AppState) -> Router {
     let resources = "/apis/dashboard.grafana.app/{version}/namespaces/{ns}/dashboards";
     let mut router = Router::new()
         .route(&format!("{PORTAL}/{{*page}}"), get(portal))
@@ -147,17 +147,17 @@ pub(super) fn router(front: &Front) -> Router {
         .with_state(front.clone())
 }
 
-async fn portal(State(front): State<Front>, call: Call) -> Result<Redirect, Problem> {
+async fn portal(State(front): State<AppState>, call: Call) -> Result<Redirect, Problem> {
     let there = link::back(&front, &call.parts);
     there.map(|there| Redirect::to(&there)).ok_or_else(|| Problem::missing("page of the portal"))
 }
 
-async fn pass(State(front): State<Front>, call: Call) -> Result<Response, Problem> {
+async fn pass(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
     call.pass(&front).await
 }
 
 /// What is kept of it here is kept before it is answered.
-async fn pass_own(State(front): State<Front>, call: Call) -> Result<Response, Problem> {
+async fn pass_own(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
     let answer = call.pass(&front).await?;
     if answer.status().is_success() {
         own::copy(&front, &call).await?;
@@ -166,7 +166,7 @@ async fn pass_own(State(front): State<Front>, call: Call) -> Result<Response, Pr
 }
 
 /// Everything that has no route.
-async fn others(State(front): State<Front>, call: Call) -> Result<Response, Problem> {
+async fn others(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
     let path = call.path();
     let is_api = ["/api", "/apis"].iter().any(|api| {
         path.strip_prefix(api).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
@@ -203,7 +203,7 @@ struct Queries {
 }
 
 /// Queries of our source, and what is calculated from them.
-async fn queries(State(front): State<Front>, mut call: Call) -> Result<Response, Problem> {
+async fn queries(State(front): State<AppState>, mut call: Call) -> Result<Response, Problem> {
     if call.visitor.is_admin() {
         return call.pass(&front).await;
     }
@@ -221,12 +221,12 @@ async fn queries(State(front): State<Front>, mut call: Call) -> Result<Response,
     call.pass(&front).await
 }
 
-fn seen_by(front: &Front, call: &Call) -> Result<Seen, Problem> {
+fn seen_by(front: &AppState, call: &Call) -> Result<Seen, Problem> {
     Ok(Seen::by(&call.visitor.identity, front.deps()?))
 }
 
 async fn dashboard(
-    State(front): State<Front>,
+    State(front): State<AppState>,
     Path(path): Path<Named>,
     call: Call,
 ) -> Result<Response, Problem> {
@@ -242,7 +242,7 @@ struct Named {
     uid: String,
 }
 
-async fn list(State(front): State<Front>, call: Call) -> Result<Response, Problem> {
+async fn list(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
     let seen = seen_by(&front, &call)?;
     if matches!(seen, Seen::All) {
         return call.pass(&front).await;
@@ -257,7 +257,7 @@ async fn list(State(front): State<Front>, call: Call) -> Result<Response, Proble
 }
 
 /// Counted here for those who do not see all: Grafana would count those of every project.
-async fn tags(State(front): State<Front>, call: Call) -> Result<Response, Problem> {
+async fn tags(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
     let seen = seen_by(&front, &call)?;
     if matches!(seen, Seen::All) {
         return call.pass(&front).await;
@@ -271,7 +271,7 @@ async fn tags(State(front): State<Front>, call: Call) -> Result<Response, Proble
 }
 
 async fn folder(
-    State(front): State<Front>,
+    State(front): State<AppState>,
     Path(path): Path<Named>,
     call: Call,
 ) -> Result<Response, Problem> {
@@ -286,7 +286,7 @@ async fn folder(
     if is_theirs { Ok(outward(answer)) } else { Err(Problem::missing("such folder")) }
 }
 
-async fn of_all(State(front): State<Front>, call: Call) -> Result<Response, Problem> {
+async fn of_all(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
     if matches!(seen_by(&front, &call)?, Seen::All) {
         return call.pass(&front).await;
     }
@@ -294,7 +294,7 @@ async fn of_all(State(front): State<Front>, call: Call) -> Result<Response, Prob
 }
 
 /// What people noted in graphs: of one dashboard, for those who do not see all.
-async fn annotations(State(front): State<Front>, call: Call) -> Result<Response, Problem> {
+async fn annotations(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
     let seen = seen_by(&front, &call)?;
     if !matches!(seen, Seen::All) {
         let query = call.parts.uri.query().unwrap_or_default();

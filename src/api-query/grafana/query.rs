@@ -12,7 +12,7 @@ use watchkeep_access::{Policy, policy};
 use watchkeep_model::spec::RoleName;
 use watchkeep_render::{PROMETHEUS, grafana::PERSON_COOKIE};
 use watchkeep_web::{
-    Front,
+    AppState,
     auth::{self, handed},
     error::Problem,
     extract::Raw,
@@ -22,18 +22,18 @@ use watchkeep_web::{
 const BODY_LIMIT_BYTES: usize = 1024 * 1024;
 
 /// What stands below `/query`.
-pub fn router(front: &Front) -> Router {
+pub fn router(front: &AppState) -> Router {
     Router::new()
         .fallback(query)
         .layer(DefaultBodyLimit::max(BODY_LIMIT_BYTES))
         .with_state(front.clone())
 }
 
-async fn query(State(front): State<Front>, request: Request) -> Response {
+async fn query(State(front): State<AppState>, request: Request) -> Response {
     answer(&front, request).await.unwrap_or_else(|problem| in_words_of_prometheus(&problem))
 }
 
-async fn answer(front: &Front, request: Request) -> Result<Response, Problem> {
+async fn answer(front: &AppState, request: Request) -> Result<Response, Problem> {
     let person = auth::cookie(request.headers(), PERSON_COOKIE)
         .ok_or_else(|| Problem::sign_in("this source answers people who come through port 8430"))?;
     let identity = handed::open(front, person)?;

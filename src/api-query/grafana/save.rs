@@ -18,7 +18,7 @@ use watchkeep_import as import;
 use watchkeep_model::{Kind, resource::Declared};
 use watchkeep_render::grafana;
 use watchkeep_web::{
-    Front,
+    AppState,
     change::{self, Author, reason},
     deps::WRITE_DEADLINE,
     error::Problem,
@@ -51,7 +51,10 @@ struct Form {
     overwrite: bool,
 }
 
-pub(super) async fn form(State(front): State<Front>, mut call: Call) -> Result<Response, Problem> {
+pub(super) async fn form(
+    State(front): State<AppState>,
+    mut call: Call,
+) -> Result<Response, Problem> {
     let mut form: Form = extract::json(&call.body)?;
     let uid = text(&form.dashboard, "uid");
     if uid.is_empty() && form.dashboard.get("id").is_some_and(|id| !id.is_null()) {
@@ -92,7 +95,7 @@ struct Resource {
 }
 
 pub(super) async fn resource(
-    State(front): State<Front>,
+    State(front): State<AppState>,
     Path(place): Path<Place>,
     call: Call,
 ) -> Result<Response, Problem> {
@@ -123,7 +126,7 @@ pub(super) async fn resource(
 }
 
 /// Declares it in the name of whoever saves. Gives the uid that it has from then on.
-async fn declare(front: &Front, call: &Call, saved: Saved) -> Result<String, Problem> {
+async fn declare(front: &AppState, call: &Call, saved: Saved) -> Result<String, Problem> {
     let uid = match saved.uid.as_str() {
         "" => HEXLOWER.encode(&unguessable::bytes::<7>()),
         uid if uid::is_one(uid) => saved.uid,
@@ -168,7 +171,7 @@ async fn declare(front: &Front, call: &Call, saved: Saved) -> Result<String, Pro
 }
 
 /// The project that a folder is for: they are called alike.
-async fn project(front: &Front, call: &Call, folder: &str) -> Result<Option<String>, Problem> {
+async fn project(front: &AppState, call: &Call, folder: &str) -> Result<Option<String>, Problem> {
     if ["", "general"].contains(&folder) {
         return Ok(None);
     }

@@ -31,11 +31,11 @@ use watchkeep_model::{UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, 
 use watchkeep_notify::{Lacking, lacking, tally::Tally};
 use watchkeep_observe::rules::AlertLog;
 use watchkeep_web::{
-    Front,
+    AppState,
     cache::Fresh,
     deps::{Deps, Notify, now},
     error::Problem,
-    extract::{Opened, Query},
+    extract::{Query, ScopedDeps},
     list::{self, Page, Scope},
     router::GuardedRouter,
     routes,
@@ -146,8 +146,8 @@ pub(crate) struct Cache {
 #[utoipa::path(get, path = "/api/v1/overview", tag = "observed", params(OverviewQuery),
     responses((status = 200, description = "One item per project", body = Overview)))]
 async fn overview(
-    AxumState(front): AxumState<Front>,
-    Opened(deps): Opened,
+    AxumState(front): AxumState<AppState>,
+    ScopedDeps(deps): ScopedDeps,
     Query(query): Query<OverviewQuery>,
 ) -> Result<axum::Json<Overview>, Problem> {
     let window =
@@ -211,7 +211,7 @@ fn answer(
 }
 
 /// Everything counted, from the newest answers.
-async fn counted(front: &Front, deps: &Deps, strong: bool) -> Result<Arc<Counted>, Problem> {
+async fn counted(front: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Counted>, Problem> {
     let cache = &front.cache::<Cache>();
     let (targets, rules, alerts, past) = tokio::join!(
         targets::observe(front, deps),

@@ -5,11 +5,11 @@ use crate::testing::service;
 use axum::http::StatusCode;
 use tokio::sync::watch;
 use watchkeep_api_accounts::session::set_cookie;
-use watchkeep_web::{Front, Settings, brand::Brand};
+use watchkeep_web::{AppState, Settings, brand::Brand};
 
-fn behind(brand: Brand) -> Front {
+fn behind(brand: Brand) -> AppState {
     let (_, waiting) = watch::channel("starting".to_owned());
-    Front::new(Settings { base_path: "/a/b/".into(), brand, ..settings() }, waiting)
+    AppState::new(Settings { base_path: "/a/b/".into(), brand, ..settings() }, waiting)
 }
 
 fn text(answer: &Answer) -> String {

@@ -25,6 +25,6 @@ use serde_json::Value;
 use tokio::sync::watch;
 use tower::ServiceExt as _;
 use watchkeep_web::{
-    Front, Settings, router,
+    AppState, Settings, router,
     testing::{Answer, closed, get, send, settings},
 };

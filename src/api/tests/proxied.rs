@@ -127,7 +127,7 @@ async fn of_two_hosts_none_is_taken() {
 fn only_a_server_with_a_certificate_of_its_own_asks_for_tls_for_good() {
     let front = |hsts| {
         let (_, waiting) = watch::channel(String::new());
-        Front::new(Settings { hsts, ..settings() }, waiting)
+        AppState::new(Settings { hsts, ..settings() }, waiting)
     };
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     runtime.block_on(async {

@@ -23,7 +23,7 @@ use watchkeep_peer::{
 };
 use watchkeep_reconcile::virtual_ip;
 use watchkeep_store::Store;
-use watchkeep_web::Front;
+use watchkeep_web::AppState;
 
 impl Node {
     /// Opens 8421 to members.
@@ -120,7 +120,7 @@ fn heard(board: Board) -> Heard {
 }
 
 /// Into the audit, merged as everything that is refused.
-pub(super) fn refused(front: Front) -> Refused {
+pub(super) fn refused(front: AppState) -> Refused {
     Arc::new(move |note| front.refusals().add(note, "WK-3030", "join"))
 }
 

@@ -2,7 +2,7 @@
 //! It is looked at anew with each use, so that their rights are those of that moment.
 
 use super::Proof;
-use crate::{Front, deps::now, error::Problem};
+use crate::{AppState, deps::now, error::Problem};
 use axum::http::request::Parts;
 use watchkeep_access::Identity;
 use watchkeep_base::redact::Secret;
@@ -20,7 +20,7 @@ const SESSION: &str = "session";
 ///
 /// # Errors
 /// 401: it shows nothing that can be handed on.
-pub fn seal(front: &Front, parts: &Parts) -> Result<String, Problem> {
+pub fn seal(front: &AppState, parts: &Parts) -> Result<String, Problem> {
     let (kind, secret) = match Proof::of(front, parts)? {
         Some(Proof::Token(secret)) => (TOKEN, secret),
         Some(Proof::Session(id)) => (SESSION, id),
@@ -36,7 +36,7 @@ pub fn seal(front: &Front, parts: &Parts) -> Result<String, Problem> {
 ///
 /// # Errors
 /// 401: it is none of ours or too old, or counts no longer.
-pub fn open(front: &Front, sealed: &str) -> Result<Identity, Problem> {
+pub fn open(front: &AppState, sealed: &str) -> Result<Identity, Problem> {
     let over = || Problem::sign_in("whoever this is asked for has to sign in again");
     let plain = front.deps()?.key()?.unseal(PURPOSE, sealed).map_err(|_| over())?;
     let text = std::str::from_utf8(plain.expose()).map_err(|_| over())?;

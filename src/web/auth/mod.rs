@@ -2,11 +2,11 @@
 //! what they may do says `access`.
 
 pub mod handed;
-pub mod lasting;
 mod same_origin;
+pub mod stream_auth;
 pub(crate) mod wall;
 
-use super::{Front, error::Problem};
+use super::{AppState, error::Problem};
 use axum::http::{HeaderMap, Method, StatusCode, header, request::Parts};
 pub use same_origin::{own_origin, same_origin};
 use watchkeep_access::{Holder, Identity, Via, session, token, token_use};
@@ -40,7 +40,7 @@ enum Proof {
 
 impl Proof {
     /// `None` = nothing is shown.
-    fn of(front: &Front, parts: &Parts) -> Result<Option<Self>, Problem> {
+    fn of(front: &AppState, parts: &Parts) -> Result<Option<Self>, Problem> {
         if let Some(peer) = parts.extensions.get::<SocketPeer>() {
             return Ok(Some(Self::Socket(*peer)));
         }
@@ -64,7 +64,7 @@ impl Proof {
     }
 
     /// Who shows it; leaves no trace. `None` = their session ended.
-    fn holder(&self, front: &Front) -> Result<Option<Holder>, Problem> {
+    fn holder(&self, front: &AppState) -> Result<Option<Holder>, Problem> {
         match self {
             Self::Socket(peer) if peer.uid == 0 || peer.uid == front.settings().own_uid => {
                 let actor = format!("local/{}", peer.uid);
@@ -85,7 +85,7 @@ impl Proof {
 ///
 /// # Errors
 /// 401 for a bearer token that is not valid, 503 while there is no store to ask.
-pub fn identify(front: &Front, parts: &Parts) -> Result<Option<Identity>, Problem> {
+pub fn identify(front: &AppState, parts: &Parts) -> Result<Option<Identity>, Problem> {
     let Some(proof) = Proof::of(front, parts)? else { return Ok(None) };
     let Some(Holder { identity, .. }) = proof.holder(front)? else { return Ok(None) };
     match &proof {
@@ -104,7 +104,7 @@ pub fn identify(front: &Front, parts: &Parts) -> Result<Option<Identity>, Proble
 
 /// Whether somebody showed a token or session that this node does not know.
 pub(crate) fn is_unknown<T>(
-    front: &Front,
+    front: &AppState,
     parts: &Parts,
     found: &Result<Option<T>, Problem>,
 ) -> bool {
@@ -116,7 +116,7 @@ pub(crate) fn is_unknown<T>(
 }
 
 /// Whose credential a refused one says it is, where there is such a token; never what was sent.
-pub(crate) fn claimed(front: &Front, parts: &Parts) -> String {
+pub(crate) fn claimed(front: &AppState, parts: &Parts) -> String {
     let header = parts.headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
     let id = header.and_then(strip_scheme).and_then(token::split).map(|(_, id, _)| id);
     let known =

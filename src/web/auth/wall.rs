@@ -5,7 +5,7 @@
 //! What the screen sees of it says `access::wall`.
 
 use super::Proof;
-use crate::{Front, error::Problem};
+use crate::{AppState, error::Problem};
 use axum::http::{Method, request::Parts};
 use serde_json::Value;
 use watchkeep_access::{
@@ -27,7 +27,7 @@ const OVERVIEW: [&str; 2] = ["/api/v1/overview", "/api/v1/alerts"];
 ///
 /// # Errors
 /// 401 once the link has ended, 403 for anything but its page.
-pub(crate) fn visitor(front: &Front, parts: &Parts) -> Result<Option<Identity>, Problem> {
+pub(crate) fn visitor(front: &AppState, parts: &Parts) -> Result<Option<Identity>, Problem> {
     let Some(Proof::Token(secret)) = Proof::of(front, parts)? else { return Ok(None) };
     let deps = front.deps()?;
     let state = deps.whole();

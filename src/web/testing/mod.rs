@@ -4,7 +4,7 @@ pub mod fake_cluster;
 mod fake_notify;
 pub mod site;
 
-use crate::{Front, Settings};
+use crate::{AppState, Settings};
 use axum::{
     Router,
     body::{Body, to_bytes},
@@ -28,9 +28,9 @@ pub fn settings() -> Settings {
 }
 
 /// A server before formation.
-pub fn closed() -> Front {
+pub fn closed() -> AppState {
     let (_, waiting) = watch::channel("waiting for 10.0.0.3: connection refused, 14 s".to_owned());
-    Front::new(settings(), waiting)
+    AppState::new(settings(), waiting)
 }
 
 pub struct Answer {

@@ -62,13 +62,13 @@ fn lookup() -> Lookup {
 pub struct Site {
     pub _dir: tempfile::TempDir,
     pub store: Store,
-    pub front: Front,
+    pub front: AppState,
     pub router: Router,
     pub cluster: Arc<FakeCluster>,
 }
 
 /// One formed node with the accounts `admin`, `olga` (operator) and `vera` (viewer).
-pub async fn site_with(routes: fn(&Front) -> Router) -> Site {
+pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
     let dir = tempfile::tempdir().unwrap();
     let store = testing::single(dir.path()).await;
     let cluster = Arc::new(FakeCluster::default());

@@ -2,7 +2,7 @@
 //! rights. What changes ends the answer; the client comes back and is judged anew.
 
 use super::Proof;
-use crate::{Front, deps::now, error::Problem};
+use crate::{AppState, deps::now, error::Problem};
 use axum::{extract::FromRequestParts, http::request::Parts};
 use std::time::Duration;
 use tokio::sync::mpsc;
@@ -14,16 +14,16 @@ use watchkeep_store::{Event, command::Space};
 const LOOK_AGAIN: Duration = Duration::from_secs(60);
 
 /// Somebody who reads an answer that goes on.
-pub struct Lasting {
-    front: Front,
+pub struct StreamAuth {
+    front: AppState,
     proof: Proof,
     identity: Identity,
     until: Option<UnixMs>,
 }
 
-impl FromRequestParts<Front> for Lasting {
+impl FromRequestParts<AppState> for StreamAuth {
     type Rejection = Problem;
-    async fn from_request_parts(parts: &mut Parts, front: &Front) -> Result<Self, Problem> {
+    async fn from_request_parts(parts: &mut Parts, front: &AppState) -> Result<Self, Problem> {
         let nobody = || Problem::sign_in("sign in first");
         let identity = parts.extensions.get::<Identity>().cloned().ok_or_else(nobody)?;
         let proof = Proof::of(front, parts)?.ok_or_else(nobody)?;
@@ -32,7 +32,7 @@ impl FromRequestParts<Front> for Lasting {
     }
 }
 
-impl Lasting {
+impl StreamAuth {
     /// Who it was when the answer began, and still is as far as was looked.
     pub fn identity(&self) -> &Identity {
         &self.identity
