@@ -7,7 +7,7 @@ use axum::{
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use watchkeep_access::{
-    Identity, Policy, Via, account_data::Owner, second_factor::SecondFactor, throttle, totp::Shared,
+    Identity, Policy, Via, account_data::Owner, second_factor, throttle, totp::Shared,
 };
 use watchkeep_model::{
     Kind,
@@ -86,7 +86,8 @@ async fn show_second_factor(
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<axum::Json<SecondFactor>, Problem> {
-    let second = SecondFactor::of(&deps.store, &deps.key()?, &deps.whole(), &identity.actor)?;
+    let second =
+        second_factor::SecondFactor::of(&deps.store, &deps.key()?, &deps.whole(), &identity.actor)?;
     let since = second.map(|second| second.since().to_string());
     Ok(axum::Json(SecondFactor { enabled: since.is_some(), since }))
 }
@@ -105,7 +106,7 @@ async fn begin_second_factor(
     let user = identity.actor.as_str();
     prove(&deps, user, Some(form.password), &parts).await?;
     let state = deps.whole();
-    if SecondFactor::of(&deps.store, &deps.key()?, &state, user)?.is_some() {
+    if second_factor::SecondFactor::of(&deps.store, &deps.key()?, &state, user)?.is_some() {
         return Err(exists());
     }
     let shared = Shared::new();
@@ -134,7 +135,7 @@ async fn confirm_second_factor(
     let user = identity.actor.as_str();
     let counted = throttle::count_code(&deps.store, user).await?;
     let state = deps.whole();
-    if SecondFactor::of(&deps.store, &deps.key()?, &state, user)?.is_some() {
+    if second_factor::SecondFactor::of(&deps.store, &deps.key()?, &state, user)?.is_some() {
         return Err(exists());
     }
     let waiting = owner.read::<String>(&deps.store, PLACE)?;
@@ -145,7 +146,8 @@ async fn confirm_second_factor(
     let Some(last) = shared.step_of(&form.code, now(), None) else { return Err(wrong()) };
     let made = state.get(Kind::User, user).map(|user| user.created);
     let made = made.ok_or_else(|| Problem::missing(format!("user {user}")))?;
-    let (unchanged, add) = SecondFactor::add(&deps.store, &key, user, made, &shared, last)?;
+    let (unchanged, add) =
+        second_factor::SecondFactor::add(&deps.store, &key, user, made, &shared, last)?;
     let changes = vec![add, owner.forget(PLACE), counted.give_back()];
     write(&deps, &identity, Verb::FactorSet, unchanged, changes).await
 }
@@ -163,7 +165,7 @@ async fn turn_off_second_factor(
     let user = identity.actor.as_str();
     prove(&deps, user, Some(form.password), &parts).await?;
     let counted = throttle::count_code(&deps.store, user).await?;
-    let second = SecondFactor::of(&deps.store, &deps.key()?, &deps.whole(), user)?;
+    let second = second_factor::SecondFactor::of(&deps.store, &deps.key()?, &deps.whole(), user)?;
     let second = second.ok_or_else(|| Problem::missing("second factor of this account"))?;
     if second.take(&form.code).is_none() {
         return Err(wrong());
@@ -194,7 +196,7 @@ async fn reset_second_factor(
         return Err(Problem::missing(format!("user {name}")));
     }
     let note = identity.note(Verb::FactorRemove).about(format!("user/{name}"));
-    let changes = vec![SecondFactor::removal(&name), (&note).into()];
+    let changes = vec![second_factor::SecondFactor::removal(&name), (&note).into()];
     deps.write(&identity.actor, "second factor taken away", Vec::new(), changes).await?;
     tracing::info!(actor = identity.actor, name, "second factor of an account was taken away");
     Ok(StatusCode::NO_CONTENT)

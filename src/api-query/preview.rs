@@ -5,7 +5,7 @@ use watchkeep_access::Policy;
 use watchkeep_admission::{self as admission, Code};
 use watchkeep_model::{label::Labels, promql::may_be_newer, spec::RoleName};
 use watchkeep_observe::{
-    preview::{self, Firing, GridSeries, Preview, PreviewError, PreviewRequest, Timing, Warning},
+    preview::{self, Firing, GridSeries, Preview, PreviewError, Timing, Warning},
     prometheus::QueryError,
 };
 use watchkeep_protocol::problem::ProblemItem;
@@ -145,7 +145,7 @@ async fn preview_rule(
         let strange = [request.expr.clone()].into();
         !deps.admission.newer_promql(&deps.whole(), strange).await.is_empty()
     };
-    let mut wish = wish(request, !is_newer)?;
+    let mut wish = parse(request, !is_newer)?;
     wish.expr = promql::confine(&wish.expr, &deps.seen).map_err(|fault| {
         Problem::invalid(vec![ProblemItem::new("expr", Code::PromQl.as_str(), fault.to_string())])
     })?;
@@ -154,7 +154,7 @@ async fn preview_rule(
     Ok(axum::Json(preview.into()))
 }
 
-fn wish(request: PreviewRequest, is_known: bool) -> Result<PreviewRequest, Problem> {
+fn parse(request: PreviewRequest, is_known: bool) -> Result<preview::PreviewRequest, Problem> {
     let mut errors = Vec::new();
     let mut note = |path: &str, code: Code, message: String| {
         errors.push(ProblemItem::new(path, code.as_str(), message));
@@ -184,7 +184,7 @@ fn wish(request: PreviewRequest, is_known: bool) -> Result<PreviewRequest, Probl
         PreviewRange::Day => 24 * 3_600,
         PreviewRange::Week => 7 * 24 * 3_600,
     };
-    Ok(PreviewRequest { expr: request.expr, timing, range_s, project: request.project })
+    Ok(preview::PreviewRequest { expr: request.expr, timing, range_s, project: request.project })
 }
 
 fn problem(error: PreviewError) -> Problem {
