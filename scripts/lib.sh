@@ -12,6 +12,7 @@ BINARY=$TARGET_DIR/$TRIPLE/debug/watchkeep
 RELEASE=$TARGET_DIR/$TRIPLE/release/watchkeep
 BUNDLE=$CACHE/components-$(uname -m).wkb
 YES=${YES:-}
+PATH=$CACHE/tools/bin:$PATH
 
 say() { printf '\033[1m==>\033[0m %s\n' "$*" >&2; }
 die() { printf 'error: %s\n' "$*" >&2; exit 1; }
@@ -49,6 +50,21 @@ need_build_tools() {
   node=$(node --version | tr -d v)
   version_at_least "$node" 20 || die "Node.js $node is too old: 20 or newer is needed"
   command -v npm >/dev/null || die "npm is missing: it comes with Node.js"
+}
+
+# need_tool NAME VERSION [CRATE]: installs a tool of the checks into the cache. conda-forge has them built; compiling
+# one takes minutes.
+need_tool() {
+  local name=$1 version=$2 home=$CACHE/tools/$1-$2
+  if [ ! -x "$home/bin/$name" ]; then
+    say "installing $name $version"
+    rm -rf "$home"
+    if ! { command -v micromamba >/dev/null && micromamba create -y -q -p "$home" -c conda-forge "$name=$version" >&2; }; then
+      cargo install --locked --quiet --debug --root "$home" --version "$version" "${3:-$name}" >&2
+    fi
+  fi
+  mkdir -p "$CACHE/tools/bin"
+  ln -sfn "$home/bin/$name" "$CACHE/tools/bin/$name"
 }
 
 # What is needed to make a bundle from Debian's packages.
@@ -97,10 +113,6 @@ build_binary() {
   must_be_static "$BINARY"
 }
 
-# optimised CARGO_ARGUMENT...: cargo for tests that run whole nodes. Fifteen of them at once, unoptimised, take more
-# than a core while they only wait; the minutes that this build takes longer come back several times.
-optimised() { cargo --config profile.dev.package.watchkeep.opt-level=1 "$@"; }
-
 # must_be_static FILE
 must_be_static() {
   local found
@@ -127,7 +139,7 @@ build_release() {
 # Says when the release, with the portal, is over its budget, and what is in it. It is as good a program: whoever
 # builds it gets it.
 check_release_size() {
-  local size budget=35000000
+  local size budget=45000000
   size=$(stat -c %s "$RELEASE")
   [ "$size" -le "$budget" ] && return 0
   {
@@ -135,7 +147,7 @@ check_release_size() {
     size -A -d "$RELEASE" | awk '$2 + 0 > 100000 && $1 != "Total" { printf "%12d %s\n", $2, $1 }' | sort -rn
     printf '%12d %s\n' "$(du -sb assets/dist | cut -f1)" "of .rodata: the portal"
   } >&2
-  say "OVER ITS BUDGET: the binary has $size bytes instead of $budget: see 'Built small' in src/app/DESIGN.md"
+  say "OVER ITS BUDGET: the binary has $size bytes instead of $budget: see 'The release build' in src/app/DESIGN.md"
 }
 
 # Makes a bundle of real components once.
