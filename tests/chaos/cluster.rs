@@ -13,7 +13,9 @@ use std::{
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
-use watchkeep::{demo::api::Api, membership::Patience, store::Profile};
+use watchkeep_demo::api::Api;
+use watchkeep_membership::Patience;
+use watchkeep_store::Profile;
 
 /// Data of the node whose disk runs full: enough for its files, soon filled.
 const DISK_MEBIBYTES: u32 = 256;

@@ -48,7 +48,7 @@ async fn main() -> ExitCode {
     let mut options = Options::parse();
     let _ = rustls::crypto::ring::default_provider().install_default();
     if options.seed == 0 {
-        let clock = watchkeep::base::clock::now_unix_ms();
+        let clock = watchkeep_base::clock::now_unix_ms();
         options.seed = rng::Rng::new(clock).next() >> 32;
     }
     let interrupted = async {

@@ -2,20 +2,17 @@
 //! killed, and amid five hundred more it is cut off. Each group hears of every alert by name, and of one a second
 //! time only where a message was under way.
 
-#[path = "../../src/channel/testing/dingtalk.rs"]
-mod dingtalk;
-
 use crate::{
     harness::{wait::eventually, webhook::webhook},
     machines::{Machines, N_MACHINES},
 };
-use dingtalk::{Asks, Robot, SECRET, TOKEN, text};
 use serde_json::{Value, json};
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
 use tokio::time::Instant;
+use watchkeep_channel::testing::dingtalk::{Asks, Robot, SECRET, TOKEN, text};
 
 const ALERTS: usize = 500;
 /// In which they all come in.

@@ -28,7 +28,6 @@ use std::{
     },
     time::{Duration, Instant},
 };
-use watchkeep::bundle::sum;
 
 const NET: &str = "127.0.63";
 const PROGRAMS: [&str; 4] = ["prometheus", "alertmanager", "node_exporter", "blackbox_exporter"];
@@ -40,20 +39,22 @@ const AWAY: Duration = Duration::from_secs(60);
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn one_command_upgrades_all_nodes_and_what_does_not_do_is_taken_back() {
     let dir = tempfile::tempdir().unwrap();
-    let mut story = Story::start(dir.path(), NET).await;
+    let story = Story::start(dir.path(), NET).await;
     story.evaluates_often().await;
-    story.a_rehearsal_changes_nothing().await;
     story.all_get_the_new_one_in_place().await;
-    story.the_way_back_goes_on_after_a_kill().await;
     story.one_that_hangs_or_dies_is_taken_back(AWAY).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_bundle_of_programs_is_taken_by_the_same_command() {
+async fn an_upgrade_is_rehearsed_brings_programs_too_and_goes_back_after_a_kill() {
     let dir = tempfile::tempdir().unwrap();
-    let story = Story::start(dir.path(), "127.0.60").await;
+    let mut story = Story::start(dir.path(), "127.0.60").await;
     story.evaluates_often().await;
+    story.a_rehearsal_changes_nothing().await;
     story.takes_a_bundle_of_programs().await;
+    story.upgraded(&[&story.newer()]);
+    story.is_whole().await;
+    story.the_way_back_goes_on_after_a_kill().await;
 }
 
 /// Each node has a binary that can be replaced, and runs where scripts of the test may lie.
@@ -72,8 +73,11 @@ fn installed(plan: &Plan) -> PathBuf {
     plan.home.join("watchkeep")
 }
 
-fn sum_of(file: &Path) -> String {
-    sum::of_reader(&mut File::open(file).unwrap()).unwrap().0
+/// Tells the binaries of a test apart, in a fraction of the time of a hash.
+fn sum_of(file: &Path) -> (u32, u64) {
+    let mut reader = flate2::CrcReader::new(File::open(file).unwrap());
+    let length = std::io::copy(&mut reader, &mut std::io::sink()).unwrap();
+    (reader.crc().sum(), length)
 }
 
 struct Story {
@@ -179,13 +183,13 @@ impl Story {
     }
 
     /// The process of every node is that of the file with this sum, in its place.
-    fn all_run(&self, sha256: &str) {
+    fn all_run(&self, sum: &(u32, u64)) {
         for node in &self.nodes {
             let running = pids(&node.plan.home, "watchkeep");
             assert_eq!(running.len(), 1, "{running:?}");
             let runs = PathBuf::from(format!("/proc/{}/exe", running[0]));
-            assert_eq!(sum_of(&runs), sha256, "{}", node.plan.log());
-            assert_eq!(sum_of(&installed(&node.plan)), sha256, "it would start another one");
+            assert_eq!(sum_of(&runs), *sum, "{}", node.plan.log());
+            assert_eq!(sum_of(&installed(&node.plan)), *sum, "it would start another one");
         }
     }
 

@@ -7,14 +7,12 @@ use std::{
     sync::Mutex,
     time::Duration,
 };
-use watchkeep::{
-    bundle::{
-        Arch, Bundle, BundleError, Installed, Library, SecretKey, Trust,
-        build::{DebianOptions, Origin, Request, build},
-    },
-    model::process::{RunOnce, RunOutput},
-    supervise::Runner,
+use watchkeep_bundle::{
+    Arch, Bundle, BundleError, Installed, Library, SecretKey, Trust,
+    build::{DebianOptions, Origin, Request, build},
 };
+use watchkeep_model::process::{RunOnce, RunOutput};
+use watchkeep_supervise::Runner;
 
 /// Downloads survive from run to run: they are named by their sums.
 fn cache() -> PathBuf {
@@ -167,7 +165,7 @@ async fn watchkeep(dir: &Path, args: &[&str]) -> RunOutput {
         timeout: Duration::from_secs(60),
         stdin: Vec::new(),
     };
-    watchkeep::supervise::run_once(run).await.unwrap()
+    watchkeep_supervise::run_once(run).await.unwrap()
 }
 
 /// A folder with one program, a key pair, and a bundle of the one signed with the other.
@@ -175,7 +173,7 @@ async fn workshop() -> tempfile::TempDir {
     let dir = tempfile::tempdir().unwrap();
     std::fs::create_dir(dir.path().join("programs")).unwrap();
     let program = dir.path().join("programs/node_exporter");
-    watchkeep::base::atomic_file::write(&program, b"#!/bin/sh\necho ran\n", 0o755).unwrap();
+    watchkeep_base::atomic_file::write(&program, b"#!/bin/sh\necho ran\n", 0o755).unwrap();
     let keygen = watchkeep(dir.path(), &["bundle", "keygen", "--out", "k"]).await;
     assert_eq!(keygen.code, Some(0), "{keygen:?}");
     assert!(keygen.stdout.starts_with("wkpub1."));
@@ -215,7 +213,7 @@ async fn the_command_line_tells_a_good_bundle_from_every_bad_one() {
     let mut bytes = std::fs::read(dir.path().join("b.wkb")).unwrap();
     let middle = bytes.len() / 2;
     bytes[middle] ^= 1;
-    watchkeep::base::atomic_file::write(&dir.path().join("bad.wkb"), &bytes, 0o644).unwrap();
+    watchkeep_base::atomic_file::write(&dir.path().join("bad.wkb"), &bytes, 0o644).unwrap();
     let (code, said) = verify(&["bad.wkb", "--trust", "k.pub"]).await;
     assert!(code == 3 && said.contains("undamaged copy"), "{code} {said}");
 
@@ -273,9 +271,9 @@ async fn a_program_with_a_bundle_inside_still_runs() {
         timeout: Duration::from_secs(60),
         stdin: Vec::new(),
     };
-    assert_eq!(watchkeep::supervise::run_once(run).await.unwrap().code, Some(0));
+    assert_eq!(watchkeep_supervise::run_once(run).await.unwrap().code, Some(0));
     let key = std::fs::read_to_string(dir.path().join("k.pub")).unwrap();
     let trust = Trust { keys: vec![key.parse().unwrap()], allow_unsigned: false };
-    let inside = watchkeep::bundle::embed::of(&dir.path().join("full"), &trust).unwrap().unwrap();
+    let inside = watchkeep_bundle::embed::of(&dir.path().join("full"), &trust).unwrap().unwrap();
     assert_eq!(inside.manifest().items.len(), 1);
 }

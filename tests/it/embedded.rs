@@ -1,14 +1,16 @@
 //! A program that has a node inside, through the documented surface of the library: its components run, and
 //! it ends in order.
 
-use crate::harness::{bundle, home, needs, node::PATIENCE, processes::pids, wait::eventually};
+use crate::harness::{
+    bundle, home, needs, node::PATIENCE, processes::pids, service, unpacked, wait::eventually,
+};
 use serde_json::Value;
 use std::{
     fs,
     io::{BufRead as _, BufReader},
-    process::{Command, Stdio},
+    process::Stdio,
 };
-use watchkeep::demo::api::Api;
+use watchkeep_demo::api::Api;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_program_with_a_node_inside_runs_its_components_and_ends_in_order() {
@@ -20,13 +22,10 @@ async fn a_program_with_a_node_inside_runs_its_components_and_ends_in_order() {
          [components]\noff = [\"alertmanager\"]\n[bundle]\nfile = {:?}\nallow_unsigned = true\n",
         bundle()
     );
+    unpacked::provide(&bundle(), &data);
     fs::write(&conf, text).unwrap();
-    let mut child = Command::new(example)
-        .arg(&conf)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn()
-        .unwrap();
+    let mut child =
+        service(example).arg(&conf).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     let mut portal = String::new();
     BufReader::new(child.stdout.take().unwrap()).read_line(&mut portal).unwrap();
     assert_eq!(portal.trim(), "http://127.0.73.1:8420");

@@ -10,7 +10,7 @@ use std::{
     process::{Child, Stdio},
     time::{Duration, SystemTime, UNIX_EPOCH},
 };
-use watchkeep::peer::{
+use watchkeep_peer::{
     ca::{Authority, Issued, Role},
     cert,
 };
@@ -135,7 +135,7 @@ fn component() -> Role {
 /// A certificate that ends after `left`.
 fn ends_after(authority: &Authority, left: Duration) -> Issued {
     let whole = authority.issue(&component()).unwrap();
-    let der = watchkeep::peer::ca::parse_certificate(&whole.cert_pem).unwrap();
+    let der = watchkeep_peer::ca::parse_certificate(&whole.cert_pem).unwrap();
     let (_, ends) = cert::validity(&der).unwrap();
     let life = Duration::from_secs(ends.try_into().unwrap()) - now();
     authority.issue_at(&component(), now() - life + left).unwrap()

@@ -16,7 +16,8 @@ use std::{
     process::{Command, Stdio},
     time::{Duration, Instant},
 };
-use watchkeep::{demo::inbox::Inbox, model::heartbeat::ALERT};
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::heartbeat::ALERT;
 
 const NET: &str = "127.0.74";
 /// The promise, with the real timers. They add up to 80 s: the rest is the margin for a slow machine.

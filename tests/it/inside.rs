@@ -132,7 +132,7 @@ impl Story {
         let url = format!("http://{ADDRESS}:9090/api/v1/status/config");
         let shown = ask(&self.http, &self.node.plan.data(), &url).send().await.unwrap();
         let shown = shown.text().await.unwrap();
-        let file = self.node.plan.data().join(watchkeep::model::process::LOGIN_FILE);
+        let file = self.node.plan.data().join(watchkeep_model::process::LOGIN_FILE);
         let password = std::fs::read_to_string(&file).unwrap();
         assert!(password.trim().len() >= 32 && !shown.contains(password.trim()));
         let mode = std::fs::metadata(&file).unwrap().permissions().mode();

@@ -22,7 +22,8 @@ use std::{
     time::Duration,
 };
 use tempfile::TempDir;
-use watchkeep::{base::clock::now_unix_ms, demo::api::Api};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_demo::api::Api;
 
 pub const N_MACHINES: usize = N_NODES;
 const PATIENCE: Duration = Duration::from_secs(300);

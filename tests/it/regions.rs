@@ -14,7 +14,7 @@ use std::{
     process::{Command, Output},
     time::{Duration, Instant},
 };
-use watchkeep::demo::inbox::Inbox;
+use watchkeep_demo::inbox::Inbox;
 
 /// For a region to be seen as lost, or as back once it starts.
 const IN_TIME: Duration = Duration::from_secs(60);

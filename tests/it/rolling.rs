@@ -22,7 +22,8 @@ use std::{
     },
     time::Duration,
 };
-use watchkeep::{base::clock::now_unix_ms, demo::inbox::Inbox};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_demo::inbox::Inbox;
 
 const NET: &str = "127.0.62";
 /// Three restarts, each with its evaluations.

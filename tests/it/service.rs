@@ -2,7 +2,7 @@
 //! stop ends them. What systemd would send is read from the unit, so that the two cannot disagree.
 
 use crate::harness::{
-    ask, bundle, home, needs,
+    ask, home, needs,
     node::{Node, PATIENCE, Plan, admin_token},
     processes::pids,
     program,
@@ -97,8 +97,8 @@ fn taken_by_systemd(name: &str, unit: &str) {
 async fn a_restart_keeps_the_programs_and_a_stop_ends_them() {
     let dir = home();
     let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
-    let good = vec!["--bundle".into(), bundle().into(), "--allow-unsigned".into()];
-    plan.args.clone_from(&good);
+    plan.add_unpacked_programs();
+    let good = plan.args.clone();
     let home = plan.home.clone();
     let node = plan.start();
     let token = admin_token(&[&node]).await;

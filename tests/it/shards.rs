@@ -20,7 +20,7 @@ use std::{
     process::Command,
     time::{SystemTime, UNIX_EPOCH},
 };
-use watchkeep::model::{cluster::Ports, shard::Shard};
+use watchkeep_model::{cluster::Ports, shard::Shard};
 
 const NET: &str = "127.0.47";
 /// Nobody listens there: `up` is scraped all the same.

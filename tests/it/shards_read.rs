@@ -5,7 +5,7 @@ use crate::{
     harness::{node::PATIENCE, wait::eventually},
     shards::{Pairs, Site, declared, seconds, with_both},
 };
-use watchkeep::model::shard::Shard;
+use watchkeep_model::shard::Shard;
 
 const NET: &str = "127.0.82";
 /// How often something is scraped in ten seconds, at most.

@@ -3,7 +3,7 @@
 use super::super::link::Quality;
 use serde::Serialize;
 use std::time::Duration;
-use watchkeep::membership::Patience;
+use watchkeep_membership::Patience;
 
 /// A way to go wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

@@ -22,7 +22,7 @@ use std::{
     time::{Duration, Instant, SystemTime, UNIX_EPOCH},
 };
 use values::Values;
-use watchkeep::demo::inbox::Inbox;
+use watchkeep_demo::inbox::Inbox;
 
 const PATIENCE: Duration = Duration::from_secs(300);
 /// Milliseconds that a machine is cut off.

@@ -113,7 +113,7 @@ impl Story {
         let first = nodes.iter().find_map(password).unwrap();
         canaries.push(Canary::new("first password", first.trim()));
         for node in &nodes {
-            let login = node.plan.data().join(watchkeep::model::process::LOGIN_FILE);
+            let login = node.plan.data().join(watchkeep_model::process::LOGIN_FILE);
             let login = fs::read_to_string(login).unwrap();
             canaries.push(Canary::new("programs' password", login.trim()));
         }
@@ -275,7 +275,7 @@ impl Story {
 
     fn takes_a_backup(&self) {
         let file = self.dir.path().join("passphrase");
-        watchkeep::base::atomic_file::write(&file, PASSPHRASE.as_bytes(), 0o600).unwrap();
+        watchkeep_base::atomic_file::write(&file, PASSPHRASE.as_bytes(), 0o600).unwrap();
         let to = self.dir.path().join("backup");
         let words = ["snapshot", "save", to.to_str().unwrap(), "--passphrase-file"];
         let saved = self.run(&words, Some(&file));

@@ -152,6 +152,6 @@ fn a_canary_is_found_in_every_form_that_it_may_take() {
     let mut gzip = flate2::write::GzEncoder::new(b"head".to_vec(), flate2::Compression::fast());
     std::io::Write::write_all(&mut gzip, secret.repeat(3).as_bytes()).unwrap();
     let path = dir.path().join("f");
-    watchkeep::base::atomic_file::write(&path, &gzip.finish().unwrap(), 0o600).unwrap();
+    watchkeep_base::atomic_file::write(&path, &gzip.finish().unwrap(), 0o600).unwrap();
     assert!(!files(dir.path(), &canary).is_empty());
 }

@@ -21,10 +21,8 @@ use std::{
     sync::{Arc, Mutex},
     time::Duration,
 };
-use watchkeep::{
-    demo::api::Api,
-    peer::ca::{Authority, LEAF_LIFE, Role},
-};
+use watchkeep_demo::api::Api;
+use watchkeep_peer::ca::{Authority, LEAF_LIFE, Role};
 
 const NET: &str = "127.0.28";
 const SOON: Duration = Duration::from_secs(300);
@@ -128,7 +126,7 @@ struct Site {
 fn old_certificate(dir: &Path) -> (PathBuf, PathBuf) {
     let role =
         Role::Public { names: Vec::new(), addresses: vec![format!("{NET}.1").parse().unwrap()] };
-    let now = Duration::from_millis(watchkeep::base::clock::now_unix_ms());
+    let now = Duration::from_millis(watchkeep_base::clock::now_unix_ms());
     let made = now + 5 * DAY - LEAF_LIFE;
     let issued = Authority::create("0011").unwrap().issue_at(&role, made).unwrap();
     let (cert, key) = (dir.join("portal.pem"), dir.join("portal.key"));

@@ -7,7 +7,7 @@ use std::{
     path::{Path, PathBuf},
     process::Command,
 };
-use watchkeep::bundle::{Installed, Library, Trust};
+use watchkeep_bundle::{Installed, Library, Trust};
 
 /// An unpacked program, and what it expects at fixed places: where that is, where it looks for it.
 pub struct Component {

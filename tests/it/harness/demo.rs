@@ -1,7 +1,8 @@
 //! A running demo: three real nodes, real programs.
 
 use super::{
-    bundle, node::again_without_leader, nodes::await_end, program, service, wait::eventually,
+    bundle, node::again_without_leader, nodes::await_end, processes::end_with_the_test, program,
+    service, wait::eventually,
 };
 use rustix::process::{Pid, Signal, kill_process};
 use serde::Deserialize;
@@ -52,6 +53,7 @@ impl Demo {
         // The components' user must be able to reach its folders.
         fs::set_permissions(dir.path(), std::os::unix::fs::PermissionsExt::from_mode(0o755))
             .unwrap();
+        end_with_the_test(dir.path());
         let ready_file = dir.path().join("ready.json");
         let log = fs::File::create(dir.path().join("demo.log")).unwrap();
         let mut child = service(program())

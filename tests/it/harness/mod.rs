@@ -28,10 +28,8 @@ use std::{
     time::Duration,
 };
 use tempfile::TempDir;
-use watchkeep::{
-    base::http_client::local_builder,
-    model::process::{LOGIN_FILE, LOGIN_USER},
-};
+use watchkeep_base::http_client::local_builder;
+use watchkeep_model::process::{LOGIN_FILE, LOGIN_USER};
 
 /// Settings for `watchkeep apply`. An upgrade, and the restart of another Prometheus, wait until one that was started
 /// has its state back, which takes three evaluations.

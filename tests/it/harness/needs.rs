@@ -7,12 +7,7 @@ use std::{
     path::PathBuf,
     process::{Command, Stdio},
 };
-
-/// Ends a test that cannot run here.
-#[track_caller]
-pub fn skip(what: &str) -> ! {
-    panic!("SKIPPED: needs {what}")
-}
+pub use watchkeep_base::testing::skip;
 
 /// The file or folder that an environment variable names.
 #[track_caller]

@@ -1,6 +1,9 @@
 //! One node as a process of its own, started the way a test says, with everything it wrote.
 
-use super::{bundle, nodes::await_end, program, service, unpacked, wait::eventually};
+use super::{
+    bundle, nodes::await_end, processes::end_with_the_test, program, service, unpacked,
+    wait::eventually,
+};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use std::{
@@ -11,7 +14,8 @@ use std::{
     process::{Child, Command, ExitStatus, Stdio},
     time::{Duration, Instant},
 };
-use watchkeep::demo::api::Api;
+use watchkeep_base::timings::{self, Timings};
+use watchkeep_demo::api::Api;
 
 pub const PATIENCE: Duration = Duration::from_secs(300);
 
@@ -43,6 +47,7 @@ impl Plan {
     pub fn new(home: &Path, address: &str) -> Self {
         fs::create_dir_all(home).unwrap();
         fs::set_permissions(home, fs::Permissions::from_mode(0o755)).unwrap();
+        end_with_the_test(home);
         Self {
             home: home.to_owned(),
             address: address.to_owned(),
@@ -100,6 +105,8 @@ impl Plan {
     }
 
     pub fn start(self) -> Node {
+        // The node would ignore a mistake.
+        Timings::parse(self.timings).unwrap();
         let conf = format!(
             "data_dir = {:?}\nkey_file = {:?}\nlisten = {own:?}\nadvertise = {own:?}\n{}\n\
              [public]\n{}",
@@ -117,7 +124,7 @@ impl Plan {
             .args(["up", "--conf"])
             .arg(self.home.join("watchkeep.toml"))
             .args(&self.args)
-            .envs((!self.timings.is_empty()).then_some(("WATCHKEEP_TEST_TIMINGS", self.timings)))
+            .envs((!self.timings.is_empty()).then_some((timings::VARIABLE, self.timings)))
             .stdin(Stdio::null())
             .stdout(log.try_clone().unwrap())
             .stderr(log)

@@ -1,6 +1,6 @@
 //! Plain nodes on NET.1 and up, without components unless the first one is given a bundle.
 
-use super::{bundle, program, service, wait::eventually};
+use super::{bundle, processes::end_with_the_test, program, service, wait::eventually};
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs,
@@ -10,7 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
-use watchkeep::demo::api::Api;
+use watchkeep_demo::api::Api;
 
 const PATIENCE: Duration = Duration::from_secs(300);
 /// For ending in order, with all that a node runs.
@@ -40,6 +40,7 @@ impl Nodes {
         let dir = tempfile::tempdir().unwrap();
         let open = std::os::unix::fs::PermissionsExt::from_mode(0o755);
         fs::set_permissions(dir.path(), open).unwrap();
+        end_with_the_test(dir.path());
         let token = Command::new(program()).args(["token", "new", "--formation"]).output().unwrap();
         let token_file = dir.path().join("token");
         fs::write(&token_file, token.stdout).unwrap();

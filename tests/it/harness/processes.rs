@@ -1,6 +1,33 @@
 //! The programs that a node runs, found on the machine and not in what the node says.
 
-use std::{fs, path::Path};
+use std::{
+    fs,
+    path::Path,
+    process::{Command, Stdio},
+};
+
+/// Waits for the end of its input, then kills the processes whose command line names `$HOME`.
+const REAPER: &str = r#"read -r _
+for line in $(echo "$HOME/" | grep -lsFf - /proc/[0-9]*/cmdline); do
+  pid=${line#/proc/}
+  kill -KILL "${pid%/cmdline}"
+done"#;
+
+/// Ends what still runs from `home` once this process has ended, in whatever way. Programs outlive their node on
+/// purpose: after a time-out or Ctrl-C they would keep the ports of the next run.
+pub fn end_with_the_test(home: &Path) {
+    let is_temporary =
+        home.strip_prefix(std::env::temp_dir()).is_ok_and(|own| own.iter().count() > 0);
+    if !is_temporary {
+        // Processes of others may name any other folder.
+        return;
+    }
+    let mut reaper = Command::new("setsid");
+    reaper.args(["sh", "-c", REAPER]).env("HOME", home);
+    let reaper = reaper.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
+    // The kernel closes the pipe.
+    std::mem::forget(reaper.unwrap());
+}
 
 /// Pids of a program whose command line names `home`.
 pub fn pids(home: &Path, program: &str) -> Vec<u32> {

@@ -14,7 +14,7 @@ use std::{
     time::{Instant, SystemTime, UNIX_EPOCH},
 };
 use tokio::net::TcpListener;
-use watchkeep::demo::inbox::{Inbox, Message};
+use watchkeep_demo::inbox::{Inbox, Message};
 
 /// Its name in Prometheus.
 pub const COUNTER: &str = "steady_seconds_total";

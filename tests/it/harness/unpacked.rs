@@ -7,7 +7,7 @@ use std::{
     os::unix::fs::{MetadataExt as _, symlink},
     path::{Path, PathBuf},
 };
-use watchkeep::bundle::{Installed, Library, Trust};
+use watchkeep_bundle::{Installed, Library, Trust};
 
 const BLOBS: &str = "blobs";
 const PROGRAMS: &str = "components-store";

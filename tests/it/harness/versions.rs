@@ -7,7 +7,7 @@ use std::{
     os::unix::fs::PermissionsExt as _,
     path::{Path, PathBuf},
 };
-use watchkeep::bundle::{
+use watchkeep_bundle::{
     Item, Library, Manifest,
     pack::{self, PackFile},
     sum, wkb,

@@ -14,7 +14,8 @@ use std::{
     fs,
     time::{Duration, Instant},
 };
-use watchkeep::{base::clock::now_unix_ms, model::UnixMs};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::UnixMs;
 
 const HOSTS: usize = 20;
 const SSHD: &str = "/usr/sbin/sshd";

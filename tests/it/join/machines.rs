@@ -1,7 +1,7 @@
 //! Machines with addresses of their own: network namespaces on one switch, which nothing leaves.
 //! Needs root and `ip`, as the tests of supervised programs do.
 
-use crate::harness::{needs, program};
+use crate::harness::{needs, program, service};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use std::{
@@ -84,7 +84,7 @@ impl Machine {
     }
 
     fn command(&self, args: &[&str]) -> Command {
-        let mut command = Command::new("nsenter");
+        let mut command = service("nsenter");
         command.arg(format!("--net=/run/netns/{}", self.namespace)).arg(program());
         command.args(args).arg("--data-dir").arg(self.home.join("data"));
         command

@@ -23,10 +23,8 @@ use std::{
     path::{Path, PathBuf},
     process::Command,
 };
-use watchkeep::{
-    demo::inbox::Message,
-    model::level::{FEATURE_LEVEL, FIRST_RELEASE},
-};
+use watchkeep_demo::inbox::Message;
+use watchkeep_model::level::{FEATURE_LEVEL, FIRST_RELEASE};
 
 const VARIABLE: &str = "WATCHKEEP_TEST_RELEASED";
 const ALERT: &str = "FiresAllAlong";

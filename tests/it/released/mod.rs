@@ -18,7 +18,7 @@ use std::{
     path::{Path, PathBuf},
     process::Command,
 };
-use watchkeep::model::level::FEATURE_LEVEL;
+use watchkeep_model::level::FEATURE_LEVEL;
 
 /// A release whose data is kept as a fixture.
 struct Release {

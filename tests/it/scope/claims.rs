@@ -12,13 +12,11 @@ use std::{
     path::Path,
     sync::Arc,
 };
-use watchkeep::{
-    model::{
-        Kind, NodeId, Resource, Revision, UnixMs,
-        cluster::{ClusterMeta, DeclaredState, Member, Ports},
-    },
-    render::{self, Build, CertificatePaths, Login, NodeFacts},
+use watchkeep_model::{
+    Kind, NodeId, Resource, Revision, UnixMs,
+    cluster::{ClusterMeta, DeclaredState, Member, Ports},
 };
+use watchkeep_render::{self as render, Build, CertificatePaths, Login, NodeFacts};
 
 const CLAIM: &str = "stolen{project=\"bank\",department=\"finance\",owner=\"eve\",tier=\"theirs\",job=\"other\"} 1\n";
 /// Each lets an exporter, or its own relabelling, say whose a series is.

@@ -19,10 +19,8 @@ use futures_util::{StreamExt as _, stream};
 use serde_json::Value;
 use server::Server;
 use std::time::Instant;
-use watchkeep::{
-    base::clock::now_unix_ms,
-    scope::{Projects, promql::confine},
-};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_scope::{Projects, promql::confine};
 use wire::Series;
 
 /// Random expressions in a run; the next run has others.

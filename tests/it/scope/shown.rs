@@ -5,12 +5,11 @@ use super::server::Server;
 use crate::harness::{component::Component, node::PATIENCE, wait::eventually};
 use axum::{Router, routing::get};
 use serde_json::{Value, json};
-use watchkeep::{
-    render::{ALERTMANAGER, Known, PROMETHEUS},
-    scope::{
-        Projects, answers, paths,
-        request::{self, Call},
-    },
+use watchkeep_render::{ALERTMANAGER, Known, PROMETHEUS};
+use watchkeep_scope::{
+    Projects, paths,
+    request::{self, Call},
+    responses,
 };
 
 /// In every text of the other project and of nobody.
@@ -38,7 +37,7 @@ async fn see(server: &Server, program: &Known, path: &str, query: &str) -> Optio
     let (status, body) = server.raw(&confined.target, confined.form).await;
     assert_eq!(status, 200, "{path}: {body}");
     let shown =
-        answers::cut(confined.answer, body.as_bytes(), &confined.bounds, &projects, &|_| true);
+        responses::cut(confined.answer, body.as_bytes(), &confined.bounds, &projects, &|_| true);
     let shown = String::from_utf8(shown.unwrap()?).unwrap();
     assert!(!shown.contains(CANARY) && !shown.contains("Canary"), "{path}: {shown}");
     Some(serde_json::from_str(&shown).unwrap())

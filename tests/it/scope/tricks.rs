@@ -7,12 +7,11 @@ use super::{
     server::Server,
 };
 use crate::harness::component::Component;
-use watchkeep::{
-    render::PROMETHEUS,
-    scope::{
-        Projects, Refusal, answers, paths,
-        request::{self, Call, Form},
-    },
+use watchkeep_render::PROMETHEUS;
+use watchkeep_scope::{
+    Projects, Refusal, paths,
+    request::{self, Call, Form},
+    responses,
 };
 
 /// What happens to a trick.
@@ -179,7 +178,7 @@ async fn play(whole: &Server, path: &str, query: &str, form: Option<&str>) -> Re
         return Err(format!("{status}: {body}"));
     }
     let shown =
-        answers::cut(confined.answer, body.as_bytes(), &confined.bounds, &projects, &|_| true);
+        responses::cut(confined.answer, body.as_bytes(), &confined.bounds, &projects, &|_| true);
     let shown = String::from_utf8(shown.map_err(|why| why.to_string())?.unwrap_or_default());
     let shown = shown.map_err(|why| why.to_string())?;
     if let Some(foreign) = foreign(&shown, &projects) {

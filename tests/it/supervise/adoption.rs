@@ -2,8 +2,8 @@
 
 use super::{DEADLINE, Place, eventually, idle, kill, ready, script, status, text};
 use std::path::Path;
-use watchkeep::model::observed::ProcessState;
-use watchkeep::model::process::ProcessSpec;
+use watchkeep_model::observed::ProcessState;
+use watchkeep_model::process::ProcessSpec;
 
 /// Tells the helper process where to be.
 const PLACE: &str = "WATCHKEEP_TEST_PLACE";
@@ -35,11 +35,11 @@ async fn a_running_child_is_adopted_with_the_same_process_id() {
 #[ignore = "helper process of children_survive_kill_minus_nine_of_their_supervisor"]
 async fn supervises_until_it_is_killed() {
     let Some(dir) = std::env::var_os(PLACE) else { return };
-    let config = watchkeep::supervise::Config {
+    let config = watchkeep_supervise::Config {
         launcher: super::launcher(),
-        ..watchkeep::supervise::Config::new("killed", Path::new(&dir))
+        ..watchkeep_supervise::Config::new("killed", Path::new(&dir))
     };
-    let supervisor = watchkeep::supervise::Supervisor::open(config).await.unwrap();
+    let supervisor = watchkeep_supervise::Supervisor::open(config).await.unwrap();
     supervisor.apply(vec![idle("a")]).unwrap();
     std::future::pending().await
 }
@@ -68,7 +68,7 @@ async fn children_survive_kill_minus_nine_of_their_supervisor() {
     assert_eq!((adopted.pid, adopted.adopted), (Some(pids[0]), true));
     // It is nobody's child here, yet its end is seen and it can be stopped.
     kill(pids[0]);
-    let is_fresh = |s: &watchkeep::model::observed::ProcessStatus| {
+    let is_fresh = |s: &watchkeep_model::observed::ProcessStatus| {
         s.state == ProcessState::Ready && s.pid != Some(pids[0])
     };
     status(&heir, "a", is_fresh).await;
@@ -228,7 +228,7 @@ async fn with_its_record_damaged_no_second_instance_is_started() {
 async fn one_folder_has_one_supervisor() {
     let place = Place::new();
     let first = place.open().await;
-    let error = watchkeep::supervise::Supervisor::open(place.config()).await.unwrap_err();
+    let error = watchkeep_supervise::Supervisor::open(place.config()).await.unwrap_err();
     let cause = std::error::Error::source(&error).unwrap().to_string();
     assert!(cause.contains("another watchkeep"), "{cause}");
     first.stop_all().await.unwrap();
@@ -237,7 +237,7 @@ async fn one_folder_has_one_supervisor() {
 #[tokio::test]
 async fn a_launcher_whose_starter_died_before_the_orders_ends_by_itself() {
     // What a kill -9 between spawn and orders looks like: the pipe closes half-way.
-    let run = watchkeep::model::process::RunOnce {
+    let run = watchkeep_model::process::RunOnce {
         exe: super::launcher(),
         args: vec!["component-exec".into()],
         stdin: 4000u32.to_le_bytes().to_vec(),
@@ -250,7 +250,7 @@ async fn a_launcher_whose_starter_died_before_the_orders_ends_by_itself() {
 }
 
 fn put(path: &Path, text: &str) {
-    watchkeep::base::atomic_file::write(path, text.as_bytes(), 0o600).unwrap();
+    watchkeep_base::atomic_file::write(path, text.as_bytes(), 0o600).unwrap();
 }
 
 /// The text of the field in a record of one child.

@@ -3,8 +3,8 @@
 use super::{runner, shell};
 use crate::harness::needs;
 use std::path::Path;
-use watchkeep::model::process::{Bind, RunAs, RunOnce};
-use watchkeep::supervise::SuperviseError;
+use watchkeep_model::process::{Bind, RunAs, RunOnce};
+use watchkeep_supervise::SuperviseError;
 
 const NOBODY: RunAs = RunAs { uid: 65534, gid: 65534 };
 

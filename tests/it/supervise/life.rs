@@ -3,9 +3,9 @@
 use super::{DEADLINE, Place, eventually, idle, kill, ready, script, status, text};
 use crate::harness::needs;
 use std::time::Duration;
-use watchkeep::model::observed::{ProcessState, ProcessStatus};
-use watchkeep::model::process::{Probe, ProcessSpec, RunAs};
-use watchkeep::supervise::{Config, LogLimits, SuperviseError, Supervisor, Timing, tail};
+use watchkeep_model::observed::{ProcessState, ProcessStatus};
+use watchkeep_model::process::{Probe, ProcessSpec, RunAs};
+use watchkeep_supervise::{Config, LogLimits, SuperviseError, Supervisor, Timing, tail};
 
 #[tokio::test]
 async fn a_wanted_process_runs_detached_with_its_own_environment_and_log() {
@@ -330,8 +330,8 @@ async fn protections_name_what_is_off() {
     assert_eq!(
         protections.contains(&"private mount namespaces: on".to_owned()),
         super::runner()
-            .run(watchkeep::model::process::RunOnce {
-                binds: vec![watchkeep::model::process::Bind {
+            .run(watchkeep_model::process::RunOnce {
+                binds: vec![watchkeep_model::process::Bind {
                     source: place.path().into(),
                     target: "/mnt".into()
                 }],

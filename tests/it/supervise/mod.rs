@@ -7,9 +7,9 @@ mod life;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
-use watchkeep::model::observed::{ProcessState, ProcessStatus};
-use watchkeep::model::process::{Probe, ProcessSpec, RunOnce};
-use watchkeep::supervise::{Config, Runner, Supervisor, Timing};
+use watchkeep_model::observed::{ProcessState, ProcessStatus};
+use watchkeep_model::process::{Probe, ProcessSpec, RunOnce};
+use watchkeep_supervise::{Config, Runner, Supervisor, Timing};
 
 /// Longest wait for anything that should happen.
 const DEADLINE: Duration = Duration::from_secs(300);

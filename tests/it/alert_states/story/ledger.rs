@@ -2,7 +2,8 @@
 
 use super::values::Episodes;
 use std::collections::{BTreeMap, BTreeSet};
-use watchkeep::{demo::inbox::Message, model::UnixMs};
+use watchkeep_demo::inbox::Message;
+use watchkeep_model::UnixMs;
 
 /// One thing said of an alert.
 #[derive(Debug)]

@@ -13,7 +13,8 @@ use std::{
     time::Instant,
 };
 use tokio::{net::TcpListener, task::JoinHandle};
-use watchkeep::{base::clock::now_unix_ms, model::UnixMs};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::UnixMs;
 
 const N_VALUES: usize = 6;
 /// Milliseconds that a value stays: longer than it takes to tell it.
