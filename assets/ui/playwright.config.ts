@@ -1,4 +1,13 @@
-import { defineConfig } from "@playwright/test";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { defineConfig, type ReporterDescription } from "@playwright/test";
+
+const { WATCHKEEP_CHROMIUM, WATCHKEEP_TEST_LONG, WATCHKEEP_TEST_REPORTS } = process.env;
+/** Chromium without its window, tabs and toolbar, which the full browser builds anew for every test. */
+const SHELL = "/usr/bin/chromium-headless-shell";
+const junit: ReporterDescription[] = WATCHKEEP_TEST_REPORTS
+  ? [["junit", { outputFile: join(WATCHKEEP_TEST_REPORTS, "browser.xml") }]]
+  : [];
 
 /** Specs lie in tests/ui and run against a real node; see tests/ui/portal.ts for which one. */
 export default defineConfig({
@@ -8,19 +17,21 @@ export default defineConfig({
   workers: Number(process.env.WATCHKEEP_UI_WORKERS ?? 1),
   fullyParallel: false,
   retries: 0,
+  grepInvert: WATCHKEEP_TEST_LONG ? [] : /@long/,
   forbidOnly: process.env.CI !== undefined,
-  // Longer than anything takes on a busy machine: what is there sooner is not waited for.
-  timeout: 600_000,
-  expect: { timeout: 120_000 },
+  timeout: 300_000,
+  // A node refreshes some of what it observes only once a minute.
+  expect: { timeout: 90_000 },
   reporter: [
     ["list"],
     ["json", { outputFile: "../../tests/ui/results/report.json" }],
+    ...junit,
     // The last one: its lines are to be the last ones.
     ["../../tests/ui/reasons.ts"],
   ],
   use: {
     // A press on what is gone would last as long as its spec may.
-    actionTimeout: 180_000,
+    actionTimeout: 90_000,
     viewport: { width: 1280, height: 800 },
     locale: "en-GB",
     timezoneId: "UTC",
@@ -28,7 +39,7 @@ export default defineConfig({
     // Takes a picture of every step.
     trace: process.env.WATCHKEEP_TRACE === undefined ? "off" : "retain-on-failure",
     launchOptions: {
-      executablePath: process.env.WATCHKEEP_CHROMIUM ?? "/usr/bin/chromium",
+      executablePath: WATCHKEEP_CHROMIUM ?? (existsSync(SHELL) ? SHELL : "/usr/bin/chromium"),
       args: [
         "--no-sandbox",
         "--disable-gpu",

@@ -1,5 +1,5 @@
 /** Accounts and tokens, one's own sessions and password, and the audit of all of it. */
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
+import { expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 const stem = `acc-${Date.now().toString(36)}`;
 
@@ -78,7 +78,7 @@ test("an account is added, confined, disabled and deleted, and each of it is rec
   expect(JSON.stringify(records)).not.toContain(password);
 });
 
-test("a token is made, shown once and revoked", async ({ page }) => {
+test("a token is made, shown once and revoked", LONG, async ({ page }) => {
   await page.goto("/system/users?tab=tokens");
   await page.getByRole("button", { name: "Create a token" }).click();
   const dialog = page.getByRole("dialog", { name: "New API token" });
@@ -94,7 +94,7 @@ test("a token is made, shown once and revoked", async ({ page }) => {
   await expect(row).toBeHidden();
 });
 
-test("one's sessions are seen and ended, and the password is not changed by a wrong one", async ({
+test("one's sessions are seen and ended, and the password is not changed by a wrong one", LONG, async ({
   page,
   place,
   playwright,

@@ -1,10 +1,10 @@
 /** Alerts in the hands of whoever is called: what is over, what can be done, also on a phone. */
 import type { APIRequestContext } from "@playwright/test";
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, save, test } from "./portal";
+import { cleanUp, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, save, test } from "./portal";
 
 /** What a test declared; gone after it, the last first. */
 const declared: [string, string][] = [];
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   for (const [plural, name] of declared.splice(0).reverse()) await api.delete(`/api/v1/${plural}/${name}`);
 });
 
@@ -22,7 +22,7 @@ interface Seen {
 
 async function firing(api: APIRequestContext, name: string): Promise<Seen> {
   const look = async () => (await (await api.get(`/api/v1/alerts?state=firing&q=${name}`)).json()).items[0];
-  await expect.poll(look, { timeout: 180_000 }).toBeDefined();
+  await expect.poll(look).toBeDefined();
   return look();
 }
 
@@ -38,7 +38,7 @@ test("an alert that is over has its page, and stands in the list of past ones", 
   await expect(runbook).toHaveAttribute("href", annotations.runbook_url);
   await put(api, "rule-groups", "rule-group", group, rule("vector(1) > 1"));
   const state = async () => (await (await api.get(`/api/v1/alerts/${fingerprint}`)).json()).state;
-  await expect.poll(state, { timeout: 180_000 }).toBe("resolved");
+  await expect.poll(state).toBe("resolved");
 
   await page.goto("/alerts");
   await page.getByRole("link", { name: "Past alerts" }).click();
@@ -66,7 +66,7 @@ test("an error of one screen leaves the rest of the portal standing", async ({ p
   await expect(broken).toBeHidden();
 });
 
-test("a silence begun from an alert hides this alert and no other", async ({ page, api }) => {
+test("a silence begun from an alert hides this alert and no other", LONG, async ({ page, api }) => {
   const name = `Twins${Date.now().toString(36)}`;
   const severity = '{{ if eq $labels.disk "a" }}critical{{ else }}warning{{ end }}';
   const twin = (which: string) => `label_replace(vector(1), "disk", "${which}", "", "")`;
@@ -91,7 +91,7 @@ test("a silence begun from an alert hides this alert and no other", async ({ pag
   // What needs somebody stands above what nobody has to look at, however bad that is.
   await page.goto(`/alerts?q=${name}&group=none`);
   const rows = page.getByRole("row").filter({ hasText: name });
-  await expect(rows.filter({ hasText: "Silenced" })).toHaveCount(1, { timeout: 180_000 });
+  await expect(rows.filter({ hasText: "Silenced" })).toHaveCount(1);
   await expect(rows.first()).toContainText("warning", { ignoreCase: true });
   await expect(rows.last()).toContainText("Silenced");
 });
@@ -99,7 +99,7 @@ test("a silence begun from an alert hides this alert and no other", async ({ pag
 test.describe("on a phone", () => {
   test.use({ viewport: { width: 360, height: 740 } });
 
-  test("a silence shows its end and its reason, and can be ended", async ({ page, api }) => {
+  test("a silence shows its end and its reason, and can be ended", LONG, async ({ page, api }) => {
     const name = `phone-${Date.now().toString(36)}`;
     const comment = `Disk of ${name} is exchanged`;
     await put(api, "silences", "silence", name, {
@@ -118,6 +118,6 @@ test.describe("on a phone", () => {
     await expect(row.getByRole("button", { name: "End now" })).toBeInViewport();
     await row.getByRole("button", { name: "End now" }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Apply" }).click();
-    await expect(row).toBeHidden({ timeout: 180_000 });
+    await expect(row).toBeHidden();
   });
 });

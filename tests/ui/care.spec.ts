@@ -1,10 +1,10 @@
 /** Who has an alert: taken on a phone, on its page and by the link in the message about it. */
 import type { APIRequestContext } from "@playwright/test";
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
 
 /** What a test declared; gone after it, the last first. */
 const declared: [string, string][] = [];
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   for (const [plural, name] of declared.splice(0).reverse()) await api.delete(`/api/v1/${plural}/${name}`);
 });
 
@@ -19,7 +19,7 @@ async function fires(api: APIRequestContext, name: string): Promise<string> {
   const rules = [{ alert: name, expr: "vector(1) > 0", labels: { severity: "critical" } }];
   await put(api, "rule-groups", "rule-group", name.toLowerCase(), { project: "base", rules });
   const look = async () => (await (await api.get(`/api/v1/alerts?state=firing&q=${name}`)).json()).items[0];
-  await expect.poll(look, { timeout: 180_000 }).toBeDefined();
+  await expect.poll(look).toBeDefined();
   return (await look()).fingerprint;
 }
 
@@ -63,7 +63,6 @@ test.describe("without signing in", () => {
 
   test("the link in a message takes its alert in two taps", async ({ page, api, place, request }) => {
     test.skip(place.inbox === undefined, "only the demo shows what was delivered");
-    test.slow();
     const name = `Told${Date.now().toString(36)}`;
     const own = name.toLowerCase();
     await put(api, "channels", "channel", own, { type: "webhook", url: `${place.inbox}/hook/${own}` });
@@ -75,7 +74,7 @@ test.describe("without signing in", () => {
       const told = messages.find((message: { receiver: string }) => message.receiver === own);
       return told?.body.data.alerts[0].acknowledgeURL;
     };
-    await expect.poll(link, { timeout: 180_000 }).toBeDefined();
+    await expect.poll(link).toBeDefined();
     const { pathname, search } = new URL((await link()) ?? "");
 
     // The message, as a chat shows it. The first tap:

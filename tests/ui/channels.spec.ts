@@ -2,11 +2,11 @@
  * Chat services as channels. The demo's inbox stands in for them: it answers what its address says, under
  * HTTP 200 like theirs.
  */
-import { expect, expectAccessible, picture, save, test } from "./portal";
+import { cleanUp, expect, expectAccessible, LONG, picture, save, test } from "./portal";
 
 /** Channels that a test made; they go after it with their secrets. */
 const made: string[] = [];
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   for (const name of made.splice(0)) {
     await api.delete(`/api/v1/channels/${name}`);
     await api.delete(`/api/v1/secrets/${name}-address`);
@@ -23,7 +23,7 @@ function fresh(stem: string): string {
 const robot = (inbox: string | undefined, name: string, errcode: number, errmsg: string) =>
   `${inbox}/hook/${name}?answer=${encodeURIComponent(JSON.stringify({ errcode, errmsg }))}`;
 
-test("a WeCom robot is added, and what WeCom answers is told in plain words", async ({ page, api, place }) => {
+test("a WeCom robot is added, and what WeCom answers is told in plain words", LONG, async ({ page, api, place }) => {
   const name = fresh("ui-wecom");
   await page.goto("/channels");
   await page.getByRole("link", { name: "Add channel" }).click();
@@ -68,7 +68,7 @@ test("a WeCom robot is added, and what WeCom answers is told in plain words", as
   await expect(rows.getByText("Nothing exists at this address any more")).toHaveCount(1);
 });
 
-test("an interface of one's own starts from an example, and says whether it takes messages", async ({ page, place }) => {
+test("an interface of one's own starts from an example, and says whether it takes messages", LONG, async ({ page, place }) => {
   const name = fresh("ui-push");
   await page.goto("/channels/new?type=webhook");
   const form = page.getByRole("dialog", { name: "Add channel" });

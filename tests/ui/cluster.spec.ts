@@ -1,5 +1,5 @@
 /** The cluster's members: who they are, letting a machine in, and what a removal would cost. */
-import { expect, expectAccessible, picture, test } from "./portal";
+import { expect, expectAccessible, LONG, picture, test } from "./portal";
 
 test("every member says its part, how far it is, and the same state as the others", async ({ page, api }) => {
   const { items } = await (await api.get("/api/v1/members")).json();
@@ -16,14 +16,14 @@ test("every member says its part, how far it is, and the same state as the other
   await picture(page, "members");
 });
 
-test("memory, samples and disk of every node are drawn, over a time that the address keeps", async ({ page, api }) => {
+test("memory, samples and disk of every node are drawn, over a time that the address keeps", LONG, async ({ page, api }) => {
   const { nodes } = await (await api.get("/api/v1/status")).json();
   const measured = async () => {
     const query = 'count(watchkeep_data_disk_size_bytes{job="watchkeep"})';
     const { data } = await (await api.get("/prometheus/api/v1/query", { params: { query } })).json();
     return Number(data.result[0]?.value[1] ?? 0);
   };
-  await expect.poll(measured, { timeout: 180_000 }).toBe(nodes.length);
+  await expect.poll(measured).toBe(nodes.length);
   await page.goto("/system/cluster?from=now-15m");
   const figure = (name: string) => page.getByRole("figure", { name, exact: true });
   // Every program of every node is a line: the first few are named at once.
@@ -43,7 +43,7 @@ test("memory, samples and disk of every node are drawn, over a time that the add
 });
 
 test("by keyboard: a token for a new machine, with what to run there; then it is revoked", async ({ page, api }) => {
-  const address = "192.0.2.77";
+  const address = "127.0.0.78";
   await page.goto("/system/cluster");
   const add = page.getByRole("button", { name: "Add a machine" });
   await expect(add).toBeVisible();
@@ -79,7 +79,7 @@ test("by keyboard: a token for a new machine, with what to run there; then it is
   await expect(page.getByRole("button", { name: `Revoke token ${made.id}` })).toBeHidden();
 });
 
-test("a removal says what is lost, and nothing happens before it is confirmed", async ({ page, api }) => {
+test("a removal says what is lost, and nothing happens before it is confirmed", LONG, async ({ page, api }) => {
   const members = async () => (await (await api.get("/api/v1/members")).json()).items;
   const [{ name }] = await members();
   await page.goto("/system/cluster");
@@ -97,7 +97,7 @@ test("a removal says what is lost, and nothing happens before it is confirmed", 
   for (const member of await members()) expect(member.state).toBe("settled");
 });
 
-test("a removal that would end the cluster is refused, and the page says why", async ({ page, tolerated }) => {
+test("a removal that would end the cluster is refused, and the page says why", LONG, async ({ page, tolerated }) => {
   tolerated.push(/status of 409/);
   await page.goto("/system/cluster");
   await page.route("**/api/v1/members/*", (route) =>

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { expect, expectAccessible, picture, readyFile, test } from "./portal";
+import { expect, expectAccessible, LONG, picture, readyFile, test } from "./portal";
 
 test("a node that stops answering is named, with its age, and the page recovers", async ({ page, tolerated }) => {
   tolerated.push(/ERR_FAILED|ERR_CONNECTION|Failed to load resource/);
@@ -13,9 +13,9 @@ test("a node that stops answering is named, with its age, and the page recovers"
   // The open stream is not a request any more: a reload of the stream is forced by hiding the tab.
   await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
   const banner = page.getByRole("alert").filter({ hasText: "This node has stopped responding" });
-  await expect(banner).toBeVisible({ timeout: 180_000 });
+  await expect(banner).toBeVisible();
   await expect(page.getByText("Not live")).toBeVisible();
-  await expect(page.getByText("The node is not responding.").first()).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByText("The node is not responding.").first()).toBeVisible();
   expect(await rows.count()).toBe(before);
   await expectAccessible(page);
   await picture(page, "connection-lost");
@@ -31,7 +31,7 @@ test("a node that stops answering is named, with its age, and the page recovers"
 });
 
 // How soon it is told is tested with the page's clock, in api/live.test.ts.
-test("a node that freezes is told, with another that shows the same page", async ({ browser, place }) => {
+test("a node that freezes is told, with another that shows the same page", LONG, async ({ browser, place }) => {
   test.skip(readyFile() === undefined, "needs the demo, whose processes it may stop");
   const { nodes } = JSON.parse(readFileSync(readyFile() ?? "", "utf8"));
   const frozen = nodes.at(-1) as { url: string; pid: number };
@@ -60,7 +60,7 @@ test("a node that freezes is told, with another that shows the same page", async
     await picture(page, "connection-frozen");
 
     process.kill(frozen.pid, "SIGCONT");
-    await expect(banner).toBeHidden({ timeout: 180_000 });
+    await expect(banner).toBeHidden();
     await expect(page.getByText("Live", { exact: true })).toBeVisible();
   } finally {
     process.kill(frozen.pid, "SIGCONT");

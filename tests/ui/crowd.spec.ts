@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import type { Page } from "@playwright/test";
-import { expect, expectAccessible, picture, readyFile, test } from "./portal";
+import { expect, expectAccessible, LONG, picture, readyFile, test } from "./portal";
 import { median, timed } from "./timed";
 
 const MANY = 10_000;
@@ -56,22 +56,19 @@ async function tell(over: boolean) {
   }
 }
 
-test.skip(
-  process.env.WATCHKEEP_READY_FILE === undefined || !process.env.WATCHKEEP_TEST_LONG,
-  "measures with the demo's own Alertmanagers, in a long run",
-);
+test.skip(readyFile() === undefined, "needs the demo's own Alertmanagers");
 
 /** When the page in sight had all it needs and the next one was fetched ahead. */
 async function atRest(page: Page): Promise<number> {
   const fetched = () =>
     performance.getEntriesByType("resource").some(({ name }) => /\/assets\/Alerts-[^/]*\.js$/.test(name));
-  await page.waitForFunction(fetched, null, { timeout: 180_000 });
+  await page.waitForFunction(fetched);
   return page.evaluate(() => performance.getEntriesByName("wk-ahead")[0]?.startTime ?? 0);
 }
 
 const round = (values: number[]) => Math.round(median(values));
 
-test("the first page: bytes and first paint", async ({ browser, place, signedIn }) => {
+test("the first page: bytes and first paint", LONG, async ({ browser, place, signedIn }) => {
   const paints: number[] = [];
   let bytes = 0;
   for (let run = 0; run < RUNS; run += 1) {
@@ -97,7 +94,7 @@ test("the first page: bytes and first paint", async ({ browser, place, signedIn 
   expect(bytes).toBeLessThan(266_240);
 });
 
-test("ten thousand firing alerts: the first rows, the server's part, a key in the filter", async ({ page }) => {
+test("ten thousand firing alerts: the first rows, the server's part, a key in the filter", LONG, async ({ page }) => {
   await tell(false);
   const { took, mark, arrived } = await timed(page, "a[data-row]");
   const cold: number[] = [];
@@ -131,7 +128,7 @@ test("ten thousand firing alerts: the first rows, the server's part, a key in th
   for (const letter of "host-77") {
     typed.push(await keyToPaint(page, letter));
   }
-  await expect(page.getByText("111 alerts", { exact: true }).first()).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByText("111 alerts", { exact: true }).first()).toBeVisible();
   const figure = {
     figure: "alerts_on_screen_ms",
     alerts: MANY,

@@ -1,17 +1,29 @@
 /** Dashboards: read, copied, changed, imported, on a wall. */
 import type { APIRequestContext, Page } from "@playwright/test";
 import { lookAt } from "./looks";
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 lookAt([
   { name: "dashboards", path: "/dashboards", en: "Dashboards", zh: "仪表盘" },
-  { name: "dashboard-import", path: "/dashboards/add/import", en: "Dashboards", zh: "仪表盘", drawer: true },
+  { name: "dashboard-import", path: "/dashboards/add/import", en: "Dashboards", zh: "仪表盘", drawer: true, isDefault: true },
   { name: "dashboard", path: "/dashboards/built-in/machines?from=now-15m", en: "Machines", zh: "主机" },
 ]);
 
 const panel = (page: Page, name: string) => page.getByRole("article", { name, exact: true });
-const own = (title: string) => `${title} ${Date.now().toString(36)}`;
 const nameOf = (title: string) => title.toLowerCase().replaceAll(" ", "-");
+const pathOf = (title: string) => `/api/v1/dashboards/${nameOf(title)}`;
+
+const titles: string[] = [];
+cleanUp(async (api) => {
+  for (const title of titles.splice(0)) await api.delete(pathOf(title));
+});
+
+/** A title that no dashboard has; the one that gets it is deleted after the test. */
+function own(stem: string): string {
+  const title = `${stem} ${Date.now().toString(36)}`;
+  titles.push(title);
+  return title;
+}
 
 /** The machines that Prometheus knows, once it knows some. */
 async function machines(api: APIRequestContext): Promise<number> {
@@ -24,7 +36,7 @@ async function machines(api: APIRequestContext): Promise<number> {
     count = Number(all.data.result[0]?.value[1] ?? 0);
     return count;
   };
-  await expect.poll(look, { timeout: 180_000 }).toBeGreaterThan(0);
+  await expect.poll(look).toBeGreaterThan(0);
   return count;
 }
 
@@ -62,11 +74,11 @@ test("the list leads to a dashboard with the numbers of the real Prometheus", as
   await expect(panel(page, "Machines")).toBeVisible();
 });
 
-test("a copy is changed by keys and saved, beside what somebody else saved meanwhile", async ({ page, api, tolerated }) => {
+test("a copy is changed by keys and saved, beside what somebody else saved meanwhile", LONG, async ({ page, api, tolerated }) => {
   // The conflict.
   tolerated.push(/status of (409|412)/);
   const title = own("Night shift");
-  const path = `/api/v1/dashboards/${nameOf(title)}`;
+  const path = pathOf(title);
   await page.goto("/dashboards/built-in/probes");
   await page.getByRole("link", { name: "Make a copy" }).click();
   const form = page.getByRole("dialog", { name: "Make a copy" });
@@ -75,60 +87,55 @@ test("a copy is changed by keys and saved, beside what somebody else saved meanw
   await expectAccessible(page);
   await form.getByRole("button", { name: "Create" }).click();
   await expect(page.getByRole("heading", { name: `Edit ${title}`, level: 1 })).toBeVisible();
-  try {
-    await page.getByRole("button", { name: "Add a panel" }).click();
-    const editor = page.getByRole("dialog", { name: "Panel", exact: true });
-    await editor.getByRole("textbox", { name: "Title" }).fill("Targets up");
-    await editor.getByRole("textbox", { name: "Query 1" }).fill("sum(up)");
-    await page.keyboard.press("Escape");
-    await page.keyboard.press("Enter");
-    await editor.getByRole("combobox", { name: "Type" }).click();
-    await page.getByRole("option", { name: "Single value" }).click();
-    await expect(panel(page, "Targets up").first().getByText(/^\d+$/)).toBeVisible();
-    await expectAccessible(page);
-    await picture(page, "dashboard-panel");
-    await editor.getByRole("button", { name: "Apply" }).click();
+  await page.getByRole("button", { name: "Add a panel" }).click();
+  const editor = page.getByRole("dialog", { name: "Panel", exact: true });
+  await editor.getByRole("textbox", { name: "Title" }).fill("Targets up");
+  await editor.getByRole("textbox", { name: "Query 1" }).fill("sum(up)");
+  await page.keyboard.press("Escape");
+  await page.keyboard.press("Enter");
+  await editor.getByRole("combobox", { name: "Type" }).click();
+  await page.getByRole("option", { name: "Single value" }).click();
+  await expect(panel(page, "Targets up").first().getByText(/^\d+$/)).toBeVisible();
+  await expectAccessible(page);
+  await picture(page, "dashboard-panel");
+  await editor.getByRole("button", { name: "Apply" }).click();
 
-    const added = panel(page, "Targets up");
-    const before = await added.boundingBox();
-    await page.getByRole("button", { name: "Resize Targets up" }).press("ArrowDown");
-    await expect.poll(async () => (await added.boundingBox())?.height).toBeGreaterThan(before?.height ?? 0);
-    // The same by pulling.
-    const grip = page.getByRole("button", { name: "Resize Targets up" });
-    await grip.scrollIntoViewIfNeeded();
-    const [keyed, at] = [await added.boundingBox(), await grip.boundingBox()];
-    await page.mouse.move((at?.x ?? 0) + 5, (at?.y ?? 0) + 5);
-    await page.mouse.down();
-    await page.mouse.move((at?.x ?? 0) + 5, (at?.y ?? 0) + 85, { steps: 4 });
-    await page.mouse.up();
-    await expect.poll(async () => (await added.boundingBox())?.height).toBeGreaterThan(keyed?.height ?? 0);
-    await expectAccessible(page);
-    await picture(page, "dashboard-editing");
+  const added = panel(page, "Targets up");
+  const before = await added.boundingBox();
+  await page.getByRole("button", { name: "Resize Targets up" }).press("ArrowDown");
+  await expect.poll(async () => (await added.boundingBox())?.height).toBeGreaterThan(before?.height ?? 0);
+  // The same by pulling.
+  const grip = page.getByRole("button", { name: "Resize Targets up" });
+  await grip.scrollIntoViewIfNeeded();
+  const [keyed, at] = [await added.boundingBox(), await grip.boundingBox()];
+  await page.mouse.move((at?.x ?? 0) + 5, (at?.y ?? 0) + 5);
+  await page.mouse.down();
+  await page.mouse.move((at?.x ?? 0) + 5, (at?.y ?? 0) + 85, { steps: 4 });
+  await page.mouse.up();
+  await expect.poll(async () => (await added.boundingBox())?.height).toBeGreaterThan(keyed?.height ?? 0);
+  await expectAccessible(page);
+  await picture(page, "dashboard-editing");
 
-    const { spec, revision } = await (await api.get(path)).json();
-    const theirs = await api.put(path, {
-      data: { spec: { ...spec, description: "Changed elsewhere" } },
-      headers: { "If-Match": `"${revision}"` },
-    });
-    expect(theirs.ok(), await theirs.text()).toBe(true);
-    await page.getByRole("button", { name: "Save", exact: true }).click();
-    const conflict = page.getByRole("dialog", { name: "Somebody else saved this dashboard" });
-    await expect(conflict.getByText("“Targets up” was added")).toBeVisible();
-    await expectAccessible(page);
-    await picture(page, "dashboard-conflict");
-    await conflict.getByRole("button", { name: "Keep both" }).click();
-    await expect(page.getByRole("heading", { name: title, exact: true, level: 1 })).toBeVisible();
-    await expect(page.getByText("Changed elsewhere")).toBeVisible();
-    await added.scrollIntoViewIfNeeded();
-    await expect(added.getByText(/^\d+$/)).toBeVisible();
-  } finally {
-    await api.delete(path);
-  }
+  const { spec, revision } = await (await api.get(path)).json();
+  const theirs = await api.put(path, {
+    data: { spec: { ...spec, description: "Changed elsewhere" } },
+    headers: { "If-Match": `"${revision}"` },
+  });
+  expect(theirs.ok(), await theirs.text()).toBe(true);
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  const conflict = page.getByRole("dialog", { name: "Somebody else saved this dashboard" });
+  await expect(conflict.getByText("“Targets up” was added")).toBeVisible();
+  await expectAccessible(page);
+  await picture(page, "dashboard-conflict");
+  await conflict.getByRole("button", { name: "Keep both" }).click();
+  await expect(page.getByRole("heading", { name: title, exact: true, level: 1 })).toBeVisible();
+  await expect(page.getByText("Changed elsewhere")).toBeVisible();
+  await added.scrollIntoViewIfNeeded();
+  await expect(added.getByText(/^\d+$/)).toBeVisible();
 });
 
-test("a pasted export says what becomes of each panel, takes a query from Explore, and hangs on a wall", async ({ page, api }) => {
+test("a pasted export says what becomes of each panel, takes a query from Explore, and hangs on a wall", LONG, async ({ page }) => {
   const title = own("Imported");
-  const path = `/api/v1/dashboards/${nameOf(title)}`;
   const place = (x: number) => ({ x, y: 0, w: 12, h: 5 });
   const asks = { datasource: "${DS}", targets: [{ refId: "A", expr: "count(up)", instant: true }] };
   const model = {
@@ -150,33 +157,29 @@ test("a pasted export says what becomes of each panel, takes a query from Explor
   await picture(page, "dashboard-import-report");
   await form.getByRole("button", { name: "Import", exact: true }).click();
   await expect(page.getByRole("heading", { name: title, level: 1 })).toBeVisible();
-  try {
-    await expect(panel(page, "Scraped").getByText(/^\d+$/)).toBeVisible();
-    await expect(panel(page, "Sites").getByRole("row", { name: "A count(up)" })).toBeVisible();
+  await expect(panel(page, "Scraped").getByText(/^\d+$/)).toBeVisible();
+  await expect(panel(page, "Sites").getByRole("row", { name: "A count(up)" })).toBeVisible();
 
-    await page.goto("/explore?e=up");
-    await page.getByRole("button", { name: "Put on a dashboard" }).click();
-    const choice = page.getByRole("dialog", { name: "Put on a dashboard" });
-    await choice.getByRole("combobox", { name: "Dashboard" }).fill(title);
-    await page.getByRole("option", { name: title }).click();
-    await choice.getByRole("button", { name: "Add", exact: true }).click();
-    await expect(panel(page, "up")).toBeVisible();
-    await page.getByRole("button", { name: "Save", exact: true }).click();
-    await expect(page.getByRole("heading", { name: title, exact: true, level: 1 })).toBeVisible();
+  await page.goto("/explore?e=up");
+  await page.getByRole("button", { name: "Put on a dashboard" }).click();
+  const choice = page.getByRole("dialog", { name: "Put on a dashboard" });
+  await choice.getByRole("combobox", { name: "Dashboard" }).fill(title);
+  await page.getByRole("option", { name: title }).click();
+  await choice.getByRole("button", { name: "Add", exact: true }).click();
+  await expect(panel(page, "up")).toBeVisible();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await expect(page.getByRole("heading", { name: title, exact: true, level: 1 })).toBeVisible();
 
-    await page.goto(`/dashboards/${nameOf(title)}?wall`);
-    await expect(panel(page, "Scraped").getByText(/^\d+$/)).toBeVisible();
-    await expect(page.getByRole("navigation", { name: "Main navigation" })).toHaveCount(0);
-    await expectAccessible(page);
-    await picture(page, "dashboard-wall");
-    await page.keyboard.press("Escape");
-    await expect(page.getByRole("navigation", { name: "Main navigation" })).toBeVisible();
-  } finally {
-    await api.delete(path);
-  }
+  await page.goto(`/dashboards/${nameOf(title)}?wall`);
+  await expect(panel(page, "Scraped").getByText(/^\d+$/)).toBeVisible();
+  await expect(page.getByRole("navigation", { name: "Main navigation" })).toHaveCount(0);
+  await expectAccessible(page);
+  await picture(page, "dashboard-wall");
+  await page.keyboard.press("Escape");
+  await expect(page.getByRole("navigation", { name: "Main navigation" })).toBeVisible();
 });
 
-test("a machine leads to its dashboard, and the overview hangs on a wall", async ({ page, api }) => {
+test("a machine leads to its dashboard, and the overview hangs on a wall", LONG, async ({ page, api }) => {
   await machines(api);
   const { items } = await (await api.get("/api/v1/observed/targets?job=node&state=up&limit=200")).json();
   const host = items.find(({ name }: { name: string }) => name.startsWith("sample-host"));
@@ -193,27 +196,23 @@ test("a machine leads to its dashboard, and the overview hangs on a wall", async
 test.describe("on a phone, in the dark, in Chinese", () => {
   test.use({ colorScheme: "dark", viewport: { width: 360, height: 800 }, locale: "zh-CN" });
 
-  test("a dashboard and its panels can be edited", async ({ page, api }) => {
+  test("a dashboard and its panels can be edited", LONG, async ({ page, api }) => {
     const title = own("Phone");
-    const path = `/api/v1/dashboards/${nameOf(title)}`;
+    const path = pathOf(title);
     const gridPos = { x: 0, y: 0, w: 12, h: 8 };
     const panels = [{ id: 1, type: "timeseries", title: "Up", gridPos, targets: [{ refId: "A", expr: "sum(up)" }] }];
     const made = await api.put(path, { data: { spec: { title, panels } } });
     expect(made.ok(), await made.text()).toBe(true);
-    try {
-      await page.goto(`/dashboards/${nameOf(title)}?edit=true`);
-      const edit = page.getByRole("button", { name: "编辑Up" });
-      await expect(edit).toBeVisible();
-      await expectNoSidewaysScroll(page);
-      await expectAccessible(page);
-      await picture(page, "dashboard-edit-dark-zh-360");
-      await edit.click();
-      await expect(page.getByRole("dialog").getByText("sum(up)").first()).toBeVisible();
-      await expectNoSidewaysScroll(page);
-      await expectAccessible(page);
-      await picture(page, "dashboard-panel-dark-zh-360");
-    } finally {
-      await api.delete(path);
-    }
+    await page.goto(`/dashboards/${nameOf(title)}?edit=true`);
+    const edit = page.getByRole("button", { name: "编辑Up" });
+    await expect(edit).toBeVisible();
+    await expectNoSidewaysScroll(page);
+    await expectAccessible(page);
+    await picture(page, "dashboard-edit-dark-zh-360");
+    await edit.click();
+    await expect(page.getByRole("dialog").getByText("sum(up)").first()).toBeVisible();
+    await expectNoSidewaysScroll(page);
+    await expectAccessible(page);
+    await picture(page, "dashboard-panel-dark-zh-360");
   });
 });

@@ -3,7 +3,7 @@
  * budgets are for quiet machines, so that only what no machine excuses fails here.
  */
 import { loadavg } from "node:os";
-import { expect, picture, test } from "./portal";
+import { expect, LONG, picture, readyFile, test } from "./portal";
 import { median, timed } from "./timed";
 
 const RUNS = 7;
@@ -15,10 +15,7 @@ const COMPLETE_MS = 10_000;
 /** What each Go program says of itself: more series than a graph draws. */
 const MANY = '{__name__=~"go_.+"}';
 
-test.skip(
-  process.env.WATCHKEEP_READY_FILE === undefined || !process.env.WATCHKEEP_TEST_LONG,
-  "measures on a demo, in a long run",
-);
+test.skip(readyFile() === undefined, "needs the demo's series");
 
 /** Prints a figure and gives its median. */
 function told(figure: string, of: object, times: readonly number[]): number {
@@ -81,16 +78,16 @@ async function redrawn(element: Element, { points, runs }: { points: number; run
   return { lines: data.length - 1, took };
 }
 
-test("a hundred series of 1,440 points: until they are on screen", async ({ page, api }) => {
+test("a hundred series of 1,440 points: until they are on screen", LONG, async ({ page, api }) => {
   const found = async () => {
     const params = { query: `count(${MANY})` };
     const { data } = await (await api.get("/prometheus/api/v1/query", { params })).json();
     return Number(data.result[0]?.value[1] ?? 0);
   };
-  await expect.poll(found, { timeout: 180_000 }).toBeGreaterThan(SERIES);
+  await expect.poll(found).toBeGreaterThan(SERIES);
   await page.goto(`/explore?e=${encodeURIComponent(MANY)}&from=now-15m`);
   const graph = page.getByRole("figure", { name: "Query 1", exact: true }).getByRole("img");
-  await expect(graph).toBeVisible({ timeout: 180_000 });
+  await expect(graph).toBeVisible();
   const { lines, took } = await graph.evaluate(redrawn, { points: POINTS, runs: RUNS });
   expect(lines).toBe(SERIES);
   await picture(page, "drawing-many");
@@ -107,11 +104,11 @@ const asked = (
   "go_memstats_stack_inuse_bytes go_memstats_next_gc_bytes"
 ).split(" ");
 
-test("a dashboard of 20 panels: from the click until all are drawn", async ({ page, api }) => {
+test("a dashboard of 20 panels: from the click until all are drawn", LONG, async ({ page, api }) => {
   for (const expr of asked) {
     const look = async () =>
       (await (await api.get("/prometheus/api/v1/query", { params: { query: expr } })).json()).data.result.length;
-    await expect.poll(look, { timeout: 180_000 }).toBeGreaterThan(0);
+    await expect.poll(look).toBeGreaterThan(0);
   }
   const title = `Drawing ${Date.now().toString(36)}`;
   const path = `/api/v1/dashboards/${title.toLowerCase().replace(" ", "-")}`;

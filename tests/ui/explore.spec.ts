@@ -1,11 +1,11 @@
 /** Asking Prometheus anything, and the links and pages that lead to a graph. */
 import type { APIRequestContext, Page } from "@playwright/test";
 import { lookAt } from "./looks";
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
+import { expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 const busy = encodeURIComponent('rate(node_cpu_seconds_total{mode!="idle"}[1m])');
 lookAt([
-  { name: "explore", path: `/explore?e=${busy}&e=up&from=now-15m`, en: "Explore", zh: "查询" },
+  { name: "explore", path: `/explore?e=${busy}&e=up&from=now-15m`, en: "Explore", zh: "查询", isDefault: true },
   { name: "explore-table", path: `/explore?e=${busy}&view=table`, en: "Explore", zh: "查询" },
 ]);
 
@@ -19,7 +19,7 @@ async function scraped(api: APIRequestContext, query: string) {
     const { data } = await (await api.get("/prometheus/api/v1/query", { params: { query } })).json();
     return data.result.length;
   };
-  await expect.poll(look, { timeout: 180_000 }).toBeGreaterThan(0);
+  await expect.poll(look).toBeGreaterThan(0);
 }
 
 test("a query is completed, drawn, listed and kept, and the address says all of it", async ({ page, api, tolerated }) => {
@@ -75,7 +75,7 @@ test("a query is completed, drawn, listed and kept, and the address says all of 
   await expect(past.getByText("No queries yet")).toBeVisible();
 });
 
-test("a metric is found by what it measures, drawn, and made a rule", async ({ page, api }) => {
+test("a metric is found by what it measures, drawn, and made a rule", LONG, async ({ page, api }) => {
   await scraped(api, "node_network_receive_bytes_total");
   await page.goto("/explore?project=web-shop");
   await page.getByRole("button", { name: "Metrics" }).click();
@@ -96,7 +96,7 @@ test("a metric is found by what it measures, drawn, and made a rule", async ({ p
   await expect(page.getByLabel("Only these series")).toHaveValue('project="web-shop"');
 });
 
-test("a link shows the same later, and a span that was drawn is in it", async ({ page }) => {
+test("a link shows the same later, and a span that was drawn is in it", LONG, async ({ page }) => {
   await page.goto("/explore?e=up&from=now-15m");
   await figure(page, "Query 1").getByRole("img").focus();
   await page.keyboard.press("+");
@@ -111,9 +111,9 @@ test("a link shows the same later, and a span that was drawn is in it", async ({
   expect(link.searchParams.getAll("e")).toEqual(["up"]);
 });
 
-test("an alert and a rule draw what they watch, with the threshold, and lead on", async ({ page, api }) => {
+test("an alert and a rule draw what they watch, with the threshold, and lead on", LONG, async ({ page, api }) => {
   const look = async () => (await (await api.get("/api/v1/alerts?state=firing&q=DemoHostIsUp")).json()).items[0];
-  await expect.poll(look, { timeout: 180_000 }).toBeDefined();
+  await expect.poll(look).toBeDefined();
   await page.goto(`/alerts/${(await look()).fingerprint}`);
   const watched = figure(page, "Measured value");
   await expect(watched.getByRole("button", { name: /^instance=\S+ job=node 1$/ })).toBeVisible();
@@ -130,7 +130,7 @@ test("an alert and a rule draw what they watch, with the threshold, and lead on"
   expect(asked(page)).toEqual(['up{job="node", project="web-shop"}']);
 });
 
-test("the overview names the busiest machines and the disks, and each leads to its graph", async ({ page, api }) => {
+test("the overview names the busiest machines and the disks, and each leads to its graph", LONG, async ({ page, api }) => {
   await scraped(api, "rate(node_cpu_seconds_total[5m])");
   await page.goto("/");
   const card = (name: string) => page.getByRole("heading", { name, level: 2 }).locator("../..");
@@ -143,12 +143,12 @@ test("the overview names the busiest machines and the disks, and each leads to i
 test.describe("whoever is called", () => {
   test.use({ storageState: { cookies: [], origins: [] } });
 
-  test("comes from an alert's link over signing in to its graph", async ({ page, place, api }) => {
+  test("comes from an alert's link over signing in to its graph", LONG, async ({ page, place, api }) => {
     const look = async () => {
       const { items } = await (await api.get("/api/v1/alerts?state=firing")).json();
       return items.find((alert: { generator_url: string }) => alert.generator_url)?.generator_url;
     };
-    await expect.poll(look, { timeout: 180_000 }).toBeTruthy();
+    await expect.poll(look).toBeTruthy();
     // As it stands in the mail; any node will do.
     const { pathname, search, searchParams } = new URL(await look());
     expect(pathname).toBe("/prometheus/graph");
@@ -166,7 +166,7 @@ test.describe("whoever is called", () => {
 test.describe("on a phone, in the dark, in Chinese", () => {
   test.use({ colorScheme: "dark", viewport: { width: 360, height: 800 }, locale: "zh-CN" });
 
-  test("the list of metrics fits", async ({ page, api }) => {
+  test("the list of metrics fits", LONG, async ({ page, api }) => {
     await scraped(api, "node_load1");
     await page.goto("/explore");
     await page.getByRole("button", { name: "指标", exact: true }).click();

@@ -5,13 +5,15 @@ import { expect, expectAccessible, picture, test } from "./portal";
 const user = "factor-owner";
 const password = "a password with two steps";
 
+const stepNow = () => Math.floor(Date.now() / 30_000);
+
 /** What an authenticator app shows for the step `ahead` from now (RFC 6238). */
 function code(secret: string, ahead: number): string {
   const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
   const bits = [...secret].map((letter) => letters.indexOf(letter).toString(2).padStart(5, "0")).join("");
   const key = Buffer.from((bits.match(/.{8}/g) ?? []).map((byte) => Number.parseInt(byte, 2)));
   const step = Buffer.alloc(8);
-  step.writeBigUInt64BE(BigInt(Math.floor(Date.now() / 30_000) + ahead));
+  step.writeBigUInt64BE(BigInt(stepNow() + ahead));
   const tag = createHmac("sha1", key).update(step).digest();
   const at = (tag.at(-1) ?? 0) & 15;
   return String((tag.readUInt32BE(at) & 0x7fffffff) % 1_000_000).padStart(6, "0");
@@ -58,8 +60,16 @@ test.describe("two-step sign-in", () => {
     await dialog.getByLabel("Code").fill("000000");
     await dialog.getByRole("button", { name: "Turn on" }).click();
     await expect(dialog.getByRole("alert")).toContainText("wrong");
-    await dialog.getByLabel("Code").fill(code(secret, -1));
-    await dialog.getByRole("button", { name: "Turn on" }).click();
+    // No step counts twice and three codes are needed, so the first is of the previous step. That one expires if
+    // the current step ends before the server has it.
+    const turnOn = async () => {
+      await dialog.getByLabel("Code").fill(code(secret, -1));
+      const response = page.waitForResponse((each) => each.request().postData()?.includes('"code"') === true);
+      await dialog.getByRole("button", { name: "Turn on" }).click();
+      return (await response).ok();
+    };
+    const step = stepNow();
+    if (!(await turnOn()) && stepNow() !== step) await turnOn();
     await expect(dialog).toBeHidden();
 
     await page.getByRole("button", { name: /^Account of/ }).click();

@@ -1,7 +1,7 @@
 /** The first minute, and the ways from a wish to an alert that arrives: every click counts. */
 import type { APIRequestContext, Page } from "@playwright/test";
 import { counting } from "./hand";
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 const SERVER = "ui-first-server";
 const ADDRESS = "ops@shop.example";
@@ -11,7 +11,7 @@ const declared: string[] = [];
 /** The settings as they were before a test changed them. */
 let settings: Record<string, unknown> | undefined;
 
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   for (const path of declared.splice(0).reverse()) await api.delete(`/api/v1/${path}`);
   if (settings) await put(api, "settings/default", settings);
   settings = undefined;
@@ -42,9 +42,9 @@ async function prepare(api: APIRequestContext) {
     const answer = await api.get("/api/v1/rules/metrics?q=node_filesystem_avail_bytes");
     return (await answer.json()).items.length;
   };
-  await expect.poll(known, { timeout: 180_000 }).toBeGreaterThan(0);
+  await expect.poll(known).toBeGreaterThan(0);
   declared.push(`channels/${SERVER}`);
-  const server = { type: "mail", host: "mail.shop.example", from: "watchkeep@shop.example", to: [ADDRESS] };
+  const server = { type: "mail", host: "127.0.0.25", from: "watchkeep@shop.example", to: [ADDRESS] };
   await put(api, `channels/${SERVER}`, server);
 }
 
@@ -105,7 +105,7 @@ test.describe("on a phone, in the dark, in Chinese", () => {
     ["the overview", "/"],
     ["a target", "/targets/sample-host-1"],
   ] as const) {
-    test(`wishes fit ${where}`, async ({ page, api }) => {
+    test(`wishes fit ${where}`, LONG, async ({ page, api }) => {
       await prepare(api);
       await page.goto(path);
       await page.getByRole("button", { name: "通知我…" }).click();
@@ -118,7 +118,7 @@ test.describe("on a phone, in the dark, in Chinese", () => {
   }
 });
 
-test("what is left of the first steps takes a click each, and the list goes with the last", async ({ page, api }) => {
+test("what is left of the first steps takes a click each, and the list goes with the last", LONG, async ({ page, api }) => {
   const { site, ...unnamed } = await keepSettings(api);
   await put(api, "settings/default", unnamed);
   const account = `first-${Date.now().toString(36)}`;
@@ -166,7 +166,7 @@ test("what is left of the first steps takes a click each, and the list goes with
   expect(pointer).toBe(4);
 });
 
-test("hidden first steps are hidden in every browser, until that is undone", async ({ page, browser, signedIn, place }) => {
+test("hidden first steps are hidden in every browser, until that is undone", LONG, async ({ page, browser, signedIn, place }) => {
   await page.goto("/");
   await page.getByRole("button", { name: "Hide for everyone" }).click();
   await expect(firstSteps(page)).toBeHidden();
@@ -184,7 +184,7 @@ test("hidden first steps are hidden in every browser, until that is undone", asy
   await expect(firstSteps(page)).toBeVisible();
 });
 
-test("managers are sent a summary every morning, where somebody says so", async ({ page, api }) => {
+test("managers are sent a summary every morning, where somebody says so", LONG, async ({ page, api }) => {
   await keepSettings(api);
   await api.put("/api/v1/session/home", { data: { home: "manager" } });
   try {

@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { APIRequestContext, Page } from "@playwright/test";
 import { counting } from "./hand";
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
+import { expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 interface Seen {
   name: string;
@@ -19,7 +19,7 @@ async function machine(api: APIRequestContext): Promise<Seen> {
     found = items.find((target: Seen) => target.state === "up" && target.name.startsWith("sample-host"));
     return found;
   };
-  await expect.poll(look, { timeout: 180_000 }).toBeTruthy();
+  await expect.poll(look).toBeTruthy();
   return found as Seen;
 }
 
@@ -44,7 +44,7 @@ test.describe("from sign-in", () => {
   });
 });
 
-test("where Grafana runs, a graph opens there with its queries and its time", async ({ page, api }) => {
+test("where Grafana runs, a graph opens there with its queries and its time", LONG, async ({ page, api }) => {
   const { name, address } = await machine(api);
   const path = `/targets/${name}?from=now-15m`;
   const link = figure(page, "CPU usage").getByRole("link", { name: "Open in Grafana" });
@@ -70,7 +70,7 @@ test("where Grafana runs, a graph opens there with its queries and its time", as
   await picture(page, "graphs-with-grafana");
 });
 
-test("a machine shows what its exporter measured, in units, as graph, table and file", async ({ page, api }) => {
+test("a machine shows what its exporter measured, in units, as graph, table and file", LONG, async ({ page, api }) => {
   const { name, address, project } = await machine(api);
   await page.goto(`/targets/${name}`);
   for (const title of ["CPU usage", "Memory", "Disk space used", "Network"]) {
@@ -116,7 +116,7 @@ test("a machine shows what its exporter measured, in units, as graph, table and 
   await picture(page, "project-graphs");
 });
 
-test("the time is chosen by a press, a pull or a key, stands in the address, and Back goes back", async ({ page, api }) => {
+test("the time is chosen by a press, a pull or a key, stands in the address, and Back goes back", LONG, async ({ page, api }) => {
   const { name } = await machine(api);
   await page.goto(`/targets/${name}`);
   const cpu = figure(page, "CPU usage");
@@ -155,7 +155,7 @@ test("the time is chosen by a press, a pull or a key, stands in the address, and
   await expect(page).toHaveURL(/from=now-15m$/);
 });
 
-test("a program without node_exporter shows what it has, and what would show the machine", async ({ page, api }) => {
+test("a program without node_exporter shows what it has, and what would show the machine", LONG, async ({ page, api }) => {
   const { project } = await machine(api);
   let served = 0;
   const shop = createServer((_, answer) => {
@@ -176,7 +176,7 @@ test("a program without node_exporter shows what it has, and what would show the
     expect(made.ok(), await made.text()).toBe(true);
     await page.goto(`/targets/${name}`);
     const requests = figure(page, "shop_requests_total");
-    await expect(requests.getByRole("button", { name: /^code=200 [\d.]+\/s$/ })).toBeVisible({ timeout: 180_000 });
+    await expect(requests.getByRole("button", { name: /^code=200 [\d.]+\/s$/ })).toBeVisible();
     await expect(figure(page, "shop_queue_length").getByRole("button", { name: "Value 7" })).toBeVisible();
     await expect(page.getByText(/come from node_exporter/)).toBeVisible();
 
@@ -186,28 +186,30 @@ test("a program without node_exporter shows what it has, and what would show the
     await expect(figure(page, "scrape_samples_scraped").getByRole("button", { name: "Value 3" })).toBeVisible();
     await picture(page, "graphs-program");
   } finally {
+    // It would request what is deleted below.
+    await page.close();
     await api.delete(`/api/v1/targets/${name}`);
     shop.closeAllConnections();
     shop.close();
   }
 });
 
-for (const { colorScheme, locale, width } of [
-  { colorScheme: "light", locale: "en-GB", width: 1280 },
-  { colorScheme: "dark", locale: "zh-CN", width: 1280 },
-  { colorScheme: "dark", locale: "en-GB", width: 360 },
-  { colorScheme: "light", locale: "zh-CN", width: 360 },
+for (const { colorScheme, locale, width, details } of [
+  { colorScheme: "light", locale: "en-GB", width: 1280, details: LONG },
+  { colorScheme: "dark", locale: "zh-CN", width: 1280, details: LONG },
+  { colorScheme: "dark", locale: "en-GB", width: 360, details: {} },
+  { colorScheme: "light", locale: "zh-CN", width: 360, details: LONG },
 ] as const) {
   test.describe(() => {
     test.use({ colorScheme, locale, viewport: { width, height: 900 } });
-    test(`graphs are accessible and fit (${colorScheme}, ${locale}, ${width})`, async ({ page, api }) => {
+    test(`graphs are accessible and fit (${colorScheme}, ${locale}, ${width})`, details, async ({ page, api }) => {
       const { name } = await machine(api);
       await page.goto(`/targets/${name}?from=now-15m`);
       const first = page.getByRole("figure").first();
       await expect(first.getByRole("button", { name: /\d %$/ }).first()).toBeVisible();
       await first.scrollIntoViewIfNeeded();
       await expectNoSidewaysScroll(page);
-      await expectAccessible(page);
+      await expectAccessible(page, { withLayout: true });
       await picture(page, `graphs-${colorScheme}-${locale}-${width}`);
     });
   });

@@ -1,5 +1,5 @@
 /** Further than one cluster, and the way on from here: regions and the topology. */
-import { expect, expectAccessible, picture, test } from "./portal";
+import { expect, expectAccessible, LONG, picture, test } from "./portal";
 
 const now = new Date().toISOString();
 
@@ -84,7 +84,7 @@ test("the topology leads on where nothing else is missing, and asks first", asyn
   expect(written).toMatchObject([{ kind: "settings", if_match: before, spec: { prometheus: { shards: 2 } } }]);
 });
 
-test("each shard shows its load, and whose it is", async ({ page }) => {
+test("each shard shows its load, and whose it is", LONG, async ({ page }) => {
   const line = (shard: number, series: number, project: string, job: string) => ({
     shard,
     scrapes: true,

@@ -1,10 +1,10 @@
 /** The manual in the portal. */
 import { lookAt } from "./looks";
-import { expect, test } from "./portal";
+import { expect, LONG, test } from "./portal";
 
 lookAt([
   { name: "help", path: "/help", en: "Help", zh: "帮助" },
-  { name: "help-page", path: "/help?page=cluster", en: "Cluster", zh: "集群" },
+  { name: "help-page", path: "/help?page=cluster", en: "Cluster", zh: "集群", isDefault: true },
   { name: "help-search", path: "/help?q=token", en: "Help", zh: "帮助" },
 ]);
 
@@ -29,18 +29,18 @@ test("from the menu to a topic, by a link to a heading, and by search", async ({
 test.describe("in Chinese", () => {
   test.use({ locale: "zh-CN" });
 
-  test("a heading is found by its name in the address", async ({ page }) => {
+  test("a heading is found by its name in the address", LONG, async ({ page }) => {
     await page.goto(`/help?page=cluster#${encodeURIComponent("端口")}`);
     await expect(page.getByRole("heading", { name: "端口", level: 2 })).toBeInViewport();
   });
 
-  test("codes are explained in the reader's language", async ({ page }) => {
+  test("codes are explained in the reader's language", LONG, async ({ page }) => {
     await page.goto("/help/WK-3014");
     await expect(page.getByRole("heading", { name: "WK-3014：组件未安装" })).toBeVisible();
   });
 });
 
-test("codes have their own pages", async ({ page }) => {
+test("codes have their own pages", LONG, async ({ page }) => {
   await page.goto("/help/codes");
   await page.getByRole("link", { name: "WK-3014" }).click();
   await expect(page.getByRole("heading", { name: /^WK-3014/ })).toBeVisible();
@@ -49,7 +49,7 @@ test("codes have their own pages", async ({ page }) => {
 test.describe("signed out", () => {
   test.use({ storageState: { cookies: [], origins: [] } });
 
-  test("the manual asks to sign in, and is there afterwards", async ({ page, place }) => {
+  test("the manual asks to sign in, and is there afterwards", LONG, async ({ page, place }) => {
     await page.goto("/help?page=install");
     await page.getByLabel("User").fill(place.user);
     await page.getByRole("textbox", { name: "Password" }).fill(place.password);

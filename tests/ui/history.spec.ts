@@ -1,5 +1,5 @@
 import type { APIRequestContext } from "@playwright/test";
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 const stem = `hist-${Date.now().toString(36)}`;
 
@@ -10,7 +10,7 @@ async function department(api: APIRequestContext, name: string, title: string): 
   return answer.headers()["x-wk-index"] ?? "";
 }
 
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   for (const name of [`${stem}-a`, `${stem}-b`]) await api.delete(`/api/v1/departments/${name}`);
 });
 
@@ -35,7 +35,7 @@ test("one change of a revision is taken back, the rest stays", async ({ page, ap
   expect(left.sort()).toEqual([200, 404]);
 });
 
-test("any two revisions can be compared", async ({ page, api }) => {
+test("any two revisions can be compared", LONG, async ({ page, api }) => {
   const older = await department(api, `${stem}-a`, "First");
   await department(api, `${stem}-a`, "Second");
   const newer = await department(api, `${stem}-a`, "Third");
@@ -51,7 +51,7 @@ test("any two revisions can be compared", async ({ page, api }) => {
   await picture(page, "history-compare");
 });
 
-test("what was changed since goes back only after it was said", async ({ page, api, tolerated }) => {
+test("what was changed since goes back only after it was said", LONG, async ({ page, api, tolerated }) => {
   tolerated.push(/status of 4\d\d/);
   const first = await department(api, `${stem}-a`, "First");
   await department(api, `${stem}-a`, "Later");

@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import type { APIRequestContext } from "@playwright/test";
 import { lookAt } from "./looks";
-import { expect, expectAccessible, hostAt, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, hostAt, LONG, picture, test } from "./portal";
 
 const SHOP = "web-shop";
 const home = (view: string | null) => async (api: APIRequestContext) => {
@@ -11,21 +11,21 @@ const home = (view: string | null) => async (api: APIRequestContext) => {
   return "/";
 };
 
-test.afterEach(async ({ api }) => void (await home(null)(api)));
+cleanUp(async (api) => void (await home(null)(api)));
 
 lookAt([
   { name: "home-manager", path: home("manager"), en: "Overview", zh: "总览" },
-  { name: "home-developer", path: home("developer"), en: "Overview", zh: "总览" },
+  { name: "home-developer", path: home("developer"), en: "Overview", zh: "总览", isDefault: true },
   { name: "home-operations", path: home("operations"), en: "Overview", zh: "总览" },
-  { name: "projects", path: "/projects", en: "Projects", zh: "项目" },
-  { name: "project", path: `/projects/${SHOP}`, en: "Web shop", zh: "Web shop" },
+  { name: "projects", path: "/projects", en: "Projects", zh: "项目", isDefault: true },
+  { name: "project", path: `/projects/${SHOP}`, en: "Web shop", zh: "Web shop", isDefault: true },
   { name: "project-targets", path: `/projects/${SHOP}?tab=targets`, en: "Web shop", zh: "Web shop" },
   { name: "project-alerts", path: `/projects/${SHOP}?tab=alerts`, en: "Web shop", zh: "Web shop" },
   { name: "project-rules", path: `/projects/${SHOP}?tab=rules`, en: "Web shop", zh: "Web shop" },
   { name: "project-people", path: `/projects/${SHOP}?tab=people`, en: "Web shop", zh: "Web shop" },
 ]);
 
-test("an account's first page is its choice, and stays it in another browser", async ({ page, browser, signedIn, place }) => {
+test("an account's first page is its choice, and stays it in another browser", LONG, async ({ page, browser, signedIn, place }) => {
   await page.goto("/");
   const choice = page.getByRole("group", { name: "Choose a view" });
   await expect(choice.getByRole("button", { name: "Operations" })).toHaveAttribute("aria-pressed", "true");
@@ -75,7 +75,7 @@ test("a manager unfolds a department with the keyboard and takes the report alon
   expect(lines.find((line) => line.includes(`,${SHOP},`))).toContain("Retail,Web shop");
 });
 
-test("a new project says what is left to do, and tells in a sentence when its target is down", async ({ page, api, place }) => {
+test("a new project says what is left to do, and tells in a sentence when its target is down", LONG, async ({ page, api, place }) => {
   const name = `home-${Date.now().toString(36)}`;
   const put = async (path: string, spec: object) => {
     const answer = await api.put(`/api/v1/${path}`, { data: { spec } });
@@ -97,7 +97,7 @@ test("a new project says what is left to do, and tells in a sentence when its ta
     // Nobody answers there; the page learns of it by itself.
     await put(`targets/${name}`, { job: "node", project: name, targets: [`${hostAt(place, 11)}:9`] });
     await expect(targets.getByRole("img", { name: "Done" })).toBeVisible();
-    await expect(page.getByRole("status").filter({ hasText: "Its only target is down." })).toBeVisible({ timeout: 180_000 });
+    await expect(page.getByRole("status").filter({ hasText: "Its only target is down." })).toBeVisible();
     await expectAccessible(page);
     await picture(page, "project-down");
     // Managers read the same judgement.
@@ -113,12 +113,14 @@ test("a new project says what is left to do, and tells in a sentence when its ta
     await expect(rows.filter({ hasText: "Brand new" })).toBeVisible();
     await expect(rows.filter({ hasText: "Web shop" })).toHaveCount(0);
   } finally {
+    // It would request what is deleted below.
+    await page.close();
     await api.delete(`/api/v1/targets/${name}`);
     await api.delete(`/api/v1/projects/${name}`);
   }
 });
 
-test("a project that is not there is not told from one that may not be seen", async ({ page }) => {
+test("a project that is not there is not told from one that may not be seen", LONG, async ({ page }) => {
   await page.goto("/projects/no-such-one");
   await expect(page.getByText("Project not found")).toBeVisible();
   await page.getByRole("link", { name: "All projects" }).click();

@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { APIRequestContext, Locator, Page } from "@playwright/test";
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
+import { ended } from "./ownNode";
+import { expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 const program = process.env.WATCHKEEP_TEST_BIN;
 /** No node and no sample host of the demo is here. */
@@ -22,8 +23,10 @@ const fleet = Array.from({ length: 100 }, (_, at) => ({
   spec: { agent: (at + 1).toString(16).padStart(32, "0"), address },
 }));
 
-test("a host enrols by what is shown, and its graphs are there", async ({ page, api, place }) => {
-  test.skip(!program, "WATCHKEEP_TEST_BIN names the program");
+test.skip(!program, "WATCHKEEP_TEST_BIN names no program");
+
+/** Enrols the real agent as the portal says, and runs it until `use` is done with its open panel. */
+async function withHost(page: Page, api: APIRequestContext, use: (panel: Locator) => Promise<void>) {
   await page.goto("/hosts");
   await page.getByRole("button", { name: "Add hosts" }).click();
   const dialog = page.getByRole("dialog", { name: "Add hosts" });
@@ -50,16 +53,38 @@ test("a host enrols by what is shown, and its graphs are there", async ({ page, 
   const agent = spawn(program ?? "", [...args, ...more], { cwd: home, stdio: "ignore" });
   try {
     const row = page.getByRole("row").filter({ hasText: name });
-    await expect(row).toContainText("Up", { timeout: 180_000 });
+    await expect(row).toContainText("Up");
     await expect(row).toContainText(address);
     await expectNoSidewaysScroll(page);
     await picture(page, "hosts");
     await row.getByRole("link", { name }).click();
     const panel = page.getByRole("dialog", { name });
+    await use(panel);
+  } finally {
+    // It would request the host that is deleted below.
+    await page.close();
+    // Before the agent, whose address they have.
+    const gone = fleet.map(({ kind, name }) => ({ kind, name, delete: true }));
+    await api.post("/api/v1/apply", { data: gone });
+    server.kill();
+    await ended(agent);
+    rmSync(home, { recursive: true, force: true });
+    await api.delete(`/api/v1/exporters/${probes}`);
+    await api.delete(`/api/v1/packs/redis/services/redis-${name}`);
+    await api.delete(`/api/v1/hosts/${name}`);
+  }
+}
+
+test("a host enrols by what is shown, and its graphs are there", ({ page, api }) =>
+  withHost(page, api, async (panel) => {
     await expect(panel.getByText("Linux")).not.toHaveCount(0);
-    await expect(panel.getByRole("figure", { name: "CPU usage" })).toBeVisible({ timeout: 180_000 });
+    await expect(panel.getByRole("figure", { name: "CPU usage" })).toBeVisible();
     await expectAccessible(page);
     await picture(page, "host");
+  }));
+
+test("what runs on a host is monitored, and an exporter is installed there", LONG, ({ page, api, place }) =>
+  withHost(page, api, async (panel) => {
     await monitored(page, api);
 
     // An exporter beside it. First without what it reads, so that its own words are seen.
@@ -78,7 +103,7 @@ test("a host enrols by what is shown, and its graphs are there", async ({ page, 
     await save(form);
     const one = page.getByRole("dialog", { name: probes });
     const here = one.getByRole("row").filter({ hasText: name });
-    await expect(here).toContainText("Failing", { timeout: 180_000 });
+    await expect(here).toContainText("Failing");
     await expect(one.getByText(`Installed by ${place.user} on`)).toBeVisible();
     await expect(one.getByRole("row", { name: /blackbox\.yml/ })).toBeVisible();
     await expectAccessible(page);
@@ -105,19 +130,7 @@ test("a host enrols by what is shown, and its graphs are there", async ({ page, 
     const last = page.getByRole("dialog", { name: `Remove ${probes} from ${name}` });
     await last.getByRole("button", { name: "Apply" }).click();
     await expect(panel.getByRole("link", { name: probes })).toHaveCount(0);
-  } finally {
-    // Before the agent, whose address they have.
-    const gone = fleet.map(({ kind, name }) => ({ kind, name, delete: true }));
-    await api.post("/api/v1/apply", { data: gone });
-    server.kill();
-    agent.kill("SIGTERM");
-    await new Promise((ended) => agent.once("exit", ended));
-    rmSync(home, { recursive: true, force: true });
-    await api.delete(`/api/v1/exporters/${probes}`);
-    await api.delete(`/api/v1/packs/redis/services/redis-${name}`);
-    await api.delete(`/api/v1/hosts/${name}`);
-  }
-});
+  }));
 
 /** What was found on the host is monitored by one click and a form that is filled in, and goes as a whole. */
 async function monitored(page: Page, api: APIRequestContext) {

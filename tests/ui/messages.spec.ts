@@ -1,11 +1,11 @@
 /** Messages as people read them: one alert in each chat, in both languages, on a phone. */
 import type { APIRequestContext } from "@playwright/test";
-import { expect, expectNoSidewaysScroll, picture, test } from "./portal";
+import { cleanUp, expect, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 import { type Chat, chats, shown } from "./shown";
 
 /** What a test declared; gone after it, the last first. */
 const declared: [string, string][] = [];
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   for (const [plural, name] of declared.splice(0).reverse()) await api.delete(`/api/v1/${plural}/${name}`);
 });
 
@@ -44,11 +44,11 @@ const webhook = (receiver: string, name: string) => ({
 const leading = (chat: Chat, address: string, own: string) =>
   chat === "dingtalk-robot" ? { url: address, token_secret: own } : { address_secret: own };
 
-for (const [language, acknowledge] of [
-  ["en", "Acknowledge"],
-  ["zh", "确认"],
+for (const [language, acknowledge, details] of [
+  ["en", "Acknowledge", {}],
+  ["zh", "确认", LONG],
 ] as const) {
-  test(`an alert is readable in every chat (${language})`, async ({ page, api, place, playwright }) => {
+  test(`an alert is readable in every chat (${language})`, details, async ({ page, api, place, playwright }) => {
     test.skip(place.inbox === undefined, "only the demo shows what was delivered");
     const stem = `ui-chat-${language}-${Date.now().toString(36)}`;
     for (const chat of chats) {
@@ -80,7 +80,7 @@ for (const [language, acknowledge] of [
       return messages.find(({ receiver }: { receiver: string }) => receiver === `${stem}-${chat}`);
     };
     for (const chat of chats) {
-      await expect.poll(() => told(chat), { message: chat, timeout: 180_000 }).toBeDefined();
+      await expect.poll(() => told(chat), { message: chat }).toBeDefined();
       await page.setContent(shown(chat, (await told(chat)).body));
       const message = page.getByRole("main");
       await expect(message, chat).toContainText(name);

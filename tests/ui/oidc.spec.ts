@@ -7,7 +7,8 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test as base, expect, type Page } from "@playwright/test";
-import { expectAccessible, picture } from "./portal";
+import { ended } from "./ownNode";
+import { expectAccessible, LONG, picture } from "./portal";
 
 const address = "127.0.33.1";
 const origin = `https://${address}:8420`;
@@ -34,9 +35,9 @@ const test = base.extend<object, { home: Home }>({
       const node = spawn(program, ["up", ...flags, "--listen", address, "--advertise", address], { env });
       const [said, log] = [heard(provider), heard(node)];
       try {
-        await expect.poll(() => said(), { timeout: 180_000 }).toContain("ready");
+        await expect.poll(() => said()).toContain("ready");
         const file = join(dir, "data/initial-admin-password");
-        await expect.poll(() => existsSync(file) && log().includes("watchkeep is ready"), { timeout: 180_000 }).toBe(true);
+        await expect.poll(() => existsSync(file) && log().includes("watchkeep is ready")).toBe(true);
         const api = await playwright.request.newContext({
           baseURL: origin,
           ignoreHTTPSErrors: true,
@@ -73,6 +74,9 @@ const test = base.extend<object, { home: Home }>({
 
 test.use({ ignoreHTTPSErrors: true, baseURL: origin, storageState: { cookies: [], origins: [] } });
 
+// The provider's page imports a font from the internet, and is not shown until that request has ended.
+test.beforeEach(({ context }) => context.route("https://fonts.googleapis.com/**", (route) => route.abort()));
+
 function freePort(): Promise<number> {
   return new Promise((resolve) => {
     const server = createServer().listen(0, "127.0.0.1", () => {
@@ -87,14 +91,6 @@ function heard(child: ChildProcess): () => string {
   child.stdout?.on("data", (part) => (text += part));
   child.stderr?.on("data", (part) => (text += part));
   return () => text;
-}
-
-function ended(child: ChildProcess): Promise<void> {
-  if (child.exitCode !== null) return Promise.resolve();
-  return new Promise((resolve) => {
-    child.once("exit", () => resolve());
-    child.kill("SIGTERM");
-  });
 }
 
 /** At the provider's own page: name, password, consent. */
@@ -137,7 +133,7 @@ test("a developer signs in at the provider's page and sees the one project of th
   expect((await page.request.get("/api/v1/session")).status()).toBe(401);
 });
 
-test("somebody without a mapped group is told whom to ask", async ({ page, home }) => {
+test("somebody without a mapped group is told whom to ask", LONG, async ({ page, home }) => {
   await page.goto("/");
   await page.getByRole("link", { name: "Example ID" }).click();
   await signInThere(page, home, "victor");
@@ -165,7 +161,7 @@ test("an answer to another sign-in than the one this browser began last signs no
   }
 });
 
-test("an admin declares the provider in the form, tries it, and somebody of the group signs in", async ({
+test("an admin declares the provider in the form, tries it, and somebody of the group signs in", LONG, async ({
   page,
   context,
   home,

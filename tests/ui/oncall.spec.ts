@@ -1,11 +1,11 @@
 /** Being on call: the week of a rotation, a day that changes hands, and who gets the alert. */
 import type { APIRequestContext } from "@playwright/test";
 import { lookAt } from "./looks";
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 /** What a test declared; gone after it, the last first. */
 const declared: [string, string][] = [];
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   for (const [plural, name] of declared.splice(0).reverse()) await api.delete(`/api/v1/${plural}/${name}`);
 });
 
@@ -22,7 +22,7 @@ interface Nights {
 }
 
 /** A rotation in which Ann has this week and Bo the next one, handed over at midnight. */
-async function nights(api: APIRequestContext, url = "https://push.example.org/hook"): Promise<Nights> {
+async function nights(api: APIRequestContext, url = "https://127.0.0.25/hook"): Promise<Nights> {
   const name = `nights-${Date.now().toString(36)}`;
   const [ann, bo] = [`Ann ${name}`, `Bo ${name}`];
   await put(api, "channels", name, { type: "webhook", url });
@@ -46,7 +46,7 @@ const week = async (api: APIRequestContext) => {
 
 lookAt([
   { name: "on-call", path: week, en: "On call", zh: "值班" },
-  { name: "rotation-new", path: "/on-call/new", en: "On call", zh: "值班", drawer: true },
+  { name: "rotation-new", path: "/on-call/new", en: "On call", zh: "值班", drawer: true, isDefault: true },
 ]);
 
 test.describe("on a phone", () => {
@@ -76,7 +76,7 @@ test.describe("on a phone", () => {
     expect(await swaps()).toEqual([]);
   });
 
-  test("one's own page says when one is on call", async ({ page, api, place }) => {
+  test("one's own page says when one is on call", LONG, async ({ page, api, place }) => {
     const name = `own-${Date.now().toString(36)}`;
     await put(api, "contacts", place.user, {});
     await put(api, "rotations", name, { contacts: [place.user], starts: monday() });
@@ -88,9 +88,8 @@ test.describe("on a phone", () => {
   });
 });
 
-test("whoever is on call is named beforehand, and gets the alert", async ({ page, api, place, request }) => {
+test("whoever is on call is named beforehand, and gets the alert", LONG, async ({ page, api, place, request }) => {
   test.skip(place.inbox === undefined, "only the demo shows what was delivered");
-  test.slow();
   const stem = `Duty${Date.now().toString(36)}`;
   const hook = stem.toLowerCase();
   const { name, ann, bo } = await nights(api, `${place.inbox}/hook/${hook}`);
@@ -109,7 +108,7 @@ test("whoever is on call is named beforehand, and gets the alert", async ({ page
     const { messages } = await (await request.get(`${place.inbox}/messages?after=0`)).json();
     return messages.some(({ receiver }: { receiver: string }) => receiver === hook);
   };
-  await expect.poll(told, { timeout: 180_000 }).toBe(true);
+  await expect.poll(told).toBe(true);
   await page.goto(`/notifications?receiver=${hook}`);
   await page.getByRole("link", { name: stem }).first().click();
   const receipt = page.getByRole("dialog");

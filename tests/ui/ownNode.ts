@@ -28,7 +28,7 @@ export async function withNode(address: string, conf: string, use: (node: OwnNod
   try {
     const password = join(home, "data/initial-admin-password");
     const isThere = () => existsSync(password) && log.includes("watchkeep is ready");
-    await expect.poll(isThere, { timeout: 180_000 }).toBe(true);
+    await expect.poll(isThere).toBe(true);
     await use({ password: readFileSync(password, "utf8").trim(), log: () => log });
   } finally {
     await ended(child);
@@ -36,8 +36,8 @@ export async function withNode(address: string, conf: string, use: (node: OwnNod
   }
 }
 
-function ended(child: ChildProcess): Promise<void> {
-  if (child.exitCode !== null) return Promise.resolve();
+export function ended(child: ChildProcess): Promise<void> {
+  if (child.exitCode !== null || child.signalCode !== null) return Promise.resolve();
   return new Promise((resolve) => {
     child.once("exit", () => resolve());
     child.kill("SIGTERM");

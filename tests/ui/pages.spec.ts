@@ -1,5 +1,5 @@
 /** The pages that belong to no other spec, in every look; and what holds on every page. */
-import type { APIRequestContext } from "@playwright/test";
+import type { APIRequestContext, Response } from "@playwright/test";
 import { lookAt } from "./looks";
 import { expect, test } from "./portal";
 
@@ -10,7 +10,7 @@ async function ask(api: APIRequestContext, path: string) {
 /** The demo always has one that fires, after a while. */
 async function someAlert(api: APIRequestContext): Promise<string> {
   const first = async () => (await ask(api, "alerts?limit=1")).items[0]?.fingerprint;
-  await expect.poll(first, { timeout: 180_000 }).toBeDefined();
+  await expect.poll(first).toBeDefined();
   return `/alerts/${await first()}`;
 }
 
@@ -20,7 +20,7 @@ async function someLog(api: APIRequestContext): Promise<string> {
 }
 
 lookAt([
-  { name: "overview", path: "/", en: "Overview", zh: "总览" },
+  { name: "overview", path: "/", en: "Overview", zh: "总览", isDefault: true },
   { name: "target-new", path: "/targets/new", en: "Targets", zh: "采集目标", drawer: true },
   {
     name: "target",
@@ -38,8 +38,8 @@ lookAt([
     drawer: true,
   },
   { name: "packs", path: "/packs", en: "Services", zh: "服务监控" },
-  { name: "pack", path: "/packs/mysqld", en: "Services", zh: "服务监控", drawer: true },
-  { name: "exporter-new", path: "/exporters/new", en: "Exporters", zh: "采集器", drawer: true },
+  { name: "pack", path: "/packs/mysqld", en: "Services", zh: "服务监控", drawer: true, isDefault: true },
+  { name: "exporter-new", path: "/exporters/new", en: "Exporters", zh: "采集器", drawer: true, isDefault: true },
   { name: "remote-storages", path: "/remote-storages", en: "Remote storage", zh: "远程存储" },
   {
     name: "remote-storage-new",
@@ -50,12 +50,12 @@ lookAt([
   },
   { name: "sources", path: "/sources", en: "Sources", zh: "数据来源" },
   { name: "source-new", path: "/sources/new", en: "Sources", zh: "数据来源", drawer: true },
-  { name: "cluster", path: "/system/cluster", en: "Cluster", zh: "集群" },
+  { name: "cluster", path: "/system/cluster", en: "Cluster", zh: "集群", isDefault: true },
   { name: "storage", path: "/system/storage", en: "Long-term storage", zh: "长期存储" },
   { name: "topology", path: "/system/topology", en: "Topology", zh: "拓扑" },
   { name: "regions", path: "/system/regions", en: "Regions", zh: "区域" },
-  { name: "log", path: someLog, en: "Cluster", zh: "集群", drawer: true },
-  { name: "missing", path: "/no/such/page", en: "Page not found", zh: "页面不存在" },
+  { name: "log", path: someLog, en: "Cluster", zh: "集群", drawer: true, isDefault: true },
+  { name: "missing", path: "/no/such/page", en: "Page not found", zh: "页面不存在", isDefault: true },
 ]);
 
 test("the first stop of the keyboard skips the navigation", async ({ page }) => {
@@ -77,21 +77,18 @@ test("navigation moves the focus to the new page's heading and keeps the scope",
 });
 
 test("every file of the portal is compressed, and the hashed ones may be kept for ever", async ({ page, place }) => {
-  const seen: { url: string; encoding: string | undefined; cache: string | undefined; bytes: number }[] = [];
-  page.on("response", async (response) => {
-    const { pathname } = new URL(response.url());
-    if (!pathname.startsWith("/assets/")) return;
-    const { "content-encoding": encoding, "cache-control": cache } = response.headers();
-    const { responseBodySize: bytes } = await response.request().sizes();
-    seen.push({ url: pathname, encoding, cache, bytes });
+  const responses: Response[] = [];
+  page.on("response", (response) => {
+    if (new URL(response.url()).pathname.startsWith("/assets/")) responses.push(response);
   });
   await page.goto("/");
   await expect(page.getByRole("heading", { name: "Needs attention" })).toBeVisible();
-  await page.waitForLoadState("load");
-  expect(seen.length).toBeGreaterThan(3);
-  for (const file of seen) {
-    expect(file.cache, file.url).toContain("immutable");
-    if (file.bytes > 1024) expect(file.encoding, file.url).toMatch(/^(br|gzip)$/);
+  expect(responses.length).toBeGreaterThan(3);
+  for (const response of responses) {
+    const { "content-encoding": encoding, "cache-control": cache } = response.headers();
+    const { responseBodySize: bytes } = await response.request().sizes();
+    expect(cache, response.url()).toContain("immutable");
+    if (bytes > 1024) expect(encoding, response.url()).toMatch(/^(br|gzip)$/);
   }
   const missing = await page.request.get(`${place.url}/assets/gone-00000000.js`);
   expect(missing.status()).toBe(404);

@@ -7,10 +7,13 @@
  * policy or a request to another origin fails the test that caused it.
  */
 import { readFileSync } from "node:fs";
-import AxeBuilder from "@axe-core/playwright";
 import { type APIRequestContext, test as base, expect, type Page } from "@playwright/test";
+import type axe from "axe-core";
 
 export { expect };
+
+/** Marks a test that is too slow for every commit: only `scripts/ui-test --long` runs it. */
+export const LONG = { tag: "@long" };
 
 export interface Place {
   url: string;
@@ -99,7 +102,18 @@ export const test = base.extend<Own, Shared>({
   },
 });
 
-/** Nobody waits for longer than he has to until something is scraped, fires, and is told. */
+/**
+ * Runs `remove` after each test of the file. The page is closed first: it would request what was just deleted, and
+ * the 404 in its console would fail the test.
+ */
+export function cleanUp(remove: (api: APIRequestContext) => Promise<void>) {
+  test.afterEach(async ({ page, api }) => {
+    await page.close();
+    await remove(api);
+  });
+}
+
+/** Shortens the demo's intervals, so that tests wait less for scrapes, alerts and notifications. */
 async function hurry(api: APIRequestContext, origin: string) {
   const path = "/api/v1/settings/default";
   const { spec } = await (await api.get(path)).json();
@@ -123,24 +137,51 @@ function watch(page: Page, origin: string, report: (problem: string) => void) {
   });
 }
 
-/** Fails with the rule, the place and the reason of everything that axe finds. */
-export async function expectAccessible(page: Page) {
-  const { violations } = await new AxeBuilder({ page })
-    // What is right is not described, which takes longer than to find it.
-    .options({ resultTypes: ["violations"] })
-    // Else what frames have found is joined in a page of its own, and the portal has no frames.
-    .setLegacyMode()
-    .withTags(["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"])
-    .analyze();
-  const found = violations.map((rule) => ({
-    rule: rule.id,
-    nodes: rule.nodes.map((node) => `${node.target.join(" ")}: ${node.failureSummary}`),
-  }));
+const AXE = readFileSync("node_modules/axe-core/axe.min.js", "utf8");
+const AXE_OPTIONS: axe.RunOptions = {
+  runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"],
+  // Describing the elements that pass takes longer than checking them.
+  resultTypes: ["violations"],
+};
+
+/** `page.goto` returns before the portal has drawn anything, and a dialog that fades in has little contrast. */
+async function drawn(page: Page) {
+  await page.waitForFunction(() => {
+    const ends = (animation: Animation) => animation.effect?.getComputedTiming().endTime !== Infinity;
+    const moving = document.getAnimations().filter((each) => each.playState === "running" && ends(each));
+    return document.querySelector("h1") !== null && moving.length === 0;
+  });
+}
+
+/** No placeholder is left, also none in its first moments, when it takes its room but is not shown yet. */
+export async function expectLoaded(page: Page) {
+  const placeholders = page.locator("[role=status][aria-label]");
+  const left = () => placeholders.evaluateAll((all) => all.filter((each) => each.checkVisibility()).length);
+  await expect.poll(left, { message: "placeholders", intervals: [100] }).toBe(0);
+}
+
+/**
+ * Fails with the rule, the element and the reason of everything that axe finds. Contrast and the size of targets
+ * take twice as long as all other rules together: the default run checks them only where `withLayout` is set.
+ */
+export async function expectAccessible(page: Page, { withLayout = Boolean(process.env.WATCHKEEP_TEST_LONG) } = {}) {
+  await drawn(page);
+  // Once for each document: loading axe costs more than most of its runs.
+  if (await page.evaluate(() => !("axe" in window))) await page.evaluate(`${AXE};undefined`);
+  const rules = { "color-contrast": { enabled: withLayout }, "target-size": { enabled: withLayout } };
+  const found = await page.evaluate(async (options) => {
+    const { violations } = await (window as unknown as { axe: typeof axe }).axe.run(document, options);
+    return violations.map((rule) => ({
+      rule: rule.id,
+      nodes: rule.nodes.map((node) => `${node.target.join(" ")}: ${node.failureSummary}`),
+    }));
+  }, { ...AXE_OPTIONS, rules });
   expect(found).toEqual([]);
 }
 
 /** The page itself never scrolls sideways; wide tables do so within their own region. */
 export async function expectNoSidewaysScroll(page: Page) {
+  await drawn(page);
   const [content, window] = await page.evaluate(() => [
     document.documentElement.scrollWidth,
     document.documentElement.clientWidth,

@@ -4,7 +4,7 @@
  * programs a choice could offer what no panel has data of. Wants the absolute path of a folder of exports, and
  * prints a JSON line for each and one for all:
  *
- *   WATCHKEEP_DASHBOARDS=/path/to/exports scripts/ui-test published.spec.ts
+ *   WATCHKEEP_DASHBOARDS=/path/to/exports scripts/ui-test --long published.spec.ts
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -13,7 +13,7 @@ import { basename, join } from "node:path";
 import type { APIRequestContext, Locator, Page } from "@playwright/test";
 import type { Json } from "./asked";
 import { exposition, worldOf } from "./madeup";
-import { expect, picture, test } from "./portal";
+import { expect, LONG, picture, test } from "./portal";
 
 const folder = process.env.WATCHKEEP_DASHBOARDS ?? "";
 test.skip(folder === "", "wants a folder of dashboards");
@@ -95,7 +95,7 @@ async function readAs(page: Page, api: APIRequestContext, project: string, origi
   expect(session.status(), await session.text()).toBe(201);
 }
 
-test("dashboards of others are drawn, or say what of them is not", async ({ page, api, place, tolerated }) => {
+test("dashboards of others are drawn, or say what of them is not", LONG, async ({ page, api, place, tolerated }) => {
   const files = readdirSync(folder).filter((name) => name.endsWith(".json"));
   test.setTimeout((files.length + 1) * 120_000);
   // A query may be more than the series that were made up for it stand.
@@ -132,7 +132,7 @@ test("dashboards of others are drawn, or say what of them is not", async ({ page
       const { data } = await (await api.get("/prometheus/api/v1/query", { params })).json();
       return Number(data.result[0]?.value[1] ?? 0);
     };
-    await expect.poll(history, { timeout: 180_000, message: "series" }).toBeGreaterThan(HISTORY_S);
+    await expect.poll(history, { timeout: 2 * HISTORY_S * 1000, message: "series" }).toBeGreaterThan(HISTORY_S);
     for (const file of files) {
       const dashboard = await imported(api, join(folder, file));
       const path = `/api/v1/dashboards/${dashboard}`;

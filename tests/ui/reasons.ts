@@ -1,13 +1,13 @@
 /**
- * Says in the last lines of a run which tests have failed, and why: of a long log many people see no more than
- * its end.
+ * Says in the last lines of a run which tests were skipped and which failed, and why: of a long log many people see
+ * no more than its end. With CI=true a skipped test fails the run.
  */
 import { stripVTControlCharacters } from "node:util";
-import type { Reporter, TestCase, TestError } from "@playwright/test/reporter";
+import type { FullResult, Reporter, TestCase, TestError } from "@playwright/test/reporter";
 
 /** Of one test. */
 const LINES = 15;
-/** Of one line: a server's whole answer may stand in it. */
+/** Of one line: a server's whole response may stand in it. */
 const WIDTH = 400;
 
 export default class Reasons implements Reporter {
@@ -23,17 +23,23 @@ export default class Reasons implements Reporter {
     this.others.push(error);
   }
 
-  onEnd() {
+  async onEnd({ status }: FullResult) {
     const failed = [...this.tests].filter((test) => test.outcome() === "unexpected");
-    const told = failed.map((test) => {
-      // What comes first are the names of the run and of the project, which are empty.
-      const name = test.titlePath().filter(Boolean).join(" › ");
-      return `FAILED: ${name}\n${reason(test.results.at(-1)?.errors ?? [])}`;
-    });
-    if (this.others.length > 0) told.push(`FAILED, outside of any test:\n${reason(this.others)}`);
-    if (told.length > 0) process.stdout.write(`\n${told.join("\n\n")}\n`);
+    const entries = failed.map((test) => `FAILED: ${nameOf(test)}\n${reason(test.results.at(-1)?.errors ?? [])}`);
+    const skipped = [...this.tests].filter((test) => test.outcome() === "skipped");
+    const isCi = process.env.CI === "true";
+    for (const test of skipped) {
+      const why = test.annotations.find(({ type }) => type === "skip")?.description ?? "it did not run";
+      entries.push(`${isCi ? "FAILED, since CI skips nothing" : "SKIPPED"}: ${nameOf(test)}\n  ${why}`);
+    }
+    if (this.others.length > 0) entries.push(`FAILED, outside of any test:\n${reason(this.others)}`);
+    if (entries.length > 0) process.stdout.write(`\n${entries.join("\n\n")}\n`);
+    return { status: status === "passed" && isCi && skipped.length > 0 ? ("failed" as const) : status };
   }
 }
+
+/** The run, the project and some groups have empty titles. */
+const nameOf = (test: TestCase) => test.titlePath().filter(Boolean).join(" › ");
 
 function reason(errors: readonly TestError[]): string {
   const lines = errors.flatMap(({ message, value, location }) => {

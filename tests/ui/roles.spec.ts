@@ -36,10 +36,10 @@ lookAt([
   { name: "user", path: "/system/users/admin", ...heading, drawer: true },
   { name: "tokens", path: "/system/users?tab=tokens", ...heading },
   { name: "roles", path: "/system/users?tab=roles", ...heading },
-  { name: "role", path: `/system/users/role/${seen}?tab=roles`, ...heading, drawer: true },
+  { name: "role", path: `/system/users/role/${seen}?tab=roles`, ...heading, drawer: true, isDefault: true },
   { name: "role-new", path: "/system/users/new/role?tab=roles", ...heading, drawer: true },
-  { name: "sign-in-settings", path: "/system/users?tab=sign_in", ...heading },
-  { name: "account", path: "/account", en: "My account", zh: "我的账号" },
+  { name: "sign-in-settings", path: "/system/users?tab=sign_in", ...heading, isDefault: true },
+  { name: "account", path: "/account", en: "My account", zh: "我的账号", isDefault: true },
   { name: "audit", path: "/system/audit", en: "Audit", zh: "审计" },
 ]);
 
@@ -93,7 +93,7 @@ test("a role is made, given to somebody, counts at once, and cannot go while it 
   await account.getByRole("option", { name: stem }).click();
   await expect(account.getByText(/Can also change: department/)).toBeVisible();
   await account.getByRole("button", { name: "Save" }).click();
-  await expect.poll(write, { timeout: 180_000 }).toBe(200);
+  await expect.poll(write).toBe(200);
   await account.getByRole("button", { name: "Close" }).click();
 
   await page.getByRole("link", { name: "Roles", exact: true }).click();
@@ -109,6 +109,6 @@ test("a role is made, given to somebody, counts at once, and cannot go while it 
   await chip.click();
   await held.getByRole("button", { name: "Review the change" }).click();
   await page.getByRole("button", { name: "Apply" }).click();
-  await expect.poll(write, { timeout: 180_000 }).toBe(403);
+  await expect.poll(write).toBe(403);
   await holder.dispose();
 });

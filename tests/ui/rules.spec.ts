@@ -1,23 +1,26 @@
 import type { APIRequestContext, Page } from "@playwright/test";
 import { lookAt } from "./looks";
-import { expect, expectAccessible, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, LONG, picture, test } from "./portal";
 
 lookAt([
-  { name: "rules", path: "/rules", en: "Rules", zh: "告警规则" },
+  { name: "rules", path: "/rules", en: "Rules", zh: "告警规则", isDefault: true },
   { name: "rule-new", path: "/rules/new", en: "New rule", zh: "新建规则" },
-  { name: "rule-import", path: "/rules/import", en: "Rules", zh: "告警规则" },
+  { name: "rule-import", path: "/rules/import", en: "Rules", zh: "告警规则", isDefault: true },
   { name: "rule-now", path: "/rules/hosts/HostDown", en: "HostDown", zh: "HostDown" },
   { name: "rule-edit", path: "/rules/hosts/HostDown?tab=edit", en: "HostDown", zh: "HostDown" },
   { name: "rule-history", path: "/rules/hosts/HostDown?tab=history", en: "HostDown", zh: "HostDown" },
-  { name: "rule-tests", path: "/rules/hosts/HostDown?tab=tests", en: "HostDown", zh: "HostDown" },
-  { name: "targets", path: "/targets", en: "Targets", zh: "采集目标" },
+  { name: "rule-tests", path: "/rules/hosts/HostDown?tab=tests", en: "HostDown", zh: "HostDown", isDefault: true },
+  { name: "targets", path: "/targets", en: "Targets", zh: "采集目标", isDefault: true },
   { name: "targets-add", path: "/targets/add", en: "Add many targets", zh: "批量添加采集目标" },
   { name: "history", path: "/system/history", en: "History", zh: "配置历史" },
 ]);
 
+// The server keeps a draft for the account, and the editor would restore that of an earlier test.
+test.beforeEach(({ api }) => api.delete("/api/v1/drafts/rule-group"));
+
 /** Rule groups of this file; gone after each test, however it ended. */
 const declared: string[] = [];
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   for (const name of declared.splice(0)) {
     await api.delete(`/api/v1/rule-tests/${name}-test`);
     await api.delete(`/api/v1/rule-groups/${name}`);
@@ -54,13 +57,11 @@ async function countClicks(page: Page): Promise<() => Promise<number>> {
 /** Prometheus knows this metric: it has been scraped at least once. */
 async function scraped(api: APIRequestContext, metric: string) {
   await expect
-    .poll(async () => (await (await api.get(`/api/v1/rules/metrics?q=${metric}`)).json()).items.length, {
-      timeout: 180_000,
-    })
+    .poll(async () => (await (await api.get(`/api/v1/rules/metrics?q=${metric}`)).json()).items.length)
     .toBeGreaterThan(0);
 }
 
-test("a rule from a metric: preview, dry run, firing, history, and back, counting clicks", async ({ page, api }) => {
+test("a rule from a metric: preview, dry run, firing, history, and back, counting clicks", LONG, async ({ page, api }) => {
   await scraped(api, "node_load1");
   const group = fresh("walk");
   const project = await someProject(api);
@@ -76,7 +77,7 @@ test("a rule from a metric: preview, dry run, firing, history, and back, countin
   await page.keyboard.type("-1");
   await page.keyboard.press("Tab");
   await page.keyboard.type("0s");
-  await expect(page.getByRole("figure")).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByRole("figure")).toBeVisible();
   await expect(page.getByText(/It would have fired \d+ time/)).toBeVisible();
   await expect(page.getByLabel("Name of the alert")).toHaveValue("NodeLoad1");
 
@@ -100,14 +101,14 @@ test("a rule from a metric: preview, dry run, firing, history, and back, countin
   expect(before - 1).toBeLessThanOrEqual(8);
 
   await expect(page.getByRole("heading", { name: "NodeLoad1", level: 1 })).toBeVisible();
-  await expect(page.getByText("Firing", { exact: true }).first()).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByText("Firing", { exact: true }).first()).toBeVisible();
   await expectAccessible(page);
   await picture(page, "rule-firing");
 
   await page.getByRole("tab", { name: "History" }).click();
   // What tells one machine from the next is not behind a "+8".
   const states = page.getByRole("region", { name: "Alerts of this rule" });
-  await expect(states.getByText(/^instance=/).first()).toBeVisible({ timeout: 180_000 });
+  await expect(states.getByText(/^instance=/).first()).toBeVisible();
   await page.getByRole("link", { name: /^Revision \d+/ }).first().click();
   const drawer = page.getByRole("dialog", { name: /^Revision/ });
   await drawer.getByRole("button", { name: "Revert this change" }).click();
@@ -160,7 +161,7 @@ test("the same by keyboard alone, in PromQL", async ({ page, api }) => {
   await expect(page.getByText("Rule ByKeyboard was added.")).toBeVisible();
 });
 
-test("what is typed survives a reload, and Escape asks before it leaves", async ({ page }) => {
+test("what is typed survives a reload, and Escape asks before it leaves", LONG, async ({ page }) => {
   await page.goto("/rules/new");
   await page.getByLabel("Name of the alert").fill("HalfDone");
   await page.reload();
@@ -176,10 +177,10 @@ test("what is typed survives a reload, and Escape asks before it leaves", async 
   await expect(page.getByLabel("Name of the alert")).toHaveValue("");
 });
 
-test("what the server finds wrong stands at the field, with its place", async ({ page, tolerated }) => {
+test("what the server finds wrong stands at the field, with its place", LONG, async ({ page, tolerated }) => {
   tolerated.push(/status of 4\d\d/);
   await page.goto(`/rules/new?expr=${encodeURIComponent("rate(node_load1 > 5")}`);
-  await expect(page.getByText(/^Line 1, column \d+:/)).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByText(/^Line 1, column \d+:/)).toBeVisible();
   await page.getByRole("button", { name: "Review and save" }).click();
   await expect(page.locator("[data-promql]")).toBeFocused();
   await expectAccessible(page);
@@ -205,7 +206,7 @@ test("a rule is changed in words, and undone from the toast", async ({ page, api
   await expect.poll(severity).toBe("warning");
 });
 
-test("rule files come in after a look, and go out again", async ({ page, api }) => {
+test("rule files come in after a look, and go out again", LONG, async ({ page, api }) => {
   const group = fresh("imported");
   const project = await someProject(api);
   await page.goto(`/rules/import?project=${project}`);
@@ -226,7 +227,7 @@ test("rule files come in after a look, and go out again", async ({ page, api }) 
   expect(text).toContain("alert: Imported");
 });
 
-test("a test of a rule is run, kept, and refuses what breaks it", async ({ page, api, tolerated }) => {
+test("a test of a rule is run, kept, and refuses what breaks it", LONG, async ({ page, api, tolerated }) => {
   tolerated.push(/status of 4\d\d/);
   const group = fresh("tested");
   const rules = [{ alert: "Tested", expr: 'up{job="node"} == 0', for: "5m", labels: { severity: "warning" } }];
@@ -248,17 +249,17 @@ test("a test of a rule is run, kept, and refuses what breaks it", async ({ page,
     ].join("\n"),
   );
   await page.getByRole("button", { name: "Run" }).click();
-  await expect(page.getByText("Failed", { exact: true })).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByText("Failed", { exact: true })).toBeVisible();
   await expectAccessible(page);
   await picture(page, "rule-test-failed");
 
   // The series is up all along: nothing may fire, and nothing does.
   await text.fill((await text.inputValue()).replace("0x30", "1x30"));
   await page.getByRole("button", { name: "Run" }).click();
-  await expect(page.getByText("Passed", { exact: true })).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByText("Passed", { exact: true })).toBeVisible();
   await page.getByRole("button", { name: "Review and save" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Apply" }).click();
-  await expect(page.getByText(`Test ${group}-test was saved.`)).toBeVisible({ timeout: 180_000 });
+  await expect(page.getByText(`Test ${group}-test was saved.`)).toBeVisible();
   await expect(page.getByRole("button", { name: `${group}-test` })).toBeVisible();
 
   const broken = { project: await someProject(api), rules: [{ ...rules[0], expr: 'up{job="node"} == 1' }] };
@@ -268,7 +269,7 @@ test("a test of a rule is run, kept, and refuses what breaks it", async ({ page,
   expect(refused.status(), await refused.text()).toBe(422);
 });
 
-test("many rules at once: disabled in one change, undone in one", async ({ page, api }) => {
+test("many rules at once: disabled in one change, undone in one", LONG, async ({ page, api }) => {
   const group = fresh("many");
   const rules = ["First", "Second", "Third"].map((alert) => ({ alert: `${alert}OfMany`, expr: "up == 0" }));
   await put(api, group, { project: await someProject(api), rules });
@@ -294,7 +295,7 @@ test("many rules at once: disabled in one change, undone in one", async ({ page,
   await expect.poll(off).toEqual([false, false, false]);
 });
 
-test("a rule that somebody else saves meanwhile shows both versions, and nothing typed is lost", async ({ page, api }) => {
+test("a rule that somebody else saves meanwhile shows both versions, and nothing typed is lost", LONG, async ({ page, api }) => {
   const group = fresh("twice");
   const project = await someProject(api);
   const rule = (wait: string, summary: string) => ({
@@ -326,8 +327,7 @@ test("a rule that somebody else saves meanwhile shows both versions, and nothing
   expect(spec.rules[0]).toMatchObject({ for: "10m", annotations: { summary: "It has gone" } });
 });
 
-test("what is typed in one browser is there in another", async ({ page, api, browser, place, signedIn }) => {
-  await api.delete("/api/v1/drafts/rule-group");
+test("what is typed in one browser is there in another", LONG, async ({ page, api, browser, place, signedIn }) => {
   await page.goto("/rules/new");
   const kept = page.waitForResponse((answer) => answer.url().endsWith("/api/v1/drafts/rule-group") && answer.request().method() === "PUT");
   await page.getByLabel("Name of the alert").fill("TypedElsewhere");

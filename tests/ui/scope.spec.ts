@@ -1,5 +1,6 @@
 /** A developer of one project signs in and sees, on every page, only that project. */
-import { expect, expectAccessible, hostAt, picture, test } from "./portal";
+import type { APIRequestContext, Page } from "@playwright/test";
+import { cleanUp, expect, expectAccessible, expectLoaded, hostAt, LONG, picture, test } from "./portal";
 
 const OWN = "Web shop";
 /** Names and addresses of the other projects of the demo. */
@@ -27,31 +28,52 @@ const pages = [
   ["/system/history", "History"],
 ] as const;
 
+const user = `dev-${Date.now().toString(36)}`;
+
+cleanUp(async (api) => {
+  for (const path of [`rule-groups/${user}`, `channels/chat-${user}`, `users/${user}`]) {
+    await api.delete(`/api/v1/${path}`);
+  }
+});
+
+async function signIn(page: Page, api: APIRequestContext) {
+  const spec = { title: "Dana", role: "developer", scope: ['project="web-shop"'] };
+  const put = await api.put(`/api/v1/users/${user}`, { data: { spec } });
+  expect(put.status(), await put.text()).toBe(201);
+  const made = await api.post(`/api/v1/users/${user}/password`, { data: {} });
+  const { password } = await made.json();
+
+  await page.goto("/");
+  await page.getByLabel("User").fill(user);
+  await page.getByRole("textbox", { name: "Password" }).fill(password);
+  await page.getByRole("button", { name: "Sign in" }).click();
+  await expect(page.getByRole("heading", { name: "Overview", level: 1 })).toBeVisible();
+}
+
+async function open(page: Page, path: string, heading: string) {
+  await page.goto(path);
+  await expect(page.getByRole("heading", { name: heading, level: 1 })).toBeVisible();
+  await expectLoaded(page);
+}
+
 test.describe("somebody with a scope", () => {
   test.use({ storageState: { cookies: [], origins: [] } });
 
-  test("sees one project on every page, and is offered what can be done there", async ({ page, api, place }) => {
-    const host = hostAt(place, 11);
-    const user = `dev-${Date.now().toString(36)}`;
-    const spec = { title: "Dana", role: "developer", scope: ['project="web-shop"'] };
-    const put = await api.put(`/api/v1/users/${user}`, { data: { spec } });
-    expect(put.status(), await put.text()).toBe(201);
-    const made = await api.post(`/api/v1/users/${user}/password`, { data: {} });
-    const { password } = await made.json();
-
-    await page.goto("/");
-    await page.getByLabel("User").fill(user);
-    await page.getByRole("textbox", { name: "Password" }).fill(password);
-    await page.getByRole("button", { name: "Sign in" }).click();
-    await expect(page.getByRole("heading", { name: "Overview", level: 1 })).toBeVisible();
-
+  test("finds every page accessible", LONG, async ({ page, api }) => {
+    await signIn(page, api);
     for (const [path, heading] of pages) {
-      await page.goto(path);
-      await expect(page.getByRole("heading", { name: heading, level: 1 })).toBeVisible();
-      await expect(page.locator("[role=status][aria-label]").filter({ visible: true })).toHaveCount(0);
-      await expect(page.getByRole("main")).not.toContainText(OTHERS);
+      await open(page, path, heading);
       await expectAccessible(page);
       await picture(page, `scope${path.replace("?tab=", "-").replaceAll("/", "-")}`);
+    }
+  });
+
+  test("sees one project on every page, and is offered what can be done there", async ({ page, api, place }) => {
+    const host = hostAt(place, 11);
+    await signIn(page, api);
+    for (const [path, heading] of pages) {
+      await open(page, path, heading);
+      await expect(page.getByRole("main")).not.toContainText(OTHERS);
     }
     await page.goto("/");
     await expect(page.getByRole("main")).toContainText(OWN);
@@ -93,7 +115,7 @@ test.describe("somebody with a scope", () => {
     await expect(owner).toHaveValue(OWN);
     await expect(owner).toHaveAttribute("readonly", "");
     await page.getByRole("textbox", { name: "Title" }).fill(`Chat ${user}`);
-    await page.getByRole("textbox", { name: "Address" }).fill("https://chat.example.org/hook");
+    await page.getByRole("textbox", { name: "Address" }).fill("https://127.0.0.25/hook");
     await expectAccessible(page);
     await picture(page, "scope-channel-new");
     await page.getByRole("button", { name: "Review the change" }).click();
@@ -123,13 +145,12 @@ test.describe("somebody with a scope", () => {
     const { spec: changed } = await (await api.get(group)).json();
     expect(changed.rules.map(({ expr }: { expr: string }) => expr)).toEqual([kept, watched]);
     expect(changed.rules[1].labels.severity).toBe("critical");
-    await api.delete(group);
 
     // The preview finds the same series in whatever order their labels are asked for.
     for (const matchers of ['project="web-shop",fstype!=""', 'fstype!="",project="web-shop"']) {
       const expr = `node_filesystem_avail_bytes{${matchers}} < 5`;
       await page.goto(`/rules/new?expr=${encodeURIComponent(expr)}`);
-      await expect(page.getByRole("figure")).toBeVisible({ timeout: 180_000 });
+      await expect(page.getByRole("figure")).toBeVisible();
     }
     // Templates and metrics help whoever writes the rules of one project, too.
     await page.goto("/rules/new");

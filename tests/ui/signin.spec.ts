@@ -1,4 +1,4 @@
-import { expect, expectAccessible, picture, test } from "./portal";
+import { expect, expectAccessible, LONG, picture, test } from "./portal";
 
 test.describe("signing in", () => {
   test.use({ storageState: { cookies: [], origins: [] } });
@@ -9,7 +9,7 @@ test.describe("signing in", () => {
       test(`the sign-in page is accessible (${colorScheme})`, async ({ page }) => {
         await page.goto("/");
         await expect(page.getByRole("heading", { name: "Sign in", level: 1 })).toBeVisible();
-        await expectAccessible(page);
+        await expectAccessible(page, { withLayout: true });
         await picture(page, `signin-${colorScheme}`);
       });
     });
@@ -44,7 +44,7 @@ test.describe("signing in", () => {
     expect(answer.status()).toBe(401);
   });
 
-  test("a session that ended asks for the password over the page, which then goes on", async ({
+  test("a session that ended asks for the password over the page, which then goes on", LONG, async ({
     page,
     place,
     tolerated,
@@ -61,7 +61,7 @@ test.describe("signing in", () => {
 
     await page.context().clearCookies();
     const dialog = page.getByRole("dialog", { name: "Your session has expired" });
-    await expect(dialog).toBeVisible({ timeout: 180_000 });
+    await expect(dialog).toBeVisible();
     await expectAccessible(page);
     await signIn();
     await expect(dialog).toBeHidden();
@@ -70,7 +70,7 @@ test.describe("signing in", () => {
   });
 });
 
-test("the form for a new password asks for what the server asks for", async ({ page }) => {
+test("the form for a new password asks for what the server asks for", LONG, async ({ page }) => {
   await page.goto("/account");
   const fill = (label: string, text: string) => page.getByRole("textbox", { name: label, exact: true }).fill(text);
   await fill("Current password", "not the password");

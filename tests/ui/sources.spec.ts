@@ -24,7 +24,7 @@ test("a source that cannot be asked says why", async ({ page, api }) => {
     await save(page);
 
     const one = page.getByRole("dialog", { name });
-    await expect(one.getByText("Failed", { exact: true })).toBeVisible({ timeout: 180_000 });
+    await expect(one.getByText("Failed", { exact: true })).toBeVisible();
     await expect(one.getByText(/is not allowed: .*settings\.outgoing\.allow/)).toBeVisible();
     await expectAccessible(page);
     await expectNoSidewaysScroll(page);

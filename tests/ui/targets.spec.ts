@@ -1,5 +1,5 @@
 import type { APIRequestContext, Page } from "@playwright/test";
-import { expect, expectAccessible, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, LONG, picture, test } from "./portal";
 
 interface Seen {
   name: string;
@@ -12,7 +12,7 @@ interface Seen {
 
 /** What this file declared; gone after each test, however it ended. */
 const declared: string[] = [];
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   for (const name of declared.splice(0)) await api.delete(`/api/v1/targets/${name}`);
 });
 
@@ -39,7 +39,7 @@ function otherSpelling(address: string): string {
 async function oneUp(api: APIRequestContext): Promise<Seen> {
   let found: Seen | undefined;
   await expect
-    .poll(async () => (found = (await observed(api)).find((target) => target.state === "up")), { timeout: 180_000 })
+    .poll(async () => (found = (await observed(api)).find((target) => target.state === "up")))
     .toBeTruthy();
   return found as Seen;
 }
@@ -78,7 +78,7 @@ test("a target is added, seen scraped, deleted, and brought back", async ({ page
   await page.getByLabel("Search targets").fill(name);
   const row = page.getByRole("row").filter({ hasText: name });
   await expect(row).toBeVisible();
-  await expect(row.getByText("Up", { exact: true })).toBeVisible({ timeout: 180_000 });
+  await expect(row.getByText("Up", { exact: true })).toBeVisible();
   await expect(row).toContainText(like.project);
   await picture(page, "target-scraped");
 
@@ -119,7 +119,7 @@ test("what somebody else changes shows up by itself", async ({ page, api }) => {
   await expect(page.getByText("No matching targets")).toBeVisible();
 });
 
-test("a form says what is wrong beside the field before it asks the server", async ({ page }) => {
+test("a form says what is wrong beside the field before it asks the server", LONG, async ({ page }) => {
   await page.goto("/targets/new");
   const form = page.getByRole("dialog", { name: "Add target" });
   await form.getByRole("button", { name: "Review the change" }).click();
@@ -131,7 +131,7 @@ test("a form says what is wrong beside the field before it asks the server", asy
   await expectAccessible(page);
 });
 
-test("what the server refuses is shown with its place, and nothing is written", async ({ page, api, tolerated }) => {
+test("what the server refuses is shown with its place, and nothing is written", LONG, async ({ page, api, tolerated }) => {
   tolerated.push(/status of 4\d\d/);
   const like = await oneUp(api);
   const name = fresh("refused");
@@ -143,7 +143,7 @@ test("what the server refuses is shown with its place, and nothing is written", 
   expect((await api.get(`/api/v1/targets/${name}`)).status()).toBe(404);
 });
 
-test("the scope filters the list, stands in the address, and survives a reload", async ({ page, api }) => {
+test("the scope filters the list, stands in the address, and survives a reload", LONG, async ({ page, api }) => {
   const { items } = await (await api.get("/api/v1/projects?limit=500")).json();
   const owned = (await observed(api)).map((target) => target.project);
   const project = items.find((each: { name: string }) => owned.includes(each.name));

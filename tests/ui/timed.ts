@@ -34,7 +34,7 @@ export async function timed(page: Page, selector: string, count = 1) {
       Object.assign(seen, { from: Number.NaN, there: 0 });
     });
   const arrived = () =>
-    page.waitForFunction(() => (window as unknown as { seen: Seen }).seen.there > 0, null, { timeout: 180_000 });
+    page.waitForFunction(() => (window as unknown as { seen: Seen }).seen.there > 0);
   return { took, mark, arrived };
 }
 

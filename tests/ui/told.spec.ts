@@ -1,28 +1,28 @@
 /** Routes, people, channels, silences, notifications: every page as it is, and the ways through them. */
 import type { APIRequestContext, Page } from "@playwright/test";
 import { lookAt } from "./looks";
-import { expect, expectAccessible, picture, save, test } from "./portal";
+import { cleanUp, expect, expectAccessible, LONG, picture, save, test } from "./portal";
 
 const screens = [
-  { name: "routes", path: "/routes", en: "Routes & policies", zh: "路由与策略" },
+  { name: "routes", path: "/routes", en: "Routes & policies", zh: "路由与策略", isDefault: true },
   { name: "policies", path: "/routes?tab=policies", en: "Routes & policies", zh: "路由与策略" },
   { name: "intervals", path: "/routes?tab=intervals", en: "Routes & policies", zh: "路由与策略" },
   { name: "inhibitions", path: "/routes?tab=inhibitions", en: "Routes & policies", zh: "路由与策略" },
   { name: "advanced-routes", path: "/routes?tab=routes", en: "Routes & policies", zh: "路由与策略" },
   { name: "policy-new", path: "/routes/policy", en: "Routes & policies", zh: "路由与策略" },
   { name: "interval-new", path: "/routes/time-interval", en: "Routes & policies", zh: "路由与策略" },
-  { name: "teams", path: "/people", en: "Receivers & teams", zh: "接收人与团队" },
+  { name: "teams", path: "/people", en: "Receivers & teams", zh: "接收人与团队", isDefault: true },
   { name: "contacts", path: "/people?tab=contacts", en: "Receivers & teams", zh: "接收人与团队" },
-  { name: "receivers", path: "/people?tab=receivers", en: "Receivers & teams", zh: "接收人与团队" },
+  { name: "receivers", path: "/people?tab=receivers", en: "Receivers & teams", zh: "接收人与团队", isDefault: true },
   { name: "channels", path: "/channels", en: "Channels", zh: "通知渠道" },
   { name: "channel-kinds", path: "/channels/new", en: "Channels", zh: "通知渠道" },
-  { name: "channel-mail", path: "/channels/new?type=mail", en: "Channels", zh: "通知渠道" },
+  { name: "channel-mail", path: "/channels/new?type=mail", en: "Channels", zh: "通知渠道", isDefault: true },
   { name: "channel-webhook", path: "/channels/new?type=webhook", en: "Channels", zh: "通知渠道" },
   { name: "channel-robot", path: "/channels/new?type=dingtalk-robot", en: "Channels", zh: "通知渠道" },
   { name: "silences", path: "/silences", en: "Silences", zh: "静默" },
   { name: "silence-new", path: "/silences/new", en: "Silences", zh: "静默" },
-  { name: "notifications", path: "/notifications", en: "Notifications", zh: "通知回执" },
-  { name: "alerts", path: "/alerts", en: "Alerts", zh: "告警" },
+  { name: "notifications", path: "/notifications", en: "Notifications", zh: "通知回执", isDefault: true },
+  { name: "alerts", path: "/alerts", en: "Alerts", zh: "告警", isDefault: true },
   { name: "alerts-past", path: "/alerts/past", en: "Past alerts", zh: "历史告警" },
 ] as const;
 
@@ -30,8 +30,10 @@ lookAt(screens);
 
 /** What a test declared; gone after it, the last first. */
 const declared: [string, string][] = [];
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   for (const [plural, name] of declared.splice(0).reverse()) await api.delete(`/api/v1/${plural}/${name}`);
+  // The account's language overrides that of the browser in every later test.
+  await api.put("/api/v1/session/language", { data: { language: null } });
 });
 
 function fresh(plural: string, stem: string): string {
@@ -66,7 +68,7 @@ test("a policy says who would be told before it is saved, and can be undone", as
   await expect.poll(async () => (await api.get(`/api/v1/policies/${name}`)).status()).toBe(404);
 });
 
-test("the review of a policy says from whom it takes alerts, and who gets them", async ({ page, api }) => {
+test("the review of a policy says from whom it takes alerts, and who gets them", LONG, async ({ page, api }) => {
   const receiver = fresh("receivers", "ui-night");
   const { items } = await (await api.get("/api/v1/channels?limit=200")).json();
   const shared = items.find(({ spec }: { spec: { project?: string } }) => spec.project === undefined);
@@ -92,7 +94,7 @@ test("the review of a policy says from whom it takes alerts, and who gets them",
   await review.getByRole("button", { name: "Cancel" }).click();
 });
 
-test("a receiver's own text is tried on an alert while it is written", async ({ page, api }) => {
+test("a receiver's own text is tried on an alert while it is written", LONG, async ({ page, api }) => {
   const name = fresh("receivers", "ui-words");
   const { items } = await (await api.get("/api/v1/channels?limit=200")).json();
   const shared = items.find(({ spec }: { spec: { project?: string } }) => spec.project === undefined);
@@ -114,7 +116,7 @@ test("a receiver's own text is tried on an alert while it is written", async ({ 
   expect(spec.template).toBe("Look at {{ labels.alertname }}");
 });
 
-test("hours drawn in a week become a time interval in its zone", async ({ page, api }) => {
+test("hours drawn in a week become a time interval in its zone", LONG, async ({ page, api }) => {
   const name = fresh("time-intervals", "ui-hours");
   await page.goto("/routes/time-interval");
   await page.getByLabel("Title").fill(name);
@@ -134,17 +136,17 @@ test("hours drawn in a week become a time interval in its zone", async ({ page, 
   ]);
 });
 
-test("a channel that nobody answers says so when it is tried, and the test is on record", async ({ page }) => {
+test("a channel that cannot deliver says so when it is tried, and the test is on record", LONG, async ({ page, place }) => {
   const name = fresh("channels", "ui-hook");
   await page.goto("/channels/new?type=webhook");
   await page.getByLabel("Title").fill(name);
-  await page.getByLabel("Address").fill("http://192.0.2.1:9/nobody");
+  await page.getByLabel("Address").fill(`${place.inbox}/no-such-hook`);
   await page.getByLabel("Timeout (seconds)").fill("1");
   await save(page);
   await expect(page).toHaveURL(new RegExp(`/channels/${name}$`));
   await page.getByRole("dialog").getByRole("button", { name: `Send a test through ${name}` }).click();
   const result = page.getByRole("dialog", { name: `Test of ${name}` });
-  await expect(result.getByText(`${name} did not accept it.`)).toBeVisible({ timeout: 180_000 });
+  await expect(result.getByText(`${name} did not accept it.`)).toBeVisible();
   await expectAccessible(page);
   await picture(page, "channel-tested");
   await result.getByRole("button", { name: "Close" }).click();
@@ -165,12 +167,12 @@ BhrknGXpxRJEtwzT5DrcFby8JgsZzgIgVozA7ef9w3Ce6ID90FbD9VBj+DzAc4fB
 tLQJ+fES2LI=
 -----END CERTIFICATE-----`;
 
-test("a mail channel trusts a private CA, speaks a language, and keeps both", async ({ page, api }) => {
+test("a mail channel trusts a private CA, speaks a language, and keeps both", LONG, async ({ page, api }) => {
   const name = fresh("channels", "ui-mail");
   await page.goto("/channels/new?type=mail");
   const form = page.getByRole("dialog", { name: "Add channel" });
   await form.getByLabel("Title").fill(name);
-  await form.getByLabel("Mail server").fill("mail.example.org");
+  await form.getByLabel("Mail server").fill("127.0.0.25");
   await form.getByLabel("Sender").fill("alerts@example.org");
   await form.getByRole("combobox", { name: "Other addresses" }).fill("li@example.org");
   await page.keyboard.press("Enter");
@@ -241,7 +243,7 @@ async function ends(api: APIRequestContext, name: string): Promise<number> {
   return Date.parse((await (await api.get(`/api/v1/silences/${name}`)).json()).spec.endsAt);
 }
 
-test("by keyboard alone: to the alerts, down the list, a silence prefilled from one", async ({ page }) => {
+test("by keyboard alone: to the alerts, down the list, a silence prefilled from one", LONG, async ({ page }) => {
   await page.goto("/");
   await expect(page.getByRole("heading", { level: 1 })).toBeVisible();
   await page.keyboard.press("g");
@@ -265,7 +267,7 @@ test("by keyboard alone: to the alerts, down the list, a silence prefilled from 
   await picture(page, "silence-from-alert");
 });
 
-test("another language at once, again at the next visit, and in another browser", async ({ page, api, browser, place }) => {
+test("another language at once, again at the next visit, and in another browser", async ({ page, browser, place }) => {
   await page.goto("/silences");
   await page.getByRole("button", { name: "Language" }).click();
   const kept = page.waitForResponse((answer) => answer.url().endsWith("/api/v1/session/language"));
@@ -283,5 +285,4 @@ test("another language at once, again at the next visit, and in another browser"
   await other.goto("/silences");
   await expect(other.getByRole("heading", { level: 1, name: "静默" })).toBeVisible();
   await context.close();
-  await api.put("/api/v1/session/language", { data: { language: null } });
 });

@@ -2,7 +2,7 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { APIRequestContext } from "@playwright/test";
-import { expect, expectAccessible, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, LONG, picture, test } from "./portal";
 
 const name = `undone-${Date.now().toString(36)}`;
 /** The least that may fall for a change to count as harm is three. */
@@ -35,19 +35,18 @@ async function wellForAWhile(api: APIRequestContext) {
         const answer = await (await api.get(`/prometheus/api/v1/query?query=${query}`)).json();
         return answer.data?.result?.[0]?.value?.[1];
       },
-      { timeout: 180_000 },
     )
     .toBe(String(TARGETS));
 }
 
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   // In one change: a job that goes right after its targets looks as if it took them down.
   const gone = ["target", "scrape-job"].map((kind) => ({ kind, name, delete: true }));
   await api.post("/api/v1/apply", { data: gone });
   for (const server of exporters.splice(0)) server.close();
 });
 
-test("the undone revision is shown with its reason, and its fault dismissed", async ({ page, api }) => {
+test("the undone revision is shown with its reason, and its fault dismissed", LONG, async ({ page, api }) => {
   const job = { scrape_interval: "3s", scrape_timeout: "3s" };
   await put(api, "scrape-jobs", "scrape-job", job);
   const [project] = (await (await api.get("/api/v1/projects?limit=1")).json()).items;
@@ -58,7 +57,7 @@ test("the undone revision is shown with its reason, and its fault dismissed", as
 
   await page.goto(`/system/history?kind=scrape-job&name=${name}`);
   const undone = page.getByRole("row").filter({ hasText: "Undone automatically" });
-  await expect(undone).toBeVisible({ timeout: 180_000 });
+  await expect(undone).toBeVisible();
   await expectAccessible(page);
   await undone.getByRole("link").first().click();
   const drawer = page.getByRole("dialog", { name: /^Revision/ });

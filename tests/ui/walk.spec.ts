@@ -5,7 +5,7 @@
  */
 import type { APIRequestContext, Page } from "@playwright/test";
 import { counting, type Hand, keyboard, pointer } from "./hand";
-import { expect, expectAccessible, hostAt, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, hostAt, LONG, picture, test } from "./portal";
 
 /** What a hand may spend at most, by leg. */
 const most = {
@@ -33,12 +33,9 @@ interface Walk {
   leg: (name: Leg, walk: () => Promise<void>) => Promise<void>;
 }
 
-// Two workers can take one each: no test is longer.
-test.describe.configure({ mode: "parallel" });
-
 /** Stems of walks that began; what they made goes after the test, however it ended. */
 const begun: string[] = [];
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   for (const stem of begun.splice(0)) {
     const { items } = await (await api.get("/api/v1/silences?limit=1000")).json();
     for (const { name, spec } of items) {
@@ -53,13 +50,15 @@ test.afterEach(async ({ api }) => {
   }
 });
 
-for (const [manner, handOf] of [
-  ["with a mouse", pointer],
-  ["by keyboard alone", keyboard],
+for (const [manner, handOf, details] of [
+  ["with a mouse", pointer, {}],
+  ["by keyboard alone", keyboard, LONG],
 ] as const) {
-  test(`from a target to its alert's receipt and back, ${manner}`, async ({ page, api, place }) => {
+  test(`from a target to its alert's receipt and back, ${manner}`, details, async ({ page, api, place }) => {
     const stem = `walk-${Date.now().toString(36)}`;
     begun.push(stem);
+    // The rule editor would restore the draft of an earlier test.
+    await api.delete("/api/v1/drafts/rule-group");
     const counts = await counting(page);
     const rows: Record<string, { clicks: number; keys: number; most: number }> = {};
     const leg = async (name: Leg, walk: () => Promise<void>) => {
@@ -112,7 +111,7 @@ async function addTarget(walk: Walk) {
     await hand.press(form.getByRole("button", { name: "Apply" }));
   });
   const drawer = page.getByRole("dialog", { name: address.replace(/\W+/g, "-").replace(/^-|-$/g, "") });
-  await expect(drawer.getByText("Up", { exact: true })).toBeVisible({ timeout: 180_000 });
+  await expect(drawer.getByText("Up", { exact: true })).toBeVisible();
   await stop(walk, "target-up");
 }
 
@@ -127,7 +126,7 @@ async function writeRule(walk: Walk) {
     await hand.fill(page.getByLabel("Number", { exact: true }), "-1");
     await hand.fill(page.getByRole("combobox", { name: "For at least" }), "0s");
     await page.keyboard.press("Tab");
-    await expect(page.getByRole("figure")).toBeVisible({ timeout: 180_000 });
+    await expect(page.getByRole("figure")).toBeVisible();
     await expect(page.getByText(/It would have fired \d+ time/)).toBeVisible();
     await stop(walk, "rule");
     await hand.press(page.getByRole("button", { name: "Review and save" }));
@@ -182,16 +181,14 @@ async function chooseWhoIsTold(walk: Walk) {
 async function seeReceipt(walk: Walk) {
   const { page, api, hand, stem, leg } = walk;
   await expect
-    .poll(async () => (await (await api.get(`/api/v1/alerts?project=${stem}&state=firing`)).json()).total, {
-      timeout: 180_000,
-    })
+    .poll(async () => (await (await api.get(`/api/v1/alerts?project=${stem}&state=firing`)).json()).total)
     .toBe(1);
   await leg("alert and receipt", async () => {
     await hand.visit("Alerts", "a");
     await hand.press(page.getByRole("link", { name: "NodeLoad1" }));
   });
   const drawer = page.getByRole("dialog", { name: "NodeLoad1" });
-  await expect(drawer.getByText(new RegExp(`Delivered to ${stem}`, "i"))).toBeVisible({ timeout: 180_000 });
+  await expect(drawer.getByText(new RegExp(`Delivered to ${stem}`, "i"))).toBeVisible();
   await stop(walk, "receipt");
 }
 
@@ -211,7 +208,7 @@ async function silence(walk: Walk) {
   });
   await expect(page.getByText(/The silence for .* is active\./)).toBeVisible();
   const state = async () => (await (await api.get(`/api/v1/alerts?project=${stem}`)).json()).items[0]?.state;
-  await expect.poll(state, { timeout: 180_000 }).toBe("silenced");
+  await expect.poll(state).toBe("silenced");
 }
 
 async function revert(walk: Walk) {

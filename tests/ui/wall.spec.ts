@@ -1,11 +1,11 @@
 /** A screen that nobody signs in at: made in the portal, opened by its link, told when it is old or over. */
 import type { Browser, Page } from "@playwright/test";
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 const LINKS = "/api/v1/wall-links";
 const mark = `Hall ${Date.now().toString(36)}`;
 
-test.afterEach(async ({ api }) => {
+cleanUp(async (api) => {
   const { items } = await (await api.get(LINKS)).json();
   for (const { name, title } of items as { name: string; title: string }[]) {
     if (title.startsWith(mark)) await api.delete(`${LINKS}/${name}`);
@@ -67,12 +67,12 @@ test("the overview hangs on a wall without an account, until its link is ended",
   await page.getByRole("button", { name: "Show on a wall" }).click();
   await dialog.getByRole("button", { name: `End the link of ${mark}` }).click();
   await expect(dialog.getByText(mark)).toHaveCount(0);
-  await expect(screen.getByRole("heading", { name: "This link has ended" })).toBeVisible({ timeout: 180_000 });
+  await expect(screen.getByRole("heading", { name: "This link has ended" })).toBeVisible();
   await picture(screen, "wall-ended");
   await screen.context().close();
 });
 
-test("a dashboard on a wall says when it is old, and goes on by itself", async ({ browser, api, place }) => {
+test("a dashboard on a wall says when it is old, and goes on by itself", LONG, async ({ browser, api, place }) => {
   const expires = new Date(Date.now() + 86_400_000).toISOString();
   const made = await api.post(LINKS, { data: { title: mark, page: "built-in/machines", expires } });
   expect(made.status(), await made.text()).toBe(201);
@@ -92,11 +92,11 @@ test("a dashboard on a wall says when it is old, and goes on by itself", async (
   await screen.route(asked, (route) => route.abort());
   await screen.clock.runFor(120_000);
   const old = screen.getByRole("alert").filter({ hasText: "Out of date: nothing new since" });
-  await expect(old).toBeVisible({ timeout: 180_000 });
+  await expect(old).toBeVisible();
   await expect(machines.getByText(/^\d+$/)).toBeVisible();
   await picture(screen, "wall-old");
   await screen.unroute(asked);
-  await expect(old).toBeHidden({ timeout: 180_000 });
+  await expect(old).toBeHidden();
   await screen.context().close();
 
   const phone = await stranger(browser, { viewport: { width: 360, height: 800 }, colorScheme: "dark" });
