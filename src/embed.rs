@@ -134,6 +134,7 @@ impl Node {
         if !HELPS.load(Ordering::SeqCst) {
             return Err(Error::Helper);
         }
+        watchkeep_base::commit::set(env!("WATCHKEEP_COMMIT"));
         let (tell, ready) = mpsc::channel();
         options.embedded = Some(tell);
         let (data_dir, asked) = (options.data_dir.clone(), StopSignal::default());

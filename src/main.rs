@@ -1,11 +1,12 @@
 //! argv → library → exit code; nothing else.
 
 use watchkeep_app::programs;
-use watchkeep_base::heap;
+use watchkeep_base::{commit, heap};
 use watchkeep_cli::{self as cli, Programs};
 
 fn main() -> std::process::ExitCode {
     heap::keep_small();
+    commit::set(env!("WATCHKEEP_COMMIT"));
     cli::main(Programs {
         up: programs::up,
         settle: programs::settle,

@@ -5,6 +5,7 @@ use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_access::{Identity, Policy};
+use watchkeep_base::clock::now;
 use watchkeep_membership::rows;
 use watchkeep_model::{
     NodeId,
@@ -15,7 +16,7 @@ use watchkeep_model::{
 };
 use watchkeep_store::{RaftStatus, WriteError};
 use watchkeep_web::{
-    deps::{Deps, ObservedNode, now},
+    deps::{Deps, ObservedNode},
     error::Problem,
     extract::{Path, ScopedDeps},
     router::GuardedRouter,
@@ -274,6 +275,7 @@ mod tests {
         let status = NodeStatus {
             id,
             version: "0".into(),
+            commit: None,
             level: 1,
             pid: 1,
             started: UnixMs(0),

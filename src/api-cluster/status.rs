@@ -76,6 +76,9 @@ pub struct NodeLine {
     pub role: String,
     /// Version of its binary; empty while never heard of.
     pub version: String,
+    /// Commit of its binary, 7 hex digits; absent before 0.3.0 and for builds outside a checkout.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub commit: Option<String>,
     /// `ready`, `degraded` (it has faults), `silent` (not heard of), `gone` (left out of placement).
     pub state: String,
     /// RFC 3339; none while never heard of.

@@ -6,7 +6,6 @@
 //! would take the page for a script. Files lie at the top and below `assets`: in other paths a dot is a part of an
 //! object's name, as in `/hosts/web-1.example.com`.
 
-use super::help;
 use axum::{
     extract::{OriginalUri, Request},
     http::{HeaderMap, HeaderValue, StatusCode, header},
@@ -19,8 +18,8 @@ use watchkeep_access::{Policy, password};
 use watchkeep_api_accounts::session::Session;
 use watchkeep_api_query::grafana;
 use watchkeep_base::unguessable;
+use watchkeep_model::duration::duration_ms;
 use watchkeep_model::{Kind, spec};
-use watchkeep_render::routing::duration_ms;
 use watchkeep_web::error::Problem;
 use watchkeep_web::{
     AppState, auth, language,
@@ -113,6 +112,7 @@ fn boot(front: &AppState, session: Option<&Session>) -> String {
     let scrape_ms = duration_ms(&settings.prometheus.scrape_interval);
     let boot = serde_json::json!({
         "version": front.settings().version,
+        "commit": watchkeep_base::commit::get(),
         "brand": { "name": brand.name, "logo": brand.has_logo() },
         "site": settings.site,
         "sign_in": { "contact": settings.sign_in.contact, "oidc": oidc },

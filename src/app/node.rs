@@ -92,6 +92,7 @@ pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> 
         show(&options, &data, listeners.public, &public, status, &signals.public)?;
     tracing::info!(
         version = env!("CARGO_PKG_VERSION"),
+        commit = watchkeep_base::commit::get(),
         data_dir = %data.path.display(),
         public = %std::net::SocketAddr::new(options.listen, listeners.ports.public),
         "watchkeep starts"

@@ -73,6 +73,7 @@ impl StatusSource {
         NodeStatus {
             id: self.node,
             version: env!("CARGO_PKG_VERSION").into(),
+            commit: watchkeep_base::commit::get().map(str::to_owned),
             level: FEATURE_LEVEL,
             pid: std::process::id(),
             started: self.started,

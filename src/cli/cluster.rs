@@ -116,7 +116,7 @@ pub(super) fn status(common: &Common) -> Outcome {
     ))?;
     say_head(cluster)?;
     say_level(&client)?;
-    let fields = ["name", "id", "address", "role", "state", "version", "last_seen"];
+    let fields = ["name", "id", "address", "role", "state", "version", "commit", "last_seen"];
     output::line(&output::table(&fields, &rows(&status["nodes"], &fields)))?;
     let fields = ["node", "name", "version", "state", "pid", "restarts", "since", "error"];
     output::line(&output::table(&fields, &named(&status, &fields)))?;

@@ -44,12 +44,12 @@ use exit::{Exit, Outcome, Stop};
 use output::Format;
 use recover::{RecoverArgs, Recovery};
 use snapshot::{RestoreArgs, RestoredCluster, SnapshotCommand};
-use std::{net::Ipv4Addr, path::PathBuf, process::ExitCode};
+use std::{net::Ipv4Addr, path::PathBuf, process::ExitCode, sync::OnceLock};
 use watchkeep_supervise::{launcher, lease, successor};
 
 /// A highly available monitoring platform in one file.
 #[derive(Debug, Parser)]
-#[command(name = "watchkeep", version, max_term_width = 80, propagate_version = true)]
+#[command(name = "watchkeep", version = version(), max_term_width = 80, propagate_version = true)]
 #[command(after_help = "Example:
   watchkeep up            run a node on this machine
   watchkeep status        look at the cluster
@@ -240,6 +240,16 @@ fn command() -> clap::Command {
         command.mut_subcommands(quiet)
     }
     quiet(Cli::command())
+}
+
+/// `0.3.0 (1a2b3c4)`. Scripts take the second word of `--version` for the version.
+fn version() -> &'static str {
+    static TEXT: OnceLock<String> = OnceLock::new();
+    let version = env!("CARGO_PKG_VERSION");
+    match watchkeep_base::commit::get() {
+        Some(commit) => TEXT.get_or_init(|| format!("{version} ({commit})")),
+        None => version,
+    }
 }
 
 fn run(common: &Common, command: Command, programs: Programs) -> Outcome {

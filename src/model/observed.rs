@@ -188,6 +188,9 @@ pub struct NodeStatus {
     pub id: NodeId,
     /// Version of its binary.
     pub version: String,
+    /// Commit of its binary, 7 hex digits; absent before 0.3.0 and for builds outside a checkout.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub commit: Option<String>,
     /// Highest feature level its binary can apply.
     #[serde(default = "first_level")]
     pub level: u32,

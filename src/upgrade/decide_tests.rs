@@ -41,6 +41,7 @@ fn seen(node: NodeId) -> ObservedNode {
     let status = NodeStatus {
         id: node,
         version: "1".into(),
+        commit: None,
         level: 3,
         pid: 1,
         started: UnixMs(0),

@@ -2,13 +2,14 @@
 
 use super::{ComponentLine, ConfigLine, NodeLine, SILENT_AGE_MS};
 use crate::members::role;
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     UnixMs,
     cluster::Member,
     observed::{ComponentStatus, ProcessState},
 };
 use watchkeep_store::RaftStatus;
-use watchkeep_web::deps::{ObservedNode, now};
+use watchkeep_web::deps::ObservedNode;
 
 pub(super) fn node(member: &Member, raft: &RaftStatus, seen: Option<&ObservedNode>) -> NodeLine {
     let role = role(member.id, raft);
@@ -30,6 +31,7 @@ pub(super) fn node(member: &Member, raft: &RaftStatus, seen: Option<&ObservedNod
         address: member.address.to_string(),
         role: role.into(),
         version: seen.map(|seen| seen.status.version.clone()).unwrap_or_default(),
+        commit: seen.and_then(|seen| seen.status.commit.clone()),
         state: state.into(),
         last_seen: seen.map(|seen| UnixMs(now().0.saturating_sub(seen.age_ms)).to_string()),
         index: hash.map(|hash| hash.index),

@@ -2,8 +2,9 @@
 
 use super::{FaultLine, NodeLine, SILENT_AGE_MS};
 use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_base::clock::now;
 use watchkeep_model::cluster::Member;
-use watchkeep_web::deps::{ObservedNode, now};
+use watchkeep_web::deps::ObservedNode;
 
 /// What `me`, the node that is asked, has to say of it.
 pub(super) fn faults(
@@ -116,6 +117,7 @@ mod tests {
         let status = |id: u64| NodeStatus {
             id: NodeId(id),
             version: "1".into(),
+            commit: None,
             level: 1,
             pid: 1,
             started: UnixMs(0),
@@ -142,6 +144,7 @@ mod tests {
             address: String::new(),
             role: "voter".into(),
             version: String::new(),
+            commit: None,
             state: if it.age_ms >= SILENT_AGE_MS { "silent" } else { "ready" }.into(),
             last_seen: None,
             index: None,

@@ -9,9 +9,9 @@ use std::{
     time::Duration,
 };
 use tokio::{sync::watch, time::Instant};
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{
-    NodeId, UnixMs,
+    NodeId,
     observed::NodeStatus,
     rpc::{Lane, Refusal, Service, Transport},
 };
@@ -147,20 +147,16 @@ pub async fn tell(
     }
 }
 
-/// The wall clock, for statuses.
-#[must_use]
-pub fn now() -> UnixMs {
-    UnixMs(now_unix_ms())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use watchkeep_model::UnixMs;
 
     fn status(id: u64, at: u64, pid: u32) -> NodeStatus {
         NodeStatus {
             id: NodeId(id),
             version: "1".into(),
+            commit: None,
             level: 1,
             pid,
             started: UnixMs(1),

@@ -57,6 +57,7 @@ impl FakeCluster {
         let status = NodeStatus {
             id: NodeId(node),
             version: "0".into(),
+            commit: None,
             level: 1,
             pid: 1,
             started: UnixMs(0),

@@ -4670,6 +4670,8 @@ export interface components {
         NodeLine: {
             /** @description Address under which the others reach it. */
             address: string;
+            /** @description Commit of its binary, 7 hex digits; absent before 0.3.0 and for builds outside a checkout. */
+            commit?: string | null;
             /** @description Its id. */
             id: string;
             /**

@@ -135,6 +135,7 @@ fn refusing(node: NodeId, good: u64, bad: u64) -> NodeStatus {
     NodeStatus {
         id: node,
         version: String::new(),
+        commit: None,
         level: 1,
         pid: 1,
         started: UnixMs(1),
