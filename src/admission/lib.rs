@@ -49,6 +49,6 @@ pub use checker::{CheckFailure, Checker};
 pub use code::Code;
 pub use field_error::FieldError;
 pub use plan::{Action, Conflict, ObjectPlan, Plan, no_role, plan};
-pub use validate::{check_promql, check_storage, parse_duration, steers_scrape, template_asks};
+pub use validate::{check_promql, check_storage, steers_scrape, template_asks};
 
 pub use request::{Delete, Expect, Put, Request};

@@ -3,6 +3,8 @@
 use serde::{Deserialize, Serialize};
 use watchkeep_access::Policy;
 use watchkeep_admission::{self as admission, Code};
+use watchkeep_base::clock::now;
+use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{label::Labels, promql::may_be_newer, spec::RoleName};
 use watchkeep_observe::{
     preview::{self, Firing, GridSeries, Preview, PreviewError, Timing, Warning},
@@ -11,7 +13,6 @@ use watchkeep_observe::{
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_scope::promql;
 use watchkeep_web::{
-    deps::now,
     error::Problem,
     extract::{Json, ScopedDeps},
     router::GuardedRouter,
@@ -145,12 +146,12 @@ async fn preview_rule(
         let strange = [request.expr.clone()].into();
         !deps.admission.newer_promql(&deps.whole(), strange).await.is_empty()
     };
-    let mut wish = parse(request, !is_newer)?;
-    wish.expr = promql::confine(&wish.expr, &deps.seen).map_err(|fault| {
+    let mut query = parse(request, !is_newer)?;
+    query.expr = promql::confine(&query.expr, &deps.seen).map_err(|fault| {
         Problem::invalid(vec![ProblemItem::new("expr", Code::PromQl.as_str(), fault.to_string())])
     })?;
     let now_s = i64::try_from(now().0 / 1000).unwrap_or(i64::MAX);
-    let preview = preview::preview(&deps.replicas(), &wish, now_s).await.map_err(problem)?;
+    let preview = preview::preview(&deps.replicas(), &query, now_s).await.map_err(problem)?;
     Ok(axum::Json(preview.into()))
 }
 
@@ -164,7 +165,7 @@ fn parse(request: PreviewRequest, is_known: bool) -> Result<preview::PreviewRequ
     }
     let mut seconds = |path: &str, text: Option<&str>| match text.filter(|text| !text.is_empty()) {
         None => 0.0,
-        Some(text) => admission::parse_duration(text).map_or_else(
+        Some(text) => parse_duration(text).map_or_else(
             |message| {
                 note(path, Code::Duration, message);
                 0.0

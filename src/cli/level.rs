@@ -9,7 +9,7 @@ use super::{
 use clap::{Args, Subcommand};
 use reqwest::Method;
 use serde_json::{Value, json};
-use watchkeep_admission::parse_duration;
+use watchkeep_model::duration::parse_duration;
 
 /// Flags of `members level`.
 #[derive(Debug, Args)]

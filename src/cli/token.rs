@@ -10,7 +10,7 @@ use super::{
 use clap::{Args, Subcommand};
 use reqwest::Method;
 use serde_json::{Value, json};
-use watchkeep_admission::parse_duration;
+use watchkeep_model::duration::parse_duration;
 use watchkeep_model::standing::{HOST_ROLE, NODE_ROLE};
 use watchkeep_peer::token::FormationToken;
 

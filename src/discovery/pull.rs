@@ -12,11 +12,11 @@ use tokio::time::sleep;
 use watchkeep_admission::{
     Action, Request,
     kept_fault::{self, KeptFault},
-    parse_duration,
     sync::{Changes, changes, may_remove},
 };
 use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain};
 use watchkeep_egress::outgoing::Guard;
+use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{
     Kind, Name, Revision, UnixMs,
     resource::Key,

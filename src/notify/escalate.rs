@@ -36,8 +36,9 @@ use watchkeep_channel::{
     alert::{Alert, Severity, Status},
     message::{About, Item},
 };
+use watchkeep_model::duration::duration_ms;
 use watchkeep_model::{Kind, Resource, Revision, UnixMs, cluster::DeclaredState};
-use watchkeep_render::routing::{Matching, duration_ms, is_silenced, tells};
+use watchkeep_render::routing::{Matching, is_silenced, tells};
 use watchkeep_store::{
     StoreError, WriteError,
     command::{Change, Precondition, Space},

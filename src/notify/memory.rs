@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 use watchkeep_channel::{alert::Alert, message::expression};
+use watchkeep_model::duration::duration_ms;
 use watchkeep_model::{Kind, cluster::DeclaredState, promql, spec::RuleGroup};
-use watchkeep_render::routing::duration_ms;
 
 /// Of the rules of a state.
 #[derive(Debug, Default)]

@@ -1,13 +1,14 @@
 //! Time limits that follow from the timings that are declared. Pure.
 
 use super::episode::Limits;
+use watchkeep_model::duration::duration_ms;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     label::Labels,
     spec::{Policy, Route, RuleGroup, ScrapeJob, Settings},
 };
-use watchkeep_render::routing::{self, Matching, Timing, duration_ms};
+use watchkeep_render::routing::{self, Matching, Timing};
 
 /// Alertmanager tries one notification until `group_interval` and its peers' turns are over.
 const TRY_MARGIN_MS: u64 = 30_000;

@@ -12,6 +12,7 @@ use std::{
     time::{Duration, Instant},
 };
 use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_model::duration::duration_ms;
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
@@ -19,7 +20,7 @@ use watchkeep_model::{
     shard::{SETTLED_LEVEL, Settled, Shard, Spread},
     spec::{RuleGroup, Settings},
 };
-use watchkeep_render::{self as render, Placement, routing::duration_ms};
+use watchkeep_render::{self as render, Placement};
 use watchkeep_store::{
     Store,
     command::{Change, Command, Precondition, Space},

@@ -6,10 +6,11 @@
 
 use super::{
     ALERTMANAGER, Context, File, RenderError,
-    routing::{Branch, Timing, duration_ms},
+    routing::{Branch, Timing},
     rules, yaml,
 };
 use serde_json::{Value, json};
+use watchkeep_model::duration::duration_ms;
 use watchkeep_model::{
     heartbeat::{ALERT, AT, EVERY_MS, LEVEL, RECEIVER, SOURCE},
     matcher::{Matcher, Op},

@@ -5,9 +5,10 @@
 //! What stands in the object already stays as it is, letter by letter: somebody who could declared
 //! it, and its author has not touched it.
 
-use crate::{parse_duration, template_asks};
+use crate::template_asks;
 use serde_json::Value;
 use std::{collections::HashSet, time::Duration};
+use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{Kind, resource::Declared, spec::RuleGroup};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_scope::{Projects, access::DIMENSIONS, promql};

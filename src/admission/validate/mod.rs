@@ -111,14 +111,6 @@ pub fn check_promql(expression: &str) -> Result<(), String> {
     promql::check(expression)
 }
 
-/// Reads a duration as Prometheus writes it: `1h30m`.
-///
-/// # Errors
-/// What is wrong, for its author.
-pub fn parse_duration(text: &str) -> Result<std::time::Duration, String> {
-    duration::parse(text)
-}
-
 /// Runs `check` on the typed spec; a spec of another shape has its own error.
 /// All that is asked of some kinds.
 const fn of_right_shape<T>(_: &T, _: &mut Findings) {}

@@ -3,6 +3,7 @@
 use super::{Code, Findings, duration, labels, template};
 use crate::shards;
 use std::time::Duration;
+use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{
     cluster::DeclaredState,
     heartbeat,
@@ -95,7 +96,7 @@ fn check_record(path: &str, record: &str, rule: &Rule, findings: &mut Findings) 
 
 /// Prometheus cannot tell a zero from nothing.
 fn is_set(text: Option<&str>) -> bool {
-    text.is_some_and(|text| duration::parse(text) != Ok(Duration::ZERO))
+    text.is_some_and(|text| parse_duration(text) != Ok(Duration::ZERO))
 }
 
 fn label_set(findings: &mut Findings, path: &str, set: &Labels, project: &Labels) {

@@ -3,6 +3,7 @@
 use super::{Code, Findings, duration, labels, regexp};
 use serde_json::{Map, Value};
 use std::time::Duration;
+use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{Kind, cluster::DeclaredState, spec};
 use watchkeep_render::OWN_JOB;
 
@@ -100,7 +101,7 @@ fn intervals(job: &Map<String, Value>, state: &DeclaredState, findings: &mut Fin
         .get(Kind::Settings, "default")
         .and_then(|settings| settings.spec_as().ok())
         .unwrap_or_default();
-    let global = |text: &str| duration::parse(text).ok().map(|duration| (duration, false));
+    let global = |text: &str| parse_duration(text).ok().map(|duration| (duration, false));
     let interval = interval.or_else(|| global(&settings.prometheus.scrape_interval));
     let timeout = timeout.or_else(|| global(&settings.prometheus.scrape_timeout));
     let (Some((interval, own_interval)), Some((timeout, own_timeout))) = (interval, timeout) else {

@@ -1,11 +1,12 @@
 //! Settings of the object store.
 
-use super::{Code, FieldError, Findings, duration, sign_in};
+use super::{Code, FieldError, Findings, sign_in};
 use http::uri::Authority;
 use std::{
     path::{Component, Path},
     time::Duration,
 };
+use watchkeep_model::duration::parse_duration;
 use watchkeep_model::spec::{
     DirectoryPlace, S3Encryption, S3Place, Settings, SitePlace, StoragePlace, StorageRetention,
 };
@@ -39,7 +40,7 @@ pub(super) fn check(settings: &Settings, findings: &mut Findings) {
     let local =
         at_least("local_retention", storage.local_retention.as_deref(), LEAST_LOCAL, findings);
     let all = &settings.prometheus.retention_time;
-    if let (Some(local), Ok(all_time)) = (local, duration::parse(all))
+    if let (Some(local), Ok(all_time)) = (local, parse_duration(all))
         && local > all_time
     {
         let message = format!("must not be above prometheus.retention_time ({all})");
@@ -61,7 +62,7 @@ fn at_least(
     (least, shown): (Duration, &str),
     findings: &mut Findings,
 ) -> Option<Duration> {
-    let wrong = match duration::parse(text?) {
+    let wrong = match parse_duration(text?) {
         Ok(time) if time >= least => return Some(time),
         Ok(_) => format!("must be at least {shown}"),
         Err(message) => message,

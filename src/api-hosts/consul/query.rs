@@ -2,6 +2,7 @@
 
 use axum::{extract::FromRequestParts, http::request::Parts};
 use std::time::Duration;
+use watchkeep_model::duration::parse_duration;
 use watchkeep_web::{AppState, error::Problem};
 
 /// Longest wait for a change, as Consul has it.
@@ -65,5 +66,5 @@ fn wait(text: &str) -> Result<Duration, Problem> {
     if let Ok(seconds) = text.parse() {
         return Ok(Duration::from_secs(seconds));
     }
-    watchkeep_admission::parse_duration(text).map_err(|_| Problem::bad_query("Invalid wait time"))
+    parse_duration(text).map_err(|_| Problem::bad_query("Invalid wait time"))
 }

@@ -18,10 +18,10 @@ use watchkeep_access::{
     Identity, Policy,
     policy::{self, Belonging},
 };
-use watchkeep_admission::{
-    Delete, Expect, Put, Request, authorize::plain_jobs as brought_jobs, parse_duration,
-};
+use watchkeep_admission::{Delete, Expect, Put, Request, authorize::plain_jobs as brought_jobs};
+use watchkeep_base::clock::now;
 use watchkeep_discovery::fitting;
+use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{
     Kind, Name, UnixMs, cluster::DeclaredState, label::Labels, resource::Declared, spec::Target,
 };
@@ -30,7 +30,7 @@ use watchkeep_web::{
     AppState,
     auth::RemoteAddress,
     change::{self, Author},
-    deps::{Deps, WRITE_DEADLINE, now, off_runtime},
+    deps::{Deps, WRITE_DEADLINE, off_runtime},
     error::Problem,
     extract::{Path, Raw, ScopedDeps, json},
     router::GuardedRouter,

@@ -13,7 +13,7 @@ use clap::{Args, Subcommand};
 use reqwest::Method;
 use serde_json::{Value, json};
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_model::{UnixMs, matcher::Matcher};
+use watchkeep_model::{UnixMs, duration::duration_ms, matcher::Matcher};
 
 /// `watchkeep alert silence …`
 #[derive(Debug, Args)]
@@ -78,17 +78,8 @@ fn matcher(text: &str) -> Result<Matcher, String> {
 
 /// Milliseconds.
 fn duration(text: &str) -> Result<u64, String> {
-    let wrong = || format!("`{text}` is not a duration: 30m, 2h, 1d");
-    let unit = text.chars().last().ok_or_else(wrong)?;
-    let number: u64 = text[..text.len() - unit.len_utf8()].parse().map_err(|_| wrong())?;
-    let unit_ms = match unit {
-        'm' => 60_000,
-        'h' => 3_600_000,
-        'd' => 86_400_000,
-        'w' => 7 * 86_400_000,
-        _ => return Err(wrong()),
-    };
-    number.checked_mul(unit_ms).filter(|ms| *ms > 0).ok_or_else(wrong)
+    let ms = duration_ms(text.strip_prefix('+').unwrap_or(text)).filter(|ms| *ms > 0);
+    ms.ok_or_else(|| format!("`{text}` is not a duration: 30m, 1h30m, 1d"))
 }
 
 pub(super) fn run(common: &Common, args: SilenceArgs) -> Outcome {
@@ -167,10 +158,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_have_one_unit() {
+    fn a_silence_lasts_for_any_duration_above_zero() {
         assert_eq!(duration("30m"), Ok(1_800_000));
-        assert_eq!(duration("2h"), Ok(7_200_000));
-        for bad in ["", "h", "0h", "2", "2s", "1h30m", "2é", "99999999999999999w"] {
+        assert_eq!(duration("1h30m"), Ok(5_400_000));
+        assert_eq!(duration("+2h"), Ok(7_200_000));
+        assert!(duration("99999w").is_ok());
+        for bad in ["", "h", "0", "0h", "2", "2é", "99999999999999999w"] {
             assert!(duration(bad).is_err(), "{bad}");
         }
     }

@@ -7,7 +7,6 @@
 //! sum over the targets that one has scraped so far would be too low. Where neither has the data, the gap is
 //! shown.
 
-use crate::now;
 use bytes::Bytes;
 use futures_util::future::join_all;
 use http::{Method, Request, Response, header::CONTENT_TYPE};
@@ -16,11 +15,13 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
+use watchkeep_base::clock::now;
+use watchkeep_model::duration::duration_ms;
 use watchkeep_model::{
     Kind, NodeId, UnixMs, cluster::DeclaredState, promql::reach, spec::Settings,
 };
 use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
-use watchkeep_render::{OWN_JOB, routing::duration_ms};
+use watchkeep_render::OWN_JOB;
 use watchkeep_scope::params;
 
 const PATH: &str = "/api/v1/query_range";

@@ -6,11 +6,9 @@ use super::{
     receivers::{Receivers, Wanted},
 };
 use serde_json::{Map, Value, json};
-use watchkeep_admission::{
-    code::Code,
-    validate::{duration, notification},
-};
+use watchkeep_admission::{code::Code, validate::notification};
 use watchkeep_base::redact::Secret;
+use watchkeep_model::duration::parse_duration;
 
 const GLOBAL: [&str; 42] = [
     "smtp_from",
@@ -263,7 +261,7 @@ pub(super) fn webhook(
         spec["secret_headers"] = json!({"Authorization": secret});
     }
     let timeout = reader.duration(&below(path, "timeout"), fields.get("timeout"));
-    let timeout = timeout.and_then(|text| duration::parse(&text).ok());
+    let timeout = timeout.and_then(|text| parse_duration(&text).ok());
     if let Some(timeout) = timeout.filter(|timeout| !timeout.is_zero()) {
         spec["timeout_seconds"] = json!(timeout.as_secs().clamp(1, 120));
     }

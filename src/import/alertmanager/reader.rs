@@ -7,8 +7,8 @@ use watchkeep_admission::{
     document::Places,
     field_error::FieldError,
     request::{Expect, Put},
-    validate::duration,
 };
+use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
 
 pub(super) struct Reader {
@@ -138,7 +138,7 @@ impl Reader {
 
     pub(super) fn duration(&mut self, path: &str, value: Option<&Value>) -> Option<String> {
         let text = self.text(path, value)?;
-        match duration::parse(&text) {
+        match parse_duration(&text) {
             Ok(_) => Some(text),
             Err(message) => {
                 self.error(path, Code::Duration, message);

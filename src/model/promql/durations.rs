@@ -32,10 +32,11 @@ pub(super) fn too_long<'a>(text: &'a str, tokens: &[(usize, usize)]) -> Option<(
 
 /// The seconds of a duration, or of a number where one stands for a time.
 fn seconds(token: &str, number_is_time: bool) -> Option<f64> {
-    if let Some(parts) = parts(token) {
-        return Some(parts.map_or(f64::INFINITY, |parts| {
-            parts.iter().map(|&(count, unit)| f64::from(count) * unit).sum()
-        }));
+    if let Some(terms) = crate::duration::terms(token) {
+        let seconds = |(count, unit_ms): (&str, u64)| {
+            count.parse::<u32>().map_or(f64::INFINITY, f64::from) * (unit_ms as f64 / 1_000.0)
+        };
+        return Some(terms.into_iter().map(seconds).sum());
     }
     let number = token.replace('_', "");
     let read = || match number.to_ascii_lowercase().strip_prefix("0x") {
@@ -43,33 +44,4 @@ fn seconds(token: &str, number_is_time: bool) -> Option<f64> {
         None => number.parse().ok(),
     };
     number_is_time.then(read).flatten()
-}
-
-/// Counts with the seconds of their unit; `Some(None)` for a duration with a count that does not
-/// fit, `None` for what is no duration.
-fn parts(token: &str) -> Option<Option<Vec<(u32, f64)>>> {
-    let mut found = Some(Vec::new());
-    let mut rest = token;
-    while !rest.is_empty() {
-        let digits = rest.find(|c: char| !c.is_ascii_digit()).filter(|at| *at > 0)?;
-        let (count, after) = rest.split_at(digits);
-        let letters = after.find(|c: char| c.is_ascii_digit()).unwrap_or(after.len());
-        let (unit, next) = after.split_at(letters);
-        let unit = match unit {
-            "ms" => 0.001,
-            "s" => 1.0,
-            "m" => 60.0,
-            "h" => 3_600.0,
-            "d" => 86_400.0,
-            "w" => 604_800.0,
-            "y" => 31_536_000.0,
-            _ => return None,
-        };
-        match (count.parse(), &mut found) {
-            (Ok(count), Some(parts)) => parts.push((count, unit)),
-            _ => found = None,
-        }
-        rest = next;
-    }
-    (!token.is_empty()).then_some(found)
 }

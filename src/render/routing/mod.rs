@@ -12,7 +12,6 @@
 //! what points at an object that is another project's by now: nobody's alerts go there by accident.
 
 mod build;
-mod duration;
 pub mod explain;
 mod inhibition;
 mod matching;
@@ -23,7 +22,6 @@ mod words;
 mod tests;
 
 pub use build::tree;
-pub use duration::duration_ms;
 pub use explain::{Explanation, HeldBack, Told, explain, is_silenced, tells};
 pub use inhibition::equal;
 pub use matching::Matching;

@@ -3,7 +3,8 @@
 //! change in the group, and forgets it with its data (`--data.retention`, 120 h). So it speaks a
 //! good deal more often than people are told, and the notifier misses no moment by much.
 
-use crate::routing::{Timing, duration_ms};
+use crate::routing::Timing;
+use watchkeep_model::duration::duration_ms;
 
 /// It speaks this many times between two repeats.
 const PARTS: u64 = 12;
