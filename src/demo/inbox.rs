@@ -27,6 +27,7 @@ use std::{
     time::Duration,
 };
 use tokio::{net::TcpListener, sync::watch, task::JoinHandle};
+use watchkeep_base::html;
 use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
 use watchkeep_model::UnixMs;
 
@@ -246,8 +247,8 @@ async fn page(State(shared): State<Arc<Shared>>) -> Response {
             "<article><h2>{} · {} · {}</h2><pre>{}</pre></article>\n",
             message.n,
             message.at,
-            escaped(&message.receiver),
-            escaped(&body)
+            html::escape(&message.receiver),
+            html::escape(&body)
         ));
     }
     if rows.is_empty() {
@@ -268,10 +269,6 @@ const PAGE: &str = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">\
 sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem}h2{font-size:1rem}article{border-top:\
 1px solid #8888}pre{overflow-x:auto;font-size:.85rem}</style>\
 <h1>Inbox: {count} messages</h1>\n{rows}</html>\n";
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
-}
 
 #[cfg(test)]
 mod tests {

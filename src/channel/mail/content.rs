@@ -281,17 +281,5 @@ fn anchors(links: &[Link]) -> String {
 }
 
 fn escape(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for c in text.chars() {
-        match c {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '"' => escaped.push_str("&quot;"),
-            '\'' => escaped.push_str("&#39;"),
-            '\r' => {}
-            other => escaped.push(other),
-        }
-    }
-    escaped
+    watchkeep_base::html::escape(text).replace('\r', "")
 }

@@ -28,6 +28,7 @@ use crate::{
 use bytes::Bytes;
 use reqwest::Url;
 use serde_json::{Value, json};
+use watchkeep_base::html;
 use watchkeep_model::spec::channel::Slack;
 
 /// One a second, in short bursts more.
@@ -55,11 +56,8 @@ const MARKUP: Markup = Markup {
 /// mention somebody in Mattermost: what cannot be seen keeps it from its name.
 fn put(c: char, next: Option<char>, into: &mut String) {
     match c {
-        '&' => into.push_str("&amp;"),
-        '<' => into.push_str("&lt;"),
-        '>' => into.push_str("&gt;"),
         '@' if begins_word(into, next) => into.push_str("@\u{2060}"),
-        other => into.push(other),
+        other => html::push_text(other, into),
     }
 }
 

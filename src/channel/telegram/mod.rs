@@ -22,6 +22,7 @@ use super::{
 use crate::{alert::Status, message::Message, pace::Pace};
 use reqwest::Url;
 use serde_json::{Value, json};
+use watchkeep_base::html;
 use watchkeep_model::spec::channel::Telegram;
 
 /// Twenty a minute into a group, one a second into any chat.
@@ -48,9 +49,7 @@ const PLAIN: Markup = Markup::none(Script { put: unmentioned, size: utf16 });
 
 fn escaped(c: char, next: Option<char>, into: &mut String) {
     match c {
-        '&' => into.push_str("&amp;"),
-        '<' => into.push_str("&lt;"),
-        '>' => into.push_str("&gt;"),
+        '&' | '<' | '>' => html::push_text(c, into),
         other => unmentioned(other, next, into),
     }
 }

@@ -21,6 +21,7 @@ use crate::{
     outcome::{Class, Outcome},
 };
 use std::time::Duration;
+use watchkeep_base::html;
 use watchkeep_model::{
     language::Language,
     spec::channel::{TemplateWord, TwilioVoice},
@@ -32,16 +33,7 @@ const RINGS: &str = "40";
 /// Longest part of what is read out, in characters.
 const PART: usize = 200;
 
-const XML: Script = Script { put: escaped, size: utf16 };
-
-fn escaped(c: char, _: Option<char>, into: &mut String) {
-    match c {
-        '&' => into.push_str("&amp;"),
-        '<' => into.push_str("&lt;"),
-        '>' => into.push_str("&gt;"),
-        other => into.push(other),
-    }
-}
+const XML: Script = Script { put: |c, _, into| html::push_text(c, into), size: utf16 };
 
 const fn voice(language: Language) -> &'static str {
     match language {
