@@ -2,9 +2,10 @@
 //! as it was made (one deleted and made anew under the same name begins with nothing). People from
 //! outside keep theirs for as long as they use it.
 
-use super::{AccessError, Identity, writes::now};
+use super::{AccessError, Identity};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState};
 use watchkeep_store::{
     Store, StoreError,

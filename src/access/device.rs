@@ -6,8 +6,9 @@
 //! for another account or after the password changed. An account has [`SLOTS`] such counters,
 //! however many browsers: its tries stay bounded, also for who got hold of every cookie.
 
-use super::{AccessError, writes::now};
+use super::AccessError;
 use serde::{Deserialize, Serialize};
+use watchkeep_base::clock::now;
 use watchkeep_base::unguessable;
 use watchkeep_model::{Revision, UnixMs};
 use watchkeep_peer::data_key::DataKey;

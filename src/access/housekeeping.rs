@@ -2,12 +2,10 @@
 //! accounts kept that are gone, on the leader, so that they do not pile up where nobody signs in
 //! any more. What counts is decided when a row is read, so nothing depends on this but room.
 
-use super::{
-    account_data, audit, session, throttle,
-    writes::{now, write},
-};
+use super::{account_data, audit, session, throttle, writes::write};
 use bytes::Bytes;
 use std::time::Duration;
+use watchkeep_base::clock::now;
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::UnixMs;
 use watchkeep_store::{

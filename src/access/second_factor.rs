@@ -2,10 +2,11 @@
 //! data key, with the last step that was used. Every use is a write guarded by the row's revision,
 //! so that one code opens one session, whichever nodes it is sent to.
 
-use super::{AccessError, totp::Shared, writes::now};
+use super::{AccessError, totp::Shared};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::error::Error;
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, Revision, UnixMs, cluster::DeclaredState};
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_store::{

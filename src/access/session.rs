@@ -12,12 +12,13 @@ pub use list::{Selection, SessionView, all, handle};
 use super::{
     Holder, Identity, Origin, Via, account,
     external::{self, Person},
-    writes::{now, write},
+    writes::write,
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use std::{net::IpAddr, sync::Arc};
+use watchkeep_base::clock::now;
 use watchkeep_base::unguessable;
 use watchkeep_model::{Revision, UnixMs, cluster::DeclaredState};
 use watchkeep_scope::Access;

@@ -5,15 +5,12 @@
 //! known to use ([`super::device`]) and for each source address (an IPv6 /64 counts as one); codes of a second factor have a longer window of their
 //! own, since there are only a million of them.
 
-use super::{
-    AccessError,
-    device::KnownDevice,
-    writes::{now, write},
-};
+use super::{AccessError, device::KnownDevice, writes::write};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use std::net::IpAddr;
+use watchkeep_base::clock::now;
 use watchkeep_model::{Revision, UnixMs};
 use watchkeep_store::{
     Store, WriteError,

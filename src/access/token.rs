@@ -2,10 +2,11 @@
 //! 256 random bits of which only the SHA-256 is stored. A slow hash would add nothing to a random
 //! secret of that length.
 
-use super::{AccessError, Holder, Identity, Via, writes::now};
+use super::{AccessError, Holder, Identity, Via};
 use bytes::Bytes;
 use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
+use watchkeep_base::clock::now;
 use watchkeep_base::{redact::Secret, unguessable};
 pub use watchkeep_model::api_token::{PREFIX, split};
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec};

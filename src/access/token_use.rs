@@ -2,12 +2,10 @@
 //! hour, and at once where a token comes from an address it did not come from before: that is
 //! recorded in the audit.
 
-use super::{
-    Origin,
-    writes::{now, write},
-};
+use super::{Origin, writes::write};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs, audit::Verb, resource::Key};
 use watchkeep_store::{
     Store, StoreError,

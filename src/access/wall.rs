@@ -4,8 +4,9 @@
 //! So it ends with their account, their role and the mapping of their groups, at the next request.
 //! Every other way in refuses such a token (`super::token`).
 
-use super::{account, external, token, writes::now};
+use super::{account, external, token};
 use bytes::Bytes;
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,

@@ -1,8 +1,8 @@
 //! Writes in somebody's name, or in that of the system.
 
 use std::time::Duration;
-use watchkeep_base::{clock::now_unix_ms, unguessable};
-use watchkeep_model::UnixMs;
+use watchkeep_base::clock::now;
+use watchkeep_base::unguessable;
 use watchkeep_store::{
     Store, WriteError,
     command::{Change, Command, Precondition, Written},
@@ -31,9 +31,4 @@ pub async fn write(
         changes,
     };
     store.write(command, WRITE_DEADLINE).await
-}
-
-/// The wall clock.
-pub(super) fn now() -> UnixMs {
-    UnixMs(now_unix_ms())
 }

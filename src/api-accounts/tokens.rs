@@ -4,6 +4,7 @@ use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy, token};
 use watchkeep_admission as admission;
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, Name, UnixMs,
     audit::Verb,
@@ -19,7 +20,6 @@ use watchkeep_store::{
     command::{Change, Precondition},
 };
 use watchkeep_web::{
-    deps::now,
     error::Problem,
     extract::{Json, ScopedDeps},
     router::GuardedRouter,

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use watchkeep_access::{
     Identity, Policy, Via, account_data::Owner, second_factor, throttle, totp::Shared,
 };
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind,
     audit::Verb,
@@ -19,7 +20,7 @@ use watchkeep_store::{
     command::{Change, Precondition},
 };
 use watchkeep_web::{
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Path, ScopedDeps, hushed, media_type, parse_name, unsupported},
     router::GuardedRouter,
@@ -109,7 +110,7 @@ async fn begin_second_factor(
     if second_factor::SecondFactor::of(&deps.store, &deps.key()?, &state, user)?.is_some() {
         return Err(exists());
     }
-    let shared = Shared::new();
+    let shared = Shared::generate();
     let sealed = deps.key()?.seal(&purpose(user), shared.bytes());
     let sealed = sealed.map_err(|error| Problem::internal(error.to_string()))?;
     let waits = owner.put(PLACE, sealed, Some(WAITS_MS));

@@ -5,6 +5,7 @@ use axum::{extract::State, http::StatusCode};
 use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy, Via, token, token_use, wall};
+use watchkeep_base::clock::now;
 use watchkeep_base::unguessable;
 use watchkeep_dashboard::built_in;
 use watchkeep_model::{
@@ -23,7 +24,7 @@ use watchkeep_store::{
 };
 use watchkeep_web::{
     AppState,
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Json, Path, ScopedDeps},
     router::GuardedRouter,

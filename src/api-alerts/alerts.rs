@@ -12,6 +12,7 @@ use chosen::Chosen;
 use serde::{Deserialize, Serialize};
 use std::{borrow::Borrow, collections::BTreeMap, sync::Arc};
 use watchkeep_access::Policy;
+use watchkeep_base::clock::now;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_health::{
     alert::KnownAlert,
@@ -25,7 +26,7 @@ use watchkeep_observe::rules::{AlertLog, Transition};
 use watchkeep_silence::Wanted;
 use watchkeep_web::{
     AppState,
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Path, Query, ScopedDeps},
     list::{self, Page, Scope},

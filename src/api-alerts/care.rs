@@ -9,6 +9,7 @@ use watchkeep_access::{
     Identity, Policy,
     policy::{self, Belonging},
 };
+use watchkeep_base::clock::now;
 use watchkeep_health::alert::KnownAlert;
 use watchkeep_model::{Kind, audit::Verb, fingerprint::Fingerprint, label::Labels, spec};
 use watchkeep_notify::care::{self, Act, Done, Holder, Person, TEXT_MAX, Wish};
@@ -16,7 +17,7 @@ use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{
     AppState,
     alert_action::{contact, person, put, started},
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Json, Path, ScopedDeps},
     router::GuardedRouter,

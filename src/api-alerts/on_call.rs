@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, Resource, UnixMs,
     cluster::DeclaredState,
@@ -11,7 +12,6 @@ use watchkeep_model::{
 };
 use watchkeep_notify::on_call;
 use watchkeep_web::{
-    deps::now,
     error::Problem,
     extract::{Query, ScopedDeps},
     router::GuardedRouter,

@@ -9,6 +9,7 @@ use std::{
 };
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{Expect, Put};
+use watchkeep_base::clock::now;
 use watchkeep_health::{alert::KnownAlert, gathered::gather, replica};
 use watchkeep_model::{
     Kind, NodeId, UnixMs,
@@ -23,7 +24,7 @@ use watchkeep_silence::{
 };
 use watchkeep_web::{
     change::{self, Author},
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Json, Path, ScopedDeps},
     router::GuardedRouter,

@@ -2,13 +2,14 @@
 
 use serde::{Deserialize, Serialize};
 use watchkeep_access::Policy;
+use watchkeep_base::clock::now;
 use watchkeep_health::why::{self, AFTER_MS, KEPT_MS, Known, Verdict};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
 use watchkeep_notify::{care, delivery::DeliveryId, receipt};
 use watchkeep_observe::rules::{AlertLog, Filter, Transition};
 use watchkeep_scope::access::DIMENSIONS;
 use watchkeep_web::{
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Json, ScopedDeps},
     router::GuardedRouter,

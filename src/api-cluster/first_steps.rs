@@ -7,6 +7,7 @@ use axum::extract::State;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
@@ -16,7 +17,7 @@ use watchkeep_render::routing::{self, Branch};
 use watchkeep_store::command::{Change, Space};
 use watchkeep_web::{
     AppState,
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Json, ScopedDeps},
     router::GuardedRouter,

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use std::net::IpAddr;
 use watchkeep_access::{Identity, Policy};
+use watchkeep_base::clock::now;
 use watchkeep_base::unguessable;
 use watchkeep_membership::rows;
 use watchkeep_model::{
@@ -18,7 +19,6 @@ use watchkeep_model::{
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_store::{Store, WriteError};
 use watchkeep_web::{
-    deps::now,
     error::Problem,
     extract::{Json, Path, ScopedDeps},
     router::GuardedRouter,

@@ -6,10 +6,11 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use watchkeep_access::Policy;
 use watchkeep_api_alerts::{alerts::Alert, receipts::Receipt};
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, cluster::DeclaredState, spec::Region};
 use watchkeep_region::{self as region, Handed, Lost, Seen};
 use watchkeep_web::{
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Path, ScopedDeps},
     router::GuardedRouter,

@@ -183,7 +183,7 @@ impl Program<'_> {
         let mut told = StorageUploads::new(&self.shown, &self.name, metrics);
         if told.has_failed && told.error.is_empty() {
             let log = self.log(LAST_LINES).await;
-            told.error = self.shared(told::recent_error(&log, watchkeep_web::deps::now()));
+            told.error = self.shared(told::recent_error(&log, watchkeep_base::clock::now()));
         }
         told
     }

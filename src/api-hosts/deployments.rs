@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{Delete, Expect, Put, Request};
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, Name, Resource, Revision,
     audit::Verb,
@@ -28,7 +29,7 @@ use watchkeep_store::{
 use watchkeep_web::{
     AppState,
     change::{self, Author},
-    deps::{Deps, WRITE_DEADLINE, now},
+    deps::{Deps, WRITE_DEADLINE},
     error::Problem,
     extract::{Json, Path, Query, ScopedDeps, flag},
     router::GuardedRouter,

@@ -8,6 +8,7 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::versions::{self, Goal};
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind,
     audit::{Note, Verb},
@@ -22,7 +23,7 @@ use watchkeep_store::{
     command::{Change, Precondition, Space},
 };
 use watchkeep_web::{
-    deps::{Deps, WRITE_DEADLINE, now},
+    deps::{Deps, WRITE_DEADLINE},
     error::Problem,
     extract::{Path, ScopedDeps},
     router::GuardedRouter,

@@ -19,6 +19,7 @@ use watchkeep_admission::{
     kept_fault::{self, KeptFault},
     sync::{Changes, Known, Said, changes, may_remove},
 };
+use watchkeep_base::clock::now;
 use watchkeep_discovery::rows::{self, HELD};
 use watchkeep_model::{
     Kind, Name,
@@ -33,7 +34,7 @@ use watchkeep_web::{
     AppState,
     apply::{self, Applied, BATCH_LIMIT_BYTES},
     change::{self, Author},
-    deps::{Deps, WRITE_DEADLINE, now, off_runtime},
+    deps::{Deps, WRITE_DEADLINE, off_runtime},
     error::Problem,
     extract::{Large, Query, ScopedDeps, flag},
     router::GuardedRouter,

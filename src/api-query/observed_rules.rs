@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 use watchkeep_access::Policy;
 use watchkeep_admission::built_in::BuiltIn;
+use watchkeep_base::clock::now;
 use watchkeep_health::receivers::receivers;
 use watchkeep_model::{
     Kind, Resource, UnixMs,
@@ -23,7 +24,7 @@ use watchkeep_store::StoreError;
 use watchkeep_web::{
     AppState,
     cache::Fresh,
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Query, ScopedDeps},
     list::{self, Page, Scope},

@@ -1,6 +1,13 @@
 //! The wall clock, behind one function so that pure code can be shown to never read it.
 
+use crate::time::UnixMs;
 use std::time::{SystemTime, UNIX_EPOCH};
+
+/// The current time.
+#[must_use]
+pub fn now() -> UnixMs {
+    UnixMs(now_unix_ms())
+}
 
 /// Milliseconds since 1970-01-01T00:00:00Z; 0 for a clock set before that.
 #[must_use]

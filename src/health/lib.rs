@@ -32,7 +32,3 @@ pub mod topology;
 pub mod why;
 
 pub use replicas::Replicas;
-
-fn now() -> watchkeep_model::UnixMs {
-    watchkeep_model::UnixMs(watchkeep_base::clock::now_unix_ms())
-}

@@ -1,7 +1,8 @@
 //! Alerts whose condition holds, not for long enough yet: only Prometheus knows of them.
 
-use super::{alert::KnownAlert, now, replicas::Replicas};
+use super::{alert::KnownAlert, replicas::Replicas};
 use std::{collections::HashSet, time::Duration};
+use watchkeep_base::clock::now;
 use watchkeep_model::cluster::DeclaredState;
 use watchkeep_observe::rules::{
     State,

@@ -1,6 +1,6 @@
 //! What Prometheus sees of the targets.
 
-use super::{now, replica, replicas::Replicas};
+use super::{replica, replicas::Replicas};
 use bytes::Bytes;
 use flate2::read::GzDecoder;
 use http::{
@@ -9,6 +9,7 @@ use http::{
 };
 use serde::Deserialize;
 use std::{collections::HashMap, io::BufReader, time::Duration};
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels};
 use watchkeep_render::job_of_pool;
 

@@ -5,10 +5,11 @@ use crate::{
     others::{PassingOn, Turn},
     payload::parse,
     receipt::{Receipt, State},
-    testing::{Memory, Shared, body, now},
+    testing::{Memory, Shared, body},
 };
 use serde_json::json;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use watchkeep_base::clock::now;
 use watchkeep_model::fixture::Declared;
 use watchkeep_store::command::{Change, Space};
 

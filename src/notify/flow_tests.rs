@@ -219,7 +219,7 @@ async fn refusal_and_end_of_schedule_leave_a_receipt_that_says_why() {
         let rows = cluster::Rows::rows(&*cluster, Space::Delivery, &[], 10).unwrap();
         let [(key, revision, bytes)] = rows.as_slice() else { panic!("one waits") };
         let mut delivery: delivery::Delivery = serde_json::from_slice(bytes).unwrap();
-        delivery.expires_at = testing::now();
+        delivery.expires_at = watchkeep_base::clock::now();
         let put = watchkeep_store::command::Change::PutRow(
             Space::Delivery,
             key.clone(),

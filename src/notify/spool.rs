@@ -308,8 +308,9 @@ mod tests {
     use crate::{
         payload::parse,
         submission,
-        testing::{Memory, Shared, body, now},
+        testing::{Memory, Shared, body},
     };
+    use watchkeep_base::clock::now;
     use watchkeep_model::fixture::Declared;
 
     #[tokio::test]

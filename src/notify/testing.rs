@@ -31,11 +31,6 @@ impl Seal for PlainSeal {
     }
 }
 
-/// Now, as rows have it.
-pub(super) fn now() -> UnixMs {
-    UnixMs(now_unix_ms())
-}
-
 /// A version 4 body: alerts as (`alertname`, status, started this many ms ago).
 pub(super) fn body(alerts: &[(&str, &str, u64)], reason: &str) -> Vec<u8> {
     let at = |ago: u64| UnixMs(now_unix_ms().saturating_sub(ago)).to_string();

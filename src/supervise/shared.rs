@@ -3,11 +3,9 @@
 use super::{cgroup::Cgroups, config::Config, logs, records::Records};
 use std::{collections::BTreeMap, fs::File, path::PathBuf};
 use tokio::sync::watch;
-use watchkeep_base::{clock, shutdown::Shutdown};
-use watchkeep_model::{
-    UnixMs,
-    observed::{ProcessState, ProcessStatus},
-};
+use watchkeep_base::clock::now;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::observed::{ProcessState, ProcessStatus};
 
 /// By name.
 pub(crate) type Statuses = BTreeMap<String, ProcessStatus>;
@@ -75,10 +73,6 @@ fn blank(name: &str) -> ProcessStatus {
         error: None,
         failing: None,
     }
-}
-
-fn now() -> UnixMs {
-    UnixMs(clock::now_unix_ms())
 }
 
 /// Keeps the beginning (what happened) and drops the rest.

@@ -2,7 +2,7 @@
 //! outcome is told. Batches, single objects, reverts all go through here.
 
 use crate::{
-    deps::{Deps, WRITE_DEADLINE, now, off_runtime},
+    deps::{Deps, WRITE_DEADLINE, off_runtime},
     error::Problem,
 };
 use axum::http::{HeaderMap, StatusCode, request::Parts};
@@ -16,6 +16,7 @@ use watchkeep_admission::{
     attempt_ids,
     authorize::{Authorizer, has_credential},
 };
+use watchkeep_base::clock::now;
 use watchkeep_base::unguessable;
 use watchkeep_model::{
     Kind,

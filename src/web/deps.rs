@@ -245,9 +245,3 @@ pub fn off_runtime<T: Send + 'static>(
     let work = tokio::task::spawn_blocking(work);
     async move { work.await.map_err(|error| Problem::internal(error.to_string())) }
 }
-
-/// The wall clock.
-#[must_use]
-pub fn now() -> UnixMs {
-    UnixMs(watchkeep_base::clock::now_unix_ms())
-}

@@ -2,12 +2,9 @@
 //! the messages, and on the alert's page, whichever way the silence was made.
 
 use super::change::Author;
-use crate::{
-    alert_action::Doing,
-    deps::{Deps, now},
-    language,
-};
+use crate::{alert_action::Doing, deps::Deps, language};
 use watchkeep_admission::{Action, Outcome};
+use watchkeep_base::clock::now;
 use watchkeep_channel::time_said;
 use watchkeep_health::{alert::KnownAlert, gathered::gather};
 use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language};

@@ -8,7 +8,8 @@ pub mod keep;
 pub mod refusals;
 pub mod repeats;
 
-use super::{Identity, Via, writes::now};
+use super::{Identity, Via};
+use watchkeep_base::clock::now;
 use watchkeep_model::audit::{Note, Verb};
 
 /// Longest text of a client that is kept, in characters.

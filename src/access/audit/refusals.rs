@@ -10,7 +10,7 @@
 //! A refusal changes nothing, so it may wait some seconds in memory; killed in between, a node
 //! forgets those. Written by one task ([`run`]).
 
-use crate::writes::{now, write};
+use crate::writes::write;
 use std::{
     collections::BTreeMap,
     sync::{
@@ -20,6 +20,7 @@ use std::{
     time::Duration,
 };
 use tokio::sync::Notify;
+use watchkeep_base::clock::now;
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{
     UnixMs,

@@ -2,9 +2,10 @@
 //! any of it.
 
 use super::{Row, has_ended, key};
-use crate::{Identity, writes::now};
+use crate::Identity;
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
+use watchkeep_base::clock::now;
 use watchkeep_model::{UnixMs, cluster::DeclaredState};
 use watchkeep_store::{
     Store, StoreError,

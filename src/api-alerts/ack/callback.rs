@@ -14,6 +14,7 @@ use axum::{
 use bytes::Bytes;
 use std::{sync::Arc, time::Duration};
 use watchkeep_access::{Origin, Policy, audit::cut};
+use watchkeep_base::clock::now;
 use watchkeep_base::redact::Secret;
 use watchkeep_channel::callback::{self, Answer, Call, Deaf, Heard, Named, Taken, tell_back};
 use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language, spec};
@@ -25,7 +26,7 @@ use watchkeep_notify::{
 };
 use watchkeep_store::WriteError;
 use watchkeep_web::{
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Path, Raw, ScopedDeps},
     router::GuardedRouter,

@@ -20,6 +20,7 @@ use page::{Nothing, Shown};
 use serde::Deserialize;
 use std::sync::Arc;
 use watchkeep_access::{Origin, Policy};
+use watchkeep_base::clock::now;
 use watchkeep_channel::message::Item;
 use watchkeep_model::{
     Kind, Resource, UnixMs, audit::Verb, cluster::DeclaredState, language::Language, spec,
@@ -32,7 +33,7 @@ use watchkeep_notify::{
 };
 use watchkeep_web::{
     AppState,
-    deps::{Deps, now},
+    deps::Deps,
     extract::{Query, ScopedDeps},
     language,
     router::GuardedRouter,

@@ -11,6 +11,7 @@ use jiff::{
 };
 use watchkeep_access::Origin;
 use watchkeep_admission::{Expect, Put, Request};
+use watchkeep_base::clock::now;
 use watchkeep_base::{error_chain::ErrorChain, unguessable};
 use watchkeep_channel::time_said;
 use watchkeep_model::{
@@ -28,7 +29,7 @@ use watchkeep_notify::{
     link::zone,
 };
 use watchkeep_silence::wanted::{Phase, Wanted, all_hold, prepare};
-use watchkeep_web::deps::{Deps, WRITE_DEADLINE, now};
+use watchkeep_web::deps::{Deps, WRITE_DEADLINE};
 
 const HOUR_MS: u64 = 3_600_000;
 /// When people are back, as in the portal.

@@ -9,12 +9,13 @@ use serde_json::Value;
 use std::sync::Arc;
 use watchkeep_access::Identity;
 use watchkeep_admission::{self as admission, FieldError, Request};
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, label::Labels, spec};
 use watchkeep_render::routing::{self, Explanation, Told};
 use watchkeep_scope::access::DIMENSIONS;
 use watchkeep_web::{
     apply, change,
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Json, ScopedDeps},
 };

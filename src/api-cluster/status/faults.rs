@@ -3,13 +3,14 @@
 use super::{FaultLine, NodeLine, reach};
 use crate::regions;
 use watchkeep_admission::kept_fault;
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
     observed::{Fault, StateHash},
 };
 use watchkeep_notify::{failing_template, on_call, way::Way};
-use watchkeep_web::deps::{Deps, ObservedNode, now};
+use watchkeep_web::deps::{Deps, ObservedNode};
 
 /// All of it. Corrects the state of `nodes` where it is this one that does not hear of them.
 pub(super) fn of(

@@ -6,6 +6,7 @@ use axum::{body::Body, http::StatusCode};
 use serde::{Deserialize, Serialize};
 use told::{Upgrade, UpgradeBuild, answer};
 use watchkeep_access::{Identity, Policy};
+use watchkeep_base::clock::now;
 use watchkeep_base::{disk, error_chain::ErrorChain, random};
 use watchkeep_model::{
     audit::{Note, Verb},
@@ -23,7 +24,7 @@ use watchkeep_upgrade::{
     rows::{self, End},
 };
 use watchkeep_web::{
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Json, Query, ScopedDeps, flag},
     listener::body::TooSlow,

@@ -15,11 +15,12 @@ use watchkeep_access::{
     Identity, Policy,
     policy::{self, Belonging},
 };
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, cluster::DeclaredState, spec::RoleName};
 use watchkeep_scope::Projects;
 use watchkeep_web::{
     AppState,
-    deps::{Deps, WRITE_DEADLINE, now},
+    deps::{Deps, WRITE_DEADLINE},
     error::Problem,
     extract::{Path, ScopedDeps},
     router::GuardedRouter,

@@ -18,13 +18,10 @@ use tokio::{
     sync::{mpsc, watch},
     time::{sleep, timeout},
 };
+use watchkeep_base::clock::now;
 use watchkeep_model::{UnixMs, cluster::DeclaredState};
 use watchkeep_store::{Event, command::Space};
-use watchkeep_web::{
-    auth::stream_auth::StreamAuth,
-    deps::{Deps, now},
-    error::Problem,
-};
+use watchkeep_web::{auth::stream_auth::StreamAuth, deps::Deps, error::Problem};
 
 /// As of which an answer is true.
 pub(super) const INDEX: HeaderName = HeaderName::from_static("x-consul-index");

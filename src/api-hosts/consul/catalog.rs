@@ -10,10 +10,11 @@ use axum::response::Response;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::Policy;
+use watchkeep_base::clock::now;
 use watchkeep_model::{UnixMs, label::Labels, spec::RoleName};
 use watchkeep_web::{
     auth::stream_auth::StreamAuth,
-    deps::{Deps, now},
+    deps::Deps,
     error::Problem,
     extract::{Path, ScopedDeps},
     router::GuardedRouter,

@@ -21,6 +21,7 @@ use std::{
 use view::Answered;
 use watchkeep_access::Policy;
 use watchkeep_api_alerts::alerts::{self, Everything};
+use watchkeep_base::clock::now;
 use watchkeep_health::{
     count::{self, Counts, DAYS, Seen},
     counts,
@@ -33,7 +34,7 @@ use watchkeep_observe::rules::AlertLog;
 use watchkeep_web::{
     AppState,
     cache::Fresh,
-    deps::{Deps, Notify, now},
+    deps::{Deps, Notify},
     error::Problem,
     extract::{Query, ScopedDeps},
     list::{self, Page, Scope},

@@ -13,11 +13,11 @@ mod due;
 mod incidents;
 mod words;
 
-use super::now;
 use due::{Due, due};
 use incidents::{Incident, Taken, incidents, taken_by};
 use jiff::civil::Date;
 use std::{sync::Arc, time::Duration};
+use watchkeep_base::clock::now;
 use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
 use watchkeep_channel::alert::Severity;
 use watchkeep_model::{

@@ -4,13 +4,11 @@
 //! A replica is heard until three scrapes before the last point at which it had missed none, and its partner
 //! from then on: both have that moment, since each point is judged by what lies further back than that.
 
-use crate::{
-    now,
-    replica::unbroken::{
-        at_ms, interval_ms, not_before_formation, scraped, scrapes, seconds, turns,
-    },
+use crate::replica::unbroken::{
+    at_ms, interval_ms, not_before_formation, scraped, scrapes, seconds, turns,
 };
 use futures_util::future::join_all;
+use watchkeep_base::clock::now;
 use watchkeep_model::cluster::DeclaredState;
 use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
 

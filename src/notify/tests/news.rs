@@ -4,11 +4,12 @@ use crate::{
     care::{Act, Care, Person, Wish},
     cluster::Cluster as _,
     news,
-    testing::{Memory, now},
+    testing::Memory,
     tests::robot::with_channel,
 };
 use serde_json::json;
 use std::time::Duration;
+use watchkeep_base::clock::now;
 use watchkeep_base::eventually::eventually;
 use watchkeep_channel::testing::services::telegram;
 use watchkeep_model::{Kind, UnixMs};

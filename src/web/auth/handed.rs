@@ -2,9 +2,10 @@
 //! It is looked at anew with each use, so that their rights are those of that moment.
 
 use super::Proof;
-use crate::{AppState, deps::now, error::Problem};
+use crate::{AppState, error::Problem};
 use axum::http::request::Parts;
 use watchkeep_access::Identity;
+use watchkeep_base::clock::now;
 use watchkeep_base::redact::Secret;
 use watchkeep_model::UnixMs;
 

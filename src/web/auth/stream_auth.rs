@@ -2,11 +2,12 @@
 //! rights. What changes ends the answer; the client comes back and is judged anew.
 
 use super::Proof;
-use crate::{AppState, deps::now, error::Problem};
+use crate::{AppState, error::Problem};
 use axum::{extract::FromRequestParts, http::request::Parts};
 use std::time::Duration;
 use tokio::sync::mpsc;
 use watchkeep_access::{Holder, Identity};
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs};
 use watchkeep_store::{Event, command::Space};
 

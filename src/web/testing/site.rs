@@ -163,7 +163,7 @@ impl Site {
         let rows = self.store.rows(Space::Login, &[], 1000).unwrap();
         let changes = rows.into_iter().map(|(key, _, row)| {
             let mut row: Value = serde_json::from_slice(&row).unwrap();
-            row["from"] = serde_json::to_value(crate::deps::now()).unwrap();
+            row["from"] = serde_json::to_value(watchkeep_base::clock::now()).unwrap();
             Change::PutRow(Space::Login, key, serde_json::to_vec(&row).unwrap().into())
         });
         let deps = self.front.deps().unwrap();

@@ -158,7 +158,7 @@ impl<'d> Oidc<'d> {
         let code = self.code(pending, answer)?;
         let tokens = self.exchange(pending, code).await?;
         let payload = self.verified(&tokens.id_token).await?;
-        let at = watchkeep_web::deps::now().0 / 1000;
+        let at = watchkeep_base::clock::now().0 / 1000;
         let mut claims = claims::check(&payload, &self.settings, &pending.nonce, at)
             .map_err(OidcError::Token)?;
         if let (Some(token), true) = (&tokens.access_token, claims.lacks(&self.settings)) {

@@ -6,10 +6,10 @@ use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
+use watchkeep_base::clock::now;
 use watchkeep_base::unguessable;
 use watchkeep_model::UnixMs;
 use watchkeep_peer::data_key::DataKey;
-use watchkeep_web::deps::now;
 
 const PURPOSE: &str = "oidc sign-in";
 /// Time for the provider's own page.

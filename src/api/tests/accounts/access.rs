@@ -249,7 +249,7 @@ async fn what_has_ended_is_swept_and_what_counts_stays() {
     let wrong = site.sign_in("olga", "not the password", "10.0.3.1").await;
     assert_eq!(wrong.status, StatusCode::UNAUTHORIZED);
     assert_eq!((rows(Space::Session), rows(Space::Login)), (2, 3), "two sources, one account");
-    let now = watchkeep_web::deps::now();
+    let now = watchkeep_base::clock::now();
     assert_eq!(sweep(&site.store, now).await.unwrap(), 0);
 
     // A new password ends the sessions that were opened with the old one.

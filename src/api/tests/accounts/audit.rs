@@ -4,8 +4,9 @@
 use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs};
-use watchkeep_web::{deps::now, testing::site::*};
+use watchkeep_web::testing::site::*;
 
 /// The newest records first, as `cookie` sees them; what is on its way is written before.
 async fn audit(site: &Site, cookie: &str, query: &str) -> Vec<Value> {

@@ -122,7 +122,7 @@ async fn an_account_made_anew_finds_nothing_of_the_one_before_and_old_rows_are_s
     let rows = || site.store.rows(Space::Account, b"", 9).unwrap();
     let names =
         || rows().iter().map(|row| String::from_utf8_lossy(&row.0).into()).collect::<Vec<String>>();
-    let now = watchkeep_web::deps::now();
+    let now = watchkeep_base::clock::now();
     sweep(&site.store, now).await.unwrap();
     assert_eq!(names(), ["olga/draft/rule-group", "olga/preferences"]);
     let next_month = UnixMs(now.0 + 31 * 24 * 3_600_000);

@@ -4,9 +4,10 @@ use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
 use watchkeep_access::totp::Shared;
+use watchkeep_base::clock::now;
 use watchkeep_base::redact::Secret;
 use watchkeep_store::command::{Change, Space};
-use watchkeep_web::{deps::now, testing::site::*};
+use watchkeep_web::testing::site::*;
 
 const PATH: &str = "/api/v1/session/totp";
 

@@ -3,6 +3,7 @@
 use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
+use watchkeep_base::clock::now;
 use watchkeep_channel::message::Item;
 use watchkeep_model::{Kind, UnixMs, fingerprint::Fingerprint};
 use watchkeep_notify::{
@@ -10,7 +11,7 @@ use watchkeep_notify::{
     delivery::DeliveryId,
     link::{PURPOSE, Signer, Ticket},
 };
-use watchkeep_web::{deps::now, testing::site::*};
+use watchkeep_web::testing::site::*;
 
 /// Of an alert that fires, told to ops@example.org.
 const FIRES: u64 = 0xfa;

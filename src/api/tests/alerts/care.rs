@@ -162,7 +162,7 @@ async fn what_fires_anew_is_nobodys_and_what_is_over_can_only_be_commented() {
     let olga = site.cookie("olga").await;
     assert_eq!(act(&site, &olga, SHOP, "acknowledge", json!({})).await.status, StatusCode::OK);
     let deps: &Deps = site.front.deps().unwrap();
-    let later = watchkeep_model::UnixMs(watchkeep_web::deps::now().0 + 60_000).to_string();
+    let later = watchkeep_model::UnixMs(watchkeep_base::clock::now().0 + 60_000).to_string();
     begin(&site, &later);
     let fingerprint = SHOP.parse().unwrap();
     let later = watchkeep_model::UnixMs::parse(&later).unwrap();

@@ -119,7 +119,7 @@ async fn a_token_whose_time_comes_ends_its_streams_by_itself() {
     let token = token(site, "brief", &[]).await;
     // A busy machine may need longer than that until somebody listens.
     for seconds in [3, 30, 120] {
-        let end = UnixMs(watchkeep_web::deps::now().0 + seconds * 1_000);
+        let end = UnixMs(watchkeep_base::clock::now().0 + seconds * 1_000);
         let spec = json!({"role": "viewer", "expires": end.to_string()});
         site.put(Kind::Token, "brief", spec).await;
         let request = Request::get(EVENTS).header("authorization", &token);
@@ -129,12 +129,12 @@ async fn a_token_whose_time_comes_ends_its_streams_by_itself() {
             let before = format!("before-{seconds}");
             site.put(Kind::Target, &before, target("bank")).await;
             let text = rest(&mut answer.into_body().into_data_stream()).await;
-            assert!(watchkeep_web::deps::now() >= end, "it ended too soon: {text}");
+            assert!(watchkeep_base::clock::now() >= end, "it ended too soon: {text}");
             if text.contains(&format!("target/{before}")) {
                 return;
             }
         }
-        assert!(watchkeep_web::deps::now() >= end, "not served while it counts");
+        assert!(watchkeep_base::clock::now() >= end, "not served while it counts");
     }
     panic!("nobody ever listened in time");
 }

@@ -86,7 +86,7 @@ async fn there_is_a_way_back_until_the_cluster_uses_more_than_that_binary_knows(
     let site = site().await;
     let admin = site.cookie("admin").await;
     let mut plan = watchkeep_upgrade::testing::a_plan("a");
-    plan.end = Some(End { at: watchkeep_web::deps::now(), done: true, why: String::new() });
+    plan.end = Some(End { at: watchkeep_base::clock::now(), done: true, why: String::new() });
     let level = |level: u32| {
         let meta = json!({"cluster_id": "c", "name": "n", "formed": "2026-01-01T00:00:00Z",
             "feature_level": level});

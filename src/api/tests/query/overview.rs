@@ -3,8 +3,9 @@
 use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs, observed::ProcessState};
-use watchkeep_web::{deps::now, testing::site::*};
+use watchkeep_web::testing::site::*;
 
 const PATH: &str = "/api/v1/overview";
 
