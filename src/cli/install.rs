@@ -129,7 +129,7 @@ mod tests {
         let page = parts.iter().find(|part| part.path.ends_with("watchkeep.1")).unwrap();
         let Content::Text(page) = &page.content else { panic!("it is a text") };
         for command in ["up", "bundle embed", "members level", "agent install"] {
-            assert!(page.contains(&format!(".SS watchkeep {command}\n")), "{command}");
+            assert!(page.contains(&format!(".SS \"watchkeep {command}\"\n")), "{command}");
         }
         assert!(!page.contains("self\\-check"), "it is hidden");
     }

@@ -8,7 +8,6 @@
 //! one. For the same reason only the first shard tells of the cluster's own programs, which all shards scrape.
 
 mod joined;
-mod protobuf;
 mod request;
 mod snappy;
 mod spans;

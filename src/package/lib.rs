@@ -22,8 +22,8 @@ pub use place::{Outcome, put};
 
 use anyhow::Context as _;
 use std::{
-    fs::{self, File, OpenOptions},
-    io::{self, Seek as _},
+    fs::{self, File},
+    io,
     path::Path,
 };
 use watchkeep_bundle::Arch;
@@ -58,7 +58,7 @@ pub fn write(to: &Path, layout: Layout, parts: &[Part]) -> anyhow::Result<()> {
         let mut out = File::create(&new)?;
         match layout {
             Layout::Deb => deb::write(&mut out, parts)?,
-            Layout::Rpm => rpm::write(&mut out, scratch(&new)?, parts)?,
+            Layout::Rpm => rpm::write(&mut out, parts).map_err(io::Error::other)?,
             Layout::Folder | Layout::Machine => {
                 let folder = format!("{NAME}-{}-{}/", version(), Arch::current());
                 tarball::write(&mut out, &folder, parts)?;
@@ -76,20 +76,6 @@ pub fn write(to: &Path, layout: Layout, parts: &[Part]) -> anyhow::Result<()> {
 /// As package managers sort it: what comes before a release is older than that.
 fn version() -> String {
     env!("CARGO_PKG_VERSION").replace('-', "~")
-}
-
-/// A file without a name, on the same disk as `near`.
-fn scratch(near: &Path) -> io::Result<File> {
-    let path = near.with_extension("scratch");
-    let file = OpenOptions::new().read(true).write(true).create(true).truncate(true).open(&path)?;
-    fs::remove_file(path)?;
-    Ok(file)
-}
-
-/// Appends all of `from` to `to`.
-fn append(mut from: File, to: &mut File) -> io::Result<()> {
-    from.rewind()?;
-    io::copy(&mut from, to).map(|_| ())
 }
 
 #[cfg(test)]

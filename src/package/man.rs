@@ -1,84 +1,80 @@
-//! The manual page: what `--help` says of every command, in one page.
+//! The manual page: what `--help` says of every command. It is one page, put together from the sections that
+//! clap_mangen renders, so that an installation does not have a file for each of a hundred commands.
 
 use super::{NAME, SUMMARY};
 use clap::{Arg, Command};
+use clap_mangen::{
+    Man,
+    roff::{Roff, roman},
+};
+
+const DESCRIPTION: &str = "`watchkeep manual` prints the handbook, by topic. The options at the end are those of \
+                           every command.";
 
 /// The page for section 1. `command` is the whole command line, built.
 pub(super) fn page(command: &Command) -> String {
-    let version = env!("CARGO_PKG_VERSION");
-    let mut page = format!(
-        ".TH WATCHKEEP 1 \"\" \"{NAME} {version}\" \"\"\n\
-         .SH NAME\n{NAME} \\- {}\n\
-         .SH SYNOPSIS\n.B {NAME}\n.I COMMAND\n[\\fIOPTIONS\\fR]\n\
-         .SH DESCRIPTION\n\
-         `watchkeep manual` prints the handbook, by topic. The options at the end are those of every\n\
-         command.\n",
-        escaped(SUMMARY)
-    );
-    after(&mut page, command);
-    page.push_str(".SH COMMANDS\n");
-    subcommands(&mut page, command);
-    page.push_str(".SH OPTIONS\n");
-    command.get_arguments().for_each(|arg| option(&mut page, arg));
-    page
+    let source = format!("{NAME} {}", env!("CARGO_PKG_VERSION"));
+    let man = Man::new(command.clone().about(SUMMARY)).title("WATCHKEEP").source(source);
+    let mut page = rendered(|out| {
+        man.render_title(out)?;
+        man.render_name_section(out)?;
+        man.render_synopsis_section(out)
+    });
+    page += &Roff::new().control("SH", ["DESCRIPTION"]).text([roman(DESCRIPTION)]).to_roff();
+    page += &examples(command);
+    page += ".SH COMMANDS\n";
+    page += &subcommands(command);
+    page += ".SH OPTIONS\n";
+    page + &options(command, |_| true)
 }
 
-fn subcommands(page: &mut String, command: &Command) {
+fn subcommands(command: &Command) -> String {
     let shown = |sub: &&Command| !sub.is_hide_set() && sub.get_name() != "help";
-    for sub in command.get_subcommands().filter(shown) {
+    let own =
+        |arg: &Arg| !arg.is_global_set() && !["help", "version"].contains(&arg.get_id().as_str());
+    let section = |sub: &Command| {
         let name = sub.get_bin_name().unwrap_or_else(|| sub.get_name());
         let about = sub.get_about().map(ToString::to_string).unwrap_or_default();
-        page.push_str(&format!(".SS {}\n{}\n", escaped(name), escaped(&about)));
-        let own = |arg: &&Arg| {
-            !arg.is_global_set() && !["help", "version"].contains(&arg.get_id().as_str())
-        };
-        sub.get_arguments().filter(own).for_each(|arg| option(page, arg));
-        after(page, sub);
-        subcommands(page, sub);
-    }
-}
-
-fn option(page: &mut String, arg: &Arg) {
-    if arg.is_hide_set() {
-        return;
-    }
-    let help = arg.get_help().map(ToString::to_string).unwrap_or_default();
-    page.push_str(&format!(".TP\n.B {}\n{}\n", escaped(&arg.to_string()), escaped(&help)));
-    let defaults = arg.get_default_values().iter().filter_map(|value| value.to_str());
-    let defaults: Vec<&str> = defaults.collect();
-    if !defaults.is_empty() && arg.get_action().takes_values() && !arg.is_hide_default_value_set() {
-        page.push_str(&format!("[default: {}]\n", escaped(&defaults.join(","))));
-    }
-    if let Some(variable) = arg.get_env().and_then(|name| name.to_str()) {
-        page.push_str(&format!("[env: {}]\n", escaped(variable)));
-    }
-}
-
-/// What follows the options: examples, as they stand.
-fn after(page: &mut String, command: &Command) {
-    if let Some(text) = command.get_after_help() {
-        page.push_str(&format!(".PP\n.nf\n{}\n.fi\n", escaped(&text.to_string())));
-    }
-}
-
-/// Text that the formatter prints as it is.
-fn escaped(text: &str) -> String {
-    let line = |line: &str| {
-        let line = line.replace('\\', "\\e").replace('-', "\\-");
-        // Else it would be an order.
-        if line.starts_with(['.', '\'']) { format!("\\&{line}") } else { line }
+        let head = Roff::new().control("SS", [name]).text([roman(about)]).to_roff();
+        [head, options(sub, own), examples(sub), subcommands(sub)].concat()
     };
-    text.lines().map(line).collect::<Vec<_>>().join("\n")
+    command.get_subcommands().filter(shown).map(section).collect()
+}
+
+/// The list of options, without a heading.
+fn options(command: &Command, shown: impl Fn(&Arg) -> bool) -> String {
+    let command = command.clone().mut_args(|arg| {
+        let mut help = arg.get_help().map(ToString::to_string).unwrap_or_default();
+        if let Some(variable) = arg.get_env() {
+            help += &format!(" [env: {}]", variable.display());
+        }
+        let is_hidden = arg.is_hide_set() || !shown(&arg);
+        arg.hide(is_hidden).long_help(help).help_heading(None)
+    });
+    let section = rendered(|out| Man::new(command).render_options_section(out));
+    section.split_once(".SH OPTIONS\n").map(|(_, list)| list.to_owned()).unwrap_or_default()
+}
+
+/// Not `render_extra_section`, which lets the formatter join the lines.
+fn examples(command: &Command) -> String {
+    let Some(text) = command.get_after_help() else { return String::new() };
+    let mut roff = Roff::new();
+    roff.control("PP", []).control("nf", []);
+    for line in text.to_string().lines() {
+        roff.text([roman(line)]);
+    }
+    roff.control("fi", []).to_roff()
+}
+
+fn rendered(render: impl FnOnce(&mut Vec<u8>) -> std::io::Result<()>) -> String {
+    let mut out = Vec::new();
+    render(&mut out).expect("writing to a vector does not fail");
+    String::from_utf8_lossy(&out).into_owned()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn text_is_never_an_order_to_the_formatter() {
-        assert_eq!(escaped(".sy rm -r\n'x\na\\b"), "\\&.sy rm \\-r\n\\&'x\na\\eb");
-    }
 
     #[test]
     fn every_command_is_there_with_its_options_and_examples() {
@@ -90,7 +86,9 @@ mod tests {
         command.build();
         let page = page(&command);
         for part in [
-            ".SS watchkeep up\nRun a node\n.TP\n.B \\-\\-file <FILE>\nA file\n[env: WK_FILE]\n",
+            ".SS \"watchkeep up\"\nRun a node\n.TP\n",
+            "\\-\\-file",
+            "A file [env: WK_FILE]\n",
             ".nf\nExample:\n  up\n.fi\n",
         ] {
             assert!(page.contains(part), "{part}\nis not in\n{page}");

@@ -1,7 +1,6 @@
 //! A white canvas that is drawn on in a few inks. A pixel says which of them covers it, and how much of it,
 //! in fifteen steps: so all that can stand there fits one palette, and an image stays small.
 
-use super::png;
 use std::{f64::consts::SQRT_2, io, ops::Range};
 
 /// In pixels, two for each that a message shows.
@@ -98,7 +97,17 @@ impl Canvas {
             })
         };
         let palette = COLOURS.into_iter().flat_map(|it| (0..=WHOLE).map(move |n| mixed(it, n)));
-        png::encode(WIDTH, &palette.collect::<Vec<_>>(), &self.pixels)
+        let side = |pixels: usize| u32::try_from(pixels).map_err(io::Error::other);
+        let mut file = Vec::new();
+        let mut encoder = png::Encoder::new(&mut file, side(WIDTH)?, side(HEIGHT)?);
+        encoder.set_color(png::ColorType::Indexed);
+        encoder.set_palette(palette.flatten().collect::<Vec<u8>>());
+        // Filters predict shades, which the indexes of a palette are not.
+        encoder.set_filter(png::Filter::NoFilter);
+        let mut writer = encoder.write_header()?;
+        writer.write_image_data(&self.pixels)?;
+        writer.finish()?;
+        Ok(file)
     }
 }
 

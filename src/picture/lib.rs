@@ -8,7 +8,6 @@ mod canvas;
 mod clock;
 mod font;
 mod names;
-mod png;
 mod scale;
 
 pub use clock::Zone;

@@ -1,5 +1,6 @@
 //! rpm's database can be read by rpm alone, which is asked when it has changed. Those of releases before 4.16 are let
 //! be: whoever reads them locks them, and leaves the lock when it is ended.
+//! The crate `rpm` reads package files, not this database.
 
 use super::{Programs, is_program};
 use anyhow::{Context as _, bail};

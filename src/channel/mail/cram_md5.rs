@@ -2,12 +2,10 @@
 //! not cross the network.
 
 use super::verdict::Failure;
-use data_encoding::BASE64;
+use data_encoding::{BASE64, HEXLOWER};
+use hmac::{Hmac, KeyInit as _, Mac as _};
 use lettre::transport::smtp::client::AsyncSmtpConnection;
-use watchkeep_base::md5;
-
-/// HMAC works on blocks of the hash.
-const BLOCK: usize = 64;
+use md5::Md5;
 
 pub(super) async fn sign_in(
     server: &mut AsyncSmtpConnection,
@@ -32,12 +30,8 @@ fn answer(user: &str, password: &str, challenge: &[u8]) -> String {
 
 /// RFC 2104 over MD5, in hexadecimal digits.
 fn hmac(key: &[u8], text: &[u8]) -> String {
-    let mut block = if key.len() > BLOCK { md5::sum(key) } else { key.to_vec() };
-    block.resize(BLOCK, 0);
-    let padded = |with: u8| block.iter().map(move |byte| byte ^ with);
-    let inner: Vec<u8> = padded(0x36).chain(text.iter().copied()).collect();
-    let outer: Vec<u8> = padded(0x5c).chain(md5::sum(&inner)).collect();
-    md5::hex(&outer)
+    let mac = Hmac::<Md5>::new_from_slice(key).expect("HMAC takes keys of any length");
+    HEXLOWER.encode(&mac.chain_update(text).finalize().into_bytes())
 }
 
 #[cfg(test)]

@@ -22,8 +22,9 @@ use crate::{
 };
 use bytes::Bytes;
 use data_encoding::BASE64;
+use data_encoding::HEXLOWER;
+use md5::{Digest as _, Md5};
 use serde_json::json;
-use watchkeep_base::md5;
 use watchkeep_model::spec::channel::WecomRobot;
 
 /// Two fewer than are allowed a minute: our minute and theirs begin at different times.
@@ -102,7 +103,7 @@ impl Dialect for WecomRobot {
             return None;
         }
         let url = secrets.address(&self.address_secret).ok()?;
-        let image = json!({"base64": BASE64.encode(picture), "md5": md5::hex(picture)});
+        let image = json!({"base64": BASE64.encode(picture), "md5": HEXLOWER.encode(&Md5::digest(picture))});
         Some(Call::new(url, json!({"msgtype": "image", "image": image})))
     }
 

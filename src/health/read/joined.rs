@@ -8,20 +8,16 @@
 //! ```
 //! Samples are moved and never read: what a later replica says of a series follows what an earlier one does.
 
-use super::{
-    protobuf::{field, fields, put_bytes},
-    snappy::{self, put_varint, taken, varint},
-};
-use bytes::Bytes;
+use super::snappy;
+use bytes::{Buf as _, Bytes};
+use prost::Message;
 use std::collections::BTreeMap;
 
 /// All answers of one question together, unpacked.
 pub(super) const MOST: usize = 64 << 20;
 
-/// Number of the one field that is looked at, on every level.
-const FIRST: u64 = 1;
-const VALUE: u64 = 2;
-/// The polynomial of CRC-32C, its lowest bit first. `crc32fast` knows the other one only.
+/// The polynomial of CRC-32C, its lowest bit first. `crc32fast` has only the IEEE one,
+/// and `snap` does not export its own.
 const CASTAGNOLI: u32 = 0x82f6_3b78;
 
 /// How an answer is written: a Prometheus says which it takes.
@@ -44,7 +40,26 @@ impl Format {
 }
 
 /// In the order in which Prometheus has them, and wants the series.
-type Labels = Vec<(Bytes, Bytes)>;
+type Labels = Vec<Label>;
+
+#[derive(Message, PartialEq, Eq, PartialOrd, Ord)]
+struct Label {
+    #[prost(bytes = "bytes", tag = "1")]
+    name: Bytes,
+    #[prost(bytes = "bytes", tag = "2")]
+    value: Bytes,
+}
+
+/// Any message above `Label`: each has a list as field 1, whose items stay encoded.
+#[derive(Message)]
+struct List {
+    #[prost(bytes = "bytes", repeated, tag = "1")]
+    items: Vec<Bytes>,
+}
+
+fn encode_list(items: impl IntoIterator<Item = Vec<u8>>) -> Vec<u8> {
+    List { items: items.into_iter().map(Bytes::from).collect() }.encode_to_vec()
+}
 
 /// Answers in one format, in the order of time.
 pub(super) struct Joined {
@@ -61,92 +76,71 @@ impl Joined {
     }
 
     /// Takes the next answer; `None` = it cannot be read, or all of them are longer than `most` bytes.
-    pub(super) fn take(&mut self, answer: Bytes, most: usize) -> Option<()> {
+    pub(super) fn take(&mut self, mut answer: Bytes, most: usize) -> Option<()> {
         let left = most - self.n_bytes;
         match self.format {
             Format::Sampled => {
                 let message = Bytes::from(snappy::decode(&answer, left)?);
                 drop(answer);
                 self.n_bytes += message.len();
-                for result in fields(&message)? {
-                    for series in fields(result.bytes(FIRST)?)? {
-                        self.add(&message, series.bytes(FIRST)?)?;
-                    }
+                for result in List::decode(message).ok()?.items {
+                    self.add_all(result)?;
                 }
             }
             Format::Streamed => {
                 self.n_bytes += Some(answer.len()).filter(|length| *length <= left)?;
-                let mut rest = &answer[..];
-                while !rest.is_empty() {
-                    let length = usize::try_from(varint(&mut rest)?).ok()?;
-                    let sum = taken(&mut rest, 4)?;
-                    let message = taken(&mut rest, length)?;
-                    if sum != crc32c(message).to_be_bytes() {
+                while !answer.is_empty() {
+                    let length = prost::decode_length_delimiter(&mut answer).ok()?;
+                    let sum = answer.try_get_u32().ok()?;
+                    if sum != crc32c(answer.get(..length)?) {
                         return None;
                     }
-                    for series in fields(message)?.iter().filter_map(|field| field.bytes(FIRST)) {
-                        self.add(&answer, series)?;
-                    }
+                    self.add_all(answer.split_to(length))?;
                 }
             }
         }
         Some(())
     }
 
-    fn add(&mut self, answer: &Bytes, series: &[u8]) -> Option<()> {
-        let (mut labels, mut samples) = (Labels::new(), series);
-        while !samples.is_empty() {
-            let mut rest = samples;
-            let Some(label) = field(&mut rest)?.bytes(FIRST) else { break };
-            samples = rest;
-            let parts = fields(label)?;
-            let part = |number| parts.iter().find_map(|it| it.bytes(number)).unwrap_or_default();
-            let (name, value) = (part(FIRST), part(VALUE));
-            if !self.apart.iter().any(|it| it.as_bytes() == name) {
-                labels.push((answer.slice_ref(name), answer.slice_ref(value)));
+    fn add_all(&mut self, list: Bytes) -> Option<()> {
+        for series in List::decode(list).ok()?.items {
+            let head = List::decode(series.clone()).ok()?;
+            // Prometheus writes the labels first.
+            let samples = series.slice_ref(series.strip_prefix(&head.encode_to_vec()[..])?);
+            let labels = head.items.into_iter().map(|label| Label::decode(label).ok());
+            let mut labels: Labels = labels.collect::<Option<_>>()?;
+            labels.retain(|label| !self.apart.iter().any(|name| label.name == name.as_bytes()));
+            if !samples.is_empty() {
+                self.series.entry(labels).or_default().push(samples);
             }
-        }
-        if !samples.is_empty() {
-            self.series.entry(labels).or_default().push(answer.slice_ref(samples));
         }
         Some(())
     }
 
-    /// The answer, as one Prometheus would give it.
+    /// The response, as one Prometheus would give it.
     pub(super) fn answer(self) -> Vec<u8> {
         let mut written = Vec::with_capacity(self.n_bytes);
         for (labels, samples) in self.series {
-            let mut series = Vec::new();
-            for (name, value) in &labels {
-                let mut label = Vec::with_capacity(name.len() + value.len() + 4);
-                put_bytes(&mut label, FIRST, name);
-                put_bytes(&mut label, VALUE, value);
-                put_bytes(&mut series, FIRST, &label);
-            }
+            let mut series = encode_list(labels.iter().map(Label::encode_to_vec));
             for part in &samples {
                 series.extend_from_slice(part);
             }
             match self.format {
-                Format::Sampled => put_bytes(&mut written, FIRST, &series),
+                // Encoded lists that follow each other are one list.
+                Format::Sampled => written.extend(encode_list([series])),
                 Format::Streamed => put_frame(&mut written, &series),
             }
         }
         match self.format {
-            Format::Sampled => {
-                let mut message = Vec::with_capacity(written.len() + 8);
-                put_bytes(&mut message, FIRST, &written);
-                drop(written);
-                snappy::encode(&message)
-            }
+            Format::Sampled => snappy::encode(&encode_list([written])),
             Format::Streamed => written,
         }
     }
 }
 
 fn put_frame(to: &mut Vec<u8>, series: &[u8]) {
-    let mut message = Vec::with_capacity(series.len() + 8);
-    put_bytes(&mut message, FIRST, series);
-    put_varint(to, message.len() as u64);
+    let message = encode_list([series.to_vec()]);
+    prost::encode_length_delimiter(message.len(), to).expect("a vector grows");
     to.extend_from_slice(&crc32c(&message).to_be_bytes());
     to.extend_from_slice(&message);
 }

@@ -1,10 +1,7 @@
 //! Answers of a pair, written as Prometheus does.
 
 use super::*;
-use crate::read::{
-    protobuf::put_number,
-    spans::tests::{BEGIN, END, INTERVAL, scraping, spans},
-};
+use crate::read::spans::tests::{BEGIN, END, INTERVAL, scraping, spans};
 use proptest::{prelude::*, test_runner::RngSeed};
 
 const REPLICA: &str = "watchkeep_replica";
@@ -12,35 +9,44 @@ const REPLICA: &str = "watchkeep_replica";
 /// By name, the moments of its samples and their values.
 type Series = BTreeMap<&'static str, Vec<(u64, u64)>>;
 
+#[derive(Message)]
+struct TimeSeries {
+    #[prost(message, repeated, tag = "1")]
+    labels: Vec<Label>,
+    #[prost(message, repeated, tag = "2")]
+    samples: Vec<Sample>,
+}
+
+#[derive(Message)]
+struct Sample {
+    #[prost(uint64, tag = "1")]
+    value: u64,
+    #[prost(uint64, tag = "2")]
+    at: u64,
+}
+
 /// What a Prometheus says that is called `replica`, or one that has no such label.
 fn written(format: Format, all: &Series, replica: Option<&str>) -> Bytes {
     let mut written = Vec::new();
     for (name, samples) in all {
-        let mut series = Vec::new();
         let labels = [("__name__", Some(*name)), (REPLICA, replica), ("zone", Some(""))];
-        for (name, value) in labels.iter().filter_map(|(name, value)| Some((name, (*value)?))) {
-            let mut label = Vec::new();
-            put_bytes(&mut label, 1, name.as_bytes());
-            put_bytes(&mut label, 2, value.as_bytes());
-            put_bytes(&mut series, 1, &label);
-        }
-        for (at, value) in samples {
-            let mut sample = Vec::new();
-            put_number(&mut sample, 1, *value);
-            put_number(&mut sample, 2, *at);
-            put_bytes(&mut series, 2, &sample);
-        }
+        let label = |(name, value): (&'static str, Option<&str>)| {
+            Some(Label { name: name.into(), value: value?.to_owned().into() })
+        };
+        let series = TimeSeries {
+            labels: labels.into_iter().filter_map(label).collect(),
+            samples: samples.iter().map(|&(at, value)| Sample { value, at }).collect(),
+        };
+        let series = series.encode_to_vec();
         match format {
-            Format::Sampled => put_bytes(&mut written, 1, &series),
+            Format::Sampled => written.extend(encode_list([series])),
             Format::Streamed => put_frame(&mut written, &series),
         }
     }
     if format == Format::Streamed {
         return written.into();
     }
-    let mut message = Vec::new();
-    put_bytes(&mut message, 1, &written);
-    snappy::encode(&message).into()
+    snappy::encode(&encode_list([written])).into()
 }
 
 fn joined(format: Format, answers: Vec<Bytes>, most: usize) -> Option<Vec<u8>> {
@@ -91,7 +97,11 @@ fn what_is_too_long_or_no_answer_is_refused() {
     for format in [Format::Sampled, Format::Streamed] {
         let answer = written(format, &Series::from([("a", vec![(1, 7); 100])]), None);
         let answers = vec![answer.clone(), answer.clone()];
-        let most = answer.len() + answer.len() / 2;
+        let length = match format {
+            Format::Sampled => snappy::decode(&answer, MOST).unwrap().len(),
+            Format::Streamed => answer.len(),
+        };
+        let most = length + length / 2;
         assert!(joined(format, vec![answer.clone()], most).is_some(), "{format:?}");
         assert_eq!(joined(format, answers, most), None, "{format:?}");
         assert_eq!(joined(format, vec![answer.slice(..answer.len() - 1)], MOST), None);

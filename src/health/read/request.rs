@@ -1,92 +1,94 @@
-//! `ReadRequest` of Prometheus' `remote.proto`, as far as it is read and changed here. Pure.
+//! `ReadRequest` of Prometheus' `remote.proto`. Pure.
 //!
-//! ```text
-//! ReadRequest { 1: repeated Query }
-//! Query { 1: start in ms, 2: end in ms, 3: repeated LabelMatcher, 4: ReadHints }
-//! LabelMatcher { 1: type, 2: name, 3: value }
-//! ReadHints { 3: start in ms, 4: end in ms }
-//! ```
+//! A request is encoded again after a change, and loses any field that is not declared here.
 
-use super::protobuf::{fields, put_bytes, put_number};
+use prost::Message;
 
-const QUERIES: u64 = 1;
-const MATCHERS: u64 = 3;
-const HINTS: u64 = 4;
-/// Numbers of the two moments in a query, and in its hints.
-const TIMES: [u64; 2] = [1, 2];
-const TIMES_OF_HINTS: [u64; 2] = [3, 4];
-/// The type of a matcher `!=`.
-const IS_NOT: u64 = 1;
+#[derive(Message)]
+struct ReadRequest {
+    #[prost(message, repeated, tag = "1")]
+    queries: Vec<Query>,
+    #[prost(int32, repeated, tag = "2")]
+    accepted_response_types: Vec<i32>,
+}
 
-/// First and last millisecond of what each of its queries wants; `None` = it is no question.
+#[derive(Message)]
+struct Query {
+    #[prost(int64, tag = "1")]
+    start_ms: i64,
+    #[prost(int64, tag = "2")]
+    end_ms: i64,
+    #[prost(message, repeated, tag = "3")]
+    matchers: Vec<LabelMatcher>,
+    #[prost(message, optional, tag = "4")]
+    hints: Option<ReadHints>,
+}
+
+#[derive(Message)]
+struct LabelMatcher {
+    #[prost(int32, tag = "1")]
+    operator: i32,
+    #[prost(bytes = "vec", tag = "2")]
+    name: Vec<u8>,
+    #[prost(bytes = "vec", tag = "3")]
+    value: Vec<u8>,
+}
+
+#[derive(Message)]
+struct ReadHints {
+    #[prost(int64, tag = "1")]
+    step_ms: i64,
+    #[prost(string, tag = "2")]
+    func: String,
+    #[prost(int64, tag = "3")]
+    start_ms: i64,
+    #[prost(int64, tag = "4")]
+    end_ms: i64,
+    #[prost(string, repeated, tag = "5")]
+    grouping: Vec<String>,
+    #[prost(bool, tag = "6")]
+    by: bool,
+    #[prost(int64, tag = "7")]
+    range_ms: i64,
+}
+
+/// The operator `!=` of a matcher.
+const NOT_EQUAL: i32 = 1;
+
+/// First and last millisecond of each query; `None` if the request is invalid or has no query.
 pub(super) fn times(message: &[u8]) -> Option<Vec<[u64; 2]>> {
-    let mut times = Vec::new();
-    for query in fields(message)?.iter().filter_map(|field| field.bytes(QUERIES)) {
-        let own = fields(query)?;
-        // A query is as long as its expression looks, and its hints as one selector there does: they count.
-        let hints = own.iter().find_map(|field| field.bytes(HINTS));
-        let (own, numbers) = match hints {
-            Some(hints) => (fields(hints)?, TIMES_OF_HINTS),
-            None => (own, TIMES),
-        };
-        times.push(numbers.map(|number| {
-            let at = own.iter().find_map(|field| field.number(number)).unwrap_or(0);
-            // Negative numbers, from before 1970, are written as very large ones.
-            if i64::try_from(at).is_ok() { at } else { 0 }
-        }));
-    }
-    (!times.is_empty()).then_some(times)
+    let queries = ReadRequest::decode(message).ok()?.queries;
+    let range = |query: &Query| {
+        // A query covers its whole expression; the hints cover the one selector that is read.
+        let hinted = query.hints.as_ref().map(|hints| [hints.start_ms, hints.end_ms]);
+        hinted.unwrap_or([query.start_ms, query.end_ms]).map(|ms| u64::try_from(ms).unwrap_or(0))
+    };
+    (!queries.is_empty()).then(|| queries.iter().map(range).collect())
 }
 
-/// The same for another time; `None` = it is none.
+/// The same request for another time range.
 pub(super) fn between(message: &[u8], times: [u64; 2]) -> Option<Vec<u8>> {
+    let times = times.map(|ms| i64::try_from(ms).unwrap_or(i64::MAX));
     with_queries(message, |query| {
-        let mut changed = Vec::with_capacity(query.len() + 16);
-        for field in fields(query)? {
-            match field.bytes(HINTS) {
-                Some(hints) => {
-                    put_bytes(&mut changed, HINTS, &with_times(hints, TIMES_OF_HINTS, times)?);
-                }
-                None => changed.extend_from_slice(field.whole),
-            }
+        [query.start_ms, query.end_ms] = times;
+        if let Some(hints) = &mut query.hints {
+            [hints.start_ms, hints.end_ms] = times;
         }
-        with_times(&changed, TIMES, times)
     })
 }
 
-/// The same for all series but those of a job; `None` = it is none.
+/// The same request for all series but those of a job.
 pub(super) fn without_job(message: &[u8], job: &str) -> Option<Vec<u8>> {
-    let mut matcher = Vec::new();
-    put_number(&mut matcher, 1, IS_NOT);
-    put_bytes(&mut matcher, 2, b"job");
-    put_bytes(&mut matcher, 3, job.as_bytes());
     with_queries(message, |query| {
-        let mut query = query.to_vec();
-        put_bytes(&mut query, MATCHERS, &matcher);
-        Some(query)
+        let matcher = LabelMatcher { operator: NOT_EQUAL, name: "job".into(), value: job.into() };
+        query.matchers.push(matcher);
     })
 }
 
-fn with_queries(message: &[u8], change: impl Fn(&[u8]) -> Option<Vec<u8>>) -> Option<Vec<u8>> {
-    let mut changed = Vec::with_capacity(message.len() + 64);
-    for field in fields(message)? {
-        match field.bytes(QUERIES) {
-            Some(query) => put_bytes(&mut changed, QUERIES, &change(query)?),
-            None => changed.extend_from_slice(field.whole),
-        }
-    }
-    Some(changed)
-}
-
-fn with_times(message: &[u8], numbers: [u64; 2], times: [u64; 2]) -> Option<Vec<u8>> {
-    let mut changed = Vec::with_capacity(message.len() + 16);
-    for (number, at) in numbers.into_iter().zip(times) {
-        put_number(&mut changed, number, at);
-    }
-    for field in fields(message)?.iter().filter(|field| !numbers.contains(&field.number)) {
-        changed.extend_from_slice(field.whole);
-    }
-    Some(changed)
+fn with_queries(message: &[u8], change: impl Fn(&mut Query)) -> Option<Vec<u8>> {
+    let mut request = ReadRequest::decode(message).ok()?;
+    request.queries.iter_mut().for_each(change);
+    Some(request.encode_to_vec())
 }
 
 #[cfg(test)]
@@ -95,12 +97,8 @@ pub(super) mod tests {
 
     /// One for all series from `start` on, which takes both kinds of answers.
     pub(in crate::read) fn question(start: u64) -> Vec<u8> {
-        let mut query = Vec::new();
-        put_number(&mut query, TIMES[0], start);
-        let mut message = Vec::new();
-        put_bytes(&mut message, QUERIES, &query);
-        message.extend(b"\x12\x02\x01\x00");
-        message
+        let query = Query { start_ms: start.cast_signed(), ..Query::default() };
+        ReadRequest { queries: vec![query], accepted_response_types: vec![1, 0] }.encode_to_vec()
     }
 
     #[test]
@@ -124,7 +122,7 @@ pub(super) mod tests {
         let hinted =
             b"\x0a\x0e\x08\x01\x10\x09\x1a\x00\x22\x06\x08\x02\x18\x03\x20\x05\x12\x02\x01\x00";
         let changed =
-            b"\x0a\x0e\x08\x06\x10\x07\x1a\x00\x22\x06\x18\x06\x20\x07\x08\x02\x12\x02\x01\x00";
+            b"\x0a\x0e\x08\x06\x10\x07\x1a\x00\x22\x06\x08\x02\x18\x06\x20\x07\x12\x02\x01\x00";
         assert_eq!(between(hinted, [6, 7]).unwrap(), changed);
         assert_eq!(times(&between(&question(1_000), [6, 7]).unwrap()), Some(vec![[6, 7]]));
     }

@@ -1,39 +1,20 @@
-//! Addresses of network interfaces, as the kernel is told of them (`rtnetlink(7)`). None of this waits
-//! for anybody but the kernel.
+//! Addresses of network interfaces, by `rtnetlink(7)`. The calls block, but only on the kernel.
 
 use ipnet::IpNet;
+use netlink_packet_core::{
+    DecodeError, Emitable as _, NLM_F_ACK, NLM_F_CREATE, NLM_F_DUMP, NLM_F_REPLACE, NLM_F_REQUEST,
+    NetlinkDeserializable, NetlinkHeader, NetlinkMessage, NetlinkPayload, NlasIterator,
+};
+use netlink_packet_route::{
+    RouteNetlinkMessage,
+    address::{AddressAttribute, AddressFlags, AddressHeaderFlags, AddressMessage, CacheInfo},
+    link::{LinkHeader, LinkMessage},
+};
 use rustix::net::{
     AddressFamily, RecvFlags, SendFlags, SocketFlags, SocketType, netlink::SocketAddrNetlink, recv,
     sendto, socket_with,
 };
-use std::{io, net::IpAddr, os::fd::OwnedFd};
-
-// Of `linux/rtnetlink.h`, `linux/netlink.h`, `linux/if_addr.h` and `linux/if_link.h`.
-const NEW_ADDRESS: u16 = 20;
-const DELETE_ADDRESS: u16 = 21;
-const GET_ADDRESS: u16 = 22;
-const GET_LINK: u16 = 18;
-const NEW_LINK: u16 = 16;
-const ERROR: u16 = 2;
-const REQUEST: u16 = 1;
-const ACKNOWLEDGE: u16 = 4;
-const ALL: u16 = 0x300;
-const REPLACE_OR_CREATE: u16 = 0x500;
-const IS_LOCAL: u16 = 2;
-const IS_ADDRESS: u16 = 1;
-const LIFETIMES: u16 = 6;
-const FLAGS: u16 = 8;
-const HARDWARE_ADDRESS: u16 = 1;
-/// Without waiting whether somebody else has it: that somebody is who had it before.
-const NO_DETECTION: u32 = 2;
-/// Of an address: nothing that begins has it as its own, and it stays until somebody takes it away.
-const DEPRECATED: u8 = 0x20;
-const PERMANENT: u8 = 0x80;
-
-/// Length of a message's head, and of what messages of links and addresses have before their attributes.
-const HEAD: usize = 16;
-const LINK: usize = 16;
-const ADDRESS: usize = 8;
+use std::{io, net::IpAddr};
 
 /// Whose doing it is that a machine has an address.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -47,17 +28,21 @@ pub(super) enum Given {
 /// Gives `network`'s address to an interface for so many seconds, at least one; the kernel takes it away
 /// then by itself. One that it has gets the new time.
 pub(super) fn give(network: IpNet, interface: u32, seconds: u32) -> io::Result<()> {
-    let mut body = address(network, interface);
-    // Deprecated from the start: nothing that begins here has it as its own address.
-    let lifetimes = [0, seconds.max(1), 0, 0].map(u32::to_ne_bytes).concat();
-    attribute(&mut body, LIFETIMES, &lifetimes);
-    attribute(&mut body, FLAGS, &NO_DETECTION.to_ne_bytes());
-    ask(NEW_ADDRESS, REQUEST | ACKNOWLEDGE | REPLACE_OR_CREATE, &body).map(drop)
+    let mut message = address(network, interface);
+    // The preferred lifetime stays 0, so that outgoing connections never use it as their source.
+    let mut lifetimes = CacheInfo::default();
+    lifetimes.ifa_valid = seconds.max(1);
+    message.attributes.push(AddressAttribute::CacheInfo(lifetimes));
+    // Duplicate address detection would only find the previous holder.
+    message.attributes.push(AddressAttribute::Flags(AddressFlags::Nodad));
+    let message = RouteNetlinkMessage::NewAddress(message);
+    request::<RouteNetlinkMessage>(message, NLM_F_ACK | NLM_F_REPLACE | NLM_F_CREATE).map(drop)
 }
 
 /// Takes it away; one that is not there is no error.
 pub(super) fn take_away(network: IpNet, interface: u32) -> io::Result<()> {
-    match ask(DELETE_ADDRESS, REQUEST | ACKNOWLEDGE, &address(network, interface)) {
+    let message = RouteNetlinkMessage::DelAddress(address(network, interface));
+    match request::<RouteNetlinkMessage>(message, NLM_F_ACK) {
         Err(error) if error.kind() == io::ErrorKind::AddrNotAvailable => Ok(()),
         done => done.map(drop),
     }
@@ -65,114 +50,97 @@ pub(super) fn take_away(network: IpNet, interface: u32) -> io::Result<()> {
 
 /// Its Ethernet address; `None` = it is of another kind.
 pub(super) fn hardware_address(interface: u32) -> io::Result<Option<[u8; 6]>> {
-    let mut body = vec![0; LINK];
-    body[4..8].copy_from_slice(&interface.to_ne_bytes());
-    let answer = ask(GET_LINK, REQUEST, &body)?;
-    let all = attributes(answer.get(HEAD + LINK..).unwrap_or_default());
-    let found = all.into_iter().find(|(kind, _)| *kind == HARDWARE_ADDRESS);
-    Ok(found.and_then(|(_, value)| value.try_into().ok()))
+    let mut link = LinkMessage::default();
+    link.header.index = interface;
+    let links = request::<HardwareAddress>(RouteNetlinkMessage::GetLink(link), NLM_F_ACK)?;
+    Ok(links.first().and_then(|link| link.0))
+}
+
+/// The one attribute of a link that is needed. `LinkMessage` fails as a whole if any of the others, which grow with
+/// the kernel, cannot be parsed.
+struct HardwareAddress(Option<[u8; 6]>);
+
+impl NetlinkDeserializable for HardwareAddress {
+    type Error = DecodeError;
+
+    fn deserialize(_: &NetlinkHeader, payload: &[u8]) -> Result<Self, DecodeError> {
+        const IFLA_ADDRESS: u16 = 1;
+        let attributes = payload.get(LinkHeader::default().buffer_len()..).unwrap_or_default();
+        let mut attributes = NlasIterator::new(attributes).map_while(Result::ok);
+        let found = attributes.find(|attribute| attribute.kind() == IFLA_ADDRESS);
+        Ok(Self(found.and_then(|attribute| attribute.value().try_into().ok())))
+    }
 }
 
 /// All addresses of this machine.
 pub(super) fn addresses() -> io::Result<Vec<(IpAddr, Given)>> {
-    let socket = say(GET_ADDRESS, REQUEST | ALL, &[0; ADDRESS])?;
-    let mut all = Vec::new();
-    while list(&hear(&socket)?, &mut all)? {}
-    Ok(all)
+    let messages = request(RouteNetlinkMessage::GetAddress(AddressMessage::default()), NLM_F_DUMP)?;
+    let listed = messages.into_iter().filter_map(|message| match message {
+        RouteNetlinkMessage::NewAddress(message) => local_address(&message),
+        _ => None,
+    });
+    Ok(listed.collect())
 }
 
-/// Reads a part of their list; `false` = it was the last one.
-fn list(part: &[u8], all: &mut Vec<(IpAddr, Given)>) -> io::Result<bool> {
-    let mut rest = part;
-    while let [a, b, c, d, e, f, ..] = *rest {
-        let length = usize::try_from(u32::from_ne_bytes([a, b, c, d])).unwrap_or(HEAD);
-        match u16::from_ne_bytes([e, f]) {
-            NEW_ADDRESS => all.extend(rest.get(HEAD..length).and_then(one)),
-            ERROR => return read(rest.to_vec()).map(|_| false),
-            _ => return Ok(false),
+fn local_address(message: &AddressMessage) -> Option<(IpAddr, Given)> {
+    let mut found = None;
+    for attribute in &message.attributes {
+        match attribute {
+            AddressAttribute::Local(address) => found = Some(*address),
+            // On a point-to-point link, which has both, this is the other end.
+            AddressAttribute::Address(address) => found = found.or(Some(*address)),
+            _ => {}
         }
-        rest = rest.get(length.max(HEAD).next_multiple_of(4)..).unwrap_or_default();
     }
-    Ok(!part.is_empty())
+    let flags = message.header.flags;
+    let is_ours = flags.contains(AddressHeaderFlags::Deprecated)
+        && !flags.contains(AddressHeaderFlags::Permanent);
+    Some((found?, if is_ours { Given::ByUs } else { Given::ByOthers }))
 }
 
-fn one(message: &[u8]) -> Option<(IpAddr, Given)> {
-    let flags = *message.get(2)?;
-    let all = attributes(message.get(ADDRESS..)?);
-    // The second one may be that of the other end, where it has both.
-    let of = |wanted: u16| all.iter().find(|(kind, _)| *kind == wanted).map(|(_, value)| *value);
-    let value = of(IS_LOCAL).or_else(|| of(IS_ADDRESS))?;
-    let four = <[u8; 4]>::try_from(value).map(IpAddr::from);
-    let address = four.or_else(|_| <[u8; 16]>::try_from(value).map(IpAddr::from)).ok()?;
-    let is_ours = flags & (DEPRECATED | PERMANENT) == DEPRECATED;
-    Some((address, if is_ours { Given::ByUs } else { Given::ByOthers }))
-}
-
-/// Kind and value of each.
-fn attributes(mut rest: &[u8]) -> Vec<(u16, &[u8])> {
-    let mut all = Vec::new();
-    while let [a, b, c, d, ..] = *rest {
-        let (length, kind) = (usize::from(u16::from_ne_bytes([a, b])), u16::from_ne_bytes([c, d]));
-        all.push((kind, rest.get(4..length).unwrap_or_default()));
-        rest = rest.get(length.max(4).next_multiple_of(4)..).unwrap_or_default();
-    }
-    all
-}
-
-fn address(network: IpNet, interface: u32) -> Vec<u8> {
-    let (family, octets) = match network.addr() {
-        IpAddr::V4(address) => (AddressFamily::INET, address.octets().to_vec()),
-        IpAddr::V6(address) => (AddressFamily::INET6, address.octets().to_vec()),
+fn address(network: IpNet, interface: u32) -> AddressMessage {
+    let mut message = AddressMessage::default();
+    message.header.family = match network {
+        IpNet::V4(_) => netlink_packet_route::AddressFamily::Inet,
+        IpNet::V6(_) => netlink_packet_route::AddressFamily::Inet6,
     };
-    let family = u8::try_from(family.as_raw()).unwrap_or_default();
-    let mut body = vec![family, network.prefix_len(), 0, 0];
-    body.extend(interface.to_ne_bytes());
-    attribute(&mut body, IS_LOCAL, &octets);
-    attribute(&mut body, IS_ADDRESS, &octets);
-    body
+    message.header.prefix_len = network.prefix_len();
+    message.header.index = interface;
+    message.attributes =
+        vec![AddressAttribute::Local(network.addr()), AddressAttribute::Address(network.addr())];
+    message
 }
 
-fn attribute(body: &mut Vec<u8>, kind: u16, value: &[u8]) {
-    let length = u16::try_from(4 + value.len()).unwrap_or_default();
-    body.extend([length, kind].map(u16::to_ne_bytes).concat());
-    body.extend(value);
-    body.resize(body.len().next_multiple_of(4), 0);
-}
-
-/// One request and its answer.
-fn ask(kind: u16, flags: u16, body: &[u8]) -> io::Result<Vec<u8>> {
-    read(hear(&say(kind, flags, body)?)?)
-}
-
-/// Sends a request; the answer comes to the socket.
-fn say(kind: u16, flags: u16, body: &[u8]) -> io::Result<OwnedFd> {
-    let length = u32::try_from(HEAD + body.len()).unwrap_or_default();
-    let mut message = length.to_ne_bytes().to_vec();
-    message.extend([kind, flags].map(u16::to_ne_bytes).concat());
-    // Number and sender: there is one question on this socket.
-    message.extend([0; 8]);
-    message.extend(body);
-    // Without another protocol it is that of routes and addresses.
+/// Sends a request and collects the responses. `flags` has `NLM_F_ACK` or `NLM_F_DUMP`, which make the kernel mark
+/// their end.
+fn request<T: NetlinkDeserializable>(
+    message: RouteNetlinkMessage,
+    flags: u16,
+) -> io::Result<Vec<T>> {
+    let mut message = NetlinkMessage::from(message);
+    message.header.flags = NLM_F_REQUEST | flags;
+    message.finalize();
+    let mut bytes = vec![0; message.buffer_len()];
+    message.serialize(&mut bytes);
+    // The default protocol is `NETLINK_ROUTE`.
     let socket = socket_with(AddressFamily::NETLINK, SocketType::RAW, SocketFlags::CLOEXEC, None)?;
-    sendto(&socket, &message, SendFlags::empty(), &SocketAddrNetlink::new(0, 0))?;
-    Ok(socket)
-}
+    sendto(&socket, &bytes, SendFlags::empty(), &SocketAddrNetlink::new(0, 0))?;
 
-fn hear(socket: &OwnedFd) -> io::Result<Vec<u8>> {
-    let mut answer = vec![0; 32 << 10];
-    let (n_bytes, _) = recv(socket, &mut answer[..], RecvFlags::empty())?;
-    answer.truncate(n_bytes);
-    Ok(answer)
-}
-
-/// The answer, or the error that it is.
-fn read(answer: Vec<u8>) -> io::Result<Vec<u8>> {
-    let word = |at: usize| answer.get(at..at + 4).and_then(|it| it.try_into().ok());
-    let kind = answer.get(4..6).and_then(|it| it.try_into().ok()).map(u16::from_ne_bytes);
-    match (kind, word(HEAD).map(i32::from_ne_bytes)) {
-        (Some(ERROR), Some(0)) | (Some(NEW_LINK), _) => Ok(answer),
-        (Some(ERROR), Some(error)) => Err(io::Error::from_raw_os_error(error.saturating_neg())),
-        _ => Err(io::Error::other("the kernel's answer cannot be read")),
+    let (mut responses, mut buffer) = (Vec::new(), vec![0; 32 << 10]);
+    loop {
+        let (length, _) = recv(&socket, &mut buffer[..], RecvFlags::empty())?;
+        let mut rest = &buffer[..length];
+        while !rest.is_empty() {
+            let response = NetlinkMessage::<T>::deserialize(rest)
+                .map_err(|error| io::Error::other(error.to_string()))?;
+            let length = (response.header.length as usize).next_multiple_of(4);
+            rest = rest.get(length..).unwrap_or_default();
+            match response.payload {
+                NetlinkPayload::InnerMessage(response) => responses.push(response),
+                NetlinkPayload::Error(error) if error.code.is_some() => return Err(error.to_io()),
+                _ => return Ok(responses),
+            }
+        }
     }
 }
 
@@ -181,49 +149,31 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_request_has_the_form_that_the_kernel_reads() {
-        let body = address("10.0.0.10/24".parse().unwrap(), 3);
-        assert_eq!(body[..4], [2, 24, 0, 0]);
-        assert_eq!(body[4..8], 3_u32.to_ne_bytes());
-        assert_eq!(body[12..16], [10, 0, 0, 10]);
-        assert_eq!(body.len(), 24);
-        let six = address("fd00::10/64".parse().unwrap(), 3);
-        assert_eq!((six[0], six.len()), (10, 8 + 2 * 20));
+    fn our_addresses_are_deprecated_and_not_permanent() {
+        use AddressHeaderFlags as Flags;
+        for (network, flags, given) in [
+            ("10.0.0.1/24", Flags::Permanent, Given::ByOthers),
+            ("10.0.0.2/24", Flags::Permanent | Flags::Deprecated, Given::ByOthers),
+            ("10.0.0.3/24", Flags::empty(), Given::ByOthers),
+            ("fd00::10/64", Flags::Deprecated, Given::ByUs),
+        ] {
+            let network: IpNet = network.parse().unwrap();
+            let mut message = address(network, 3);
+            message.header.flags = flags;
+            assert_eq!(local_address(&message), Some((network.addr(), given)));
+        }
     }
 
     #[test]
-    fn an_error_of_the_kernel_is_one() {
-        let mut answer = vec![0; 36];
-        answer[4..6].copy_from_slice(&ERROR.to_ne_bytes());
-        assert!(read(answer.clone()).is_ok());
-        answer[HEAD..HEAD + 4].copy_from_slice(&(-1_i32).to_ne_bytes());
-        assert_eq!(read(answer).unwrap_err().kind(), io::ErrorKind::PermissionDenied);
-        assert!(read(Vec::new()).is_err());
-    }
-
-    #[test]
-    fn an_address_that_we_gave_is_told_from_those_that_a_machine_has_anyway() {
-        let message = |network: &str, flags: u8| {
-            let mut body = address(network.parse().unwrap(), 3);
-            body[2] = flags;
-            let length = u32::try_from(HEAD + body.len()).unwrap();
-            let head = [NEW_ADDRESS, 0].map(u16::to_ne_bytes).concat();
-            [&length.to_ne_bytes()[..], &head, &[0; 8], &body].concat()
-        };
-        let mut all = Vec::new();
-        let part = [message("10.0.0.1/24", PERMANENT), message("fd00::10/64", DEPRECATED)].concat();
-        assert!(list(&part, &mut all).unwrap(), "it goes on");
-        let mut end = message("10.0.0.7/24", 0);
-        end[4..6].copy_from_slice(&3_u16.to_ne_bytes());
-        assert!(!list(&end, &mut all).unwrap());
-        let found = |text: &str, given| (text.parse::<IpAddr>().unwrap(), given);
-        let wanted = [found("10.0.0.1", Given::ByOthers), found("fd00::10", Given::ByUs)];
-        assert_eq!(all, wanted);
-    }
-
-    #[test]
-    fn loopback_has_no_ethernet_address_worth_telling() {
+    fn the_kernel_lists_loopback() {
+        assert!(addresses().unwrap().contains(&([127, 0, 0, 1].into(), Given::ByOthers)));
         // Linux gives it number 1 in each network, and six zeros.
         assert_eq!(hardware_address(1).unwrap(), Some([0; 6]));
+    }
+
+    #[test]
+    fn an_error_of_the_kernel_is_returned() {
+        let error = hardware_address(i32::MAX.cast_unsigned()).unwrap_err();
+        assert_eq!(error.raw_os_error(), Some(rustix::io::Errno::NODEV.raw_os_error()));
     }
 }

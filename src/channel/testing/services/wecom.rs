@@ -3,8 +3,9 @@
 
 use super::{Asked, Reply, StandIn};
 use data_encoding::BASE64;
+use data_encoding::HEXLOWER;
+use md5::{Digest as _, Md5};
 use serde_json::{Value, json};
-use watchkeep_base::md5;
 use watchkeep_picture::testing::read;
 
 pub const KEY: &str = "693axxx6-7aoc-4bc4-97a0-0ec2sifa5aaa";
@@ -54,6 +55,8 @@ fn answer(asked: &Asked) -> Reply {
 fn is_picture(image: &Value) -> bool {
     let png = image["base64"].as_str().and_then(|text| BASE64.decode(text.as_bytes()).ok());
     png.is_some_and(|png| {
-        png.len() <= 2 << 20 && read(&png).is_some() && image["md5"] == md5::hex(&png)
+        png.len() <= 2 << 20
+            && read(&png).is_some()
+            && image["md5"] == HEXLOWER.encode(&Md5::digest(&png))
     })
 }
