@@ -2,7 +2,7 @@
 //! factors, sessions and tokens as rows of the store, roles, the policies of routes, the audit.
 //!
 //! ```text
-//! what is shown ─► token, session ─► Identity ─► Policy: may they? ─► Sight: what of it do they see?
+//! what is shown ─► token, session ─► Identity ─► Policy: may they? ─► Visibility: what do they see?
 //! ```
 //!
 //! Only hashes of secrets are stored. An identity is looked up anew for every request, so that a

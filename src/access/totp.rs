@@ -21,7 +21,7 @@ const SECRET: usize = 20;
 pub struct Shared(Secret<Vec<u8>>);
 
 impl Shared {
-    pub fn new() -> Self {
+    pub fn generate() -> Self {
         Self(Secret::new(unguessable::bytes::<SECRET>().to_vec()))
     }
 

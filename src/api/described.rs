@@ -10,7 +10,6 @@ use watchkeep_access::{
     role_text,
 };
 use watchkeep_api_config::operations::pascal;
-use watchkeep_api_hosts::consul;
 use watchkeep_model::{
     Kind,
     spec::{self, RoleName},

@@ -56,7 +56,7 @@ pub struct FirstOptions<'a> {
 
 /// The same, read.
 #[derive(Debug)]
-pub struct First {
+pub(crate) struct First {
     /// Hash of the first account's password, where it was given.
     pub(super) password_hash: Option<PasswordHash>,
     puts: Vec<Put>,

@@ -1,4 +1,5 @@
 //! Random dashboard exports, for tests.
+#![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 use crate::Fields;
 use serde_json::Value;

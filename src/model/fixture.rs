@@ -1,4 +1,5 @@
 //! Declared states for tests.
+#![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 use crate::{
     Kind, NodeId, Resource, Revision, UnixMs,

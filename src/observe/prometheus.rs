@@ -180,6 +180,7 @@ async fn one<T: DeserializeOwned>(
 }
 
 #[cfg(any(test, feature = "test-util"))]
+#[allow(clippy::unwrap_used, reason = "only tests use it")]
 pub mod testing {
     use super::*;
     use futures_util::FutureExt as _;

@@ -1,4 +1,5 @@
 //! Peers in one process, for the tests of this module.
+#![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 use super::{
     ca::{Authority, Role},

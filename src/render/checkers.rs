@@ -1,4 +1,5 @@
 //! The real promtool, amtool and `blackbox_exporter`, for tests.
+#![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 use crate::{File, NodeFacts};
 use std::{

@@ -1,4 +1,5 @@
 //! Declared states for tests of this module.
+#![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_model::{

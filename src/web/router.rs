@@ -9,7 +9,6 @@ use axum::{
     handler::Handler,
     http::{Method, StatusCode, Uri},
     middleware::from_fn_with_state,
-    response::IntoResponse as _,
 };
 use watchkeep_access::Policy;
 

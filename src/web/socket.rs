@@ -3,7 +3,6 @@
 
 use super::{auth::SocketPeer, listener};
 use axum::{Router, http::Extensions};
-use sha2::Digest as _;
 use std::{
     fs, io,
     os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _},

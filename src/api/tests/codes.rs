@@ -2,9 +2,6 @@
 
 use super::*;
 use crate::testing::site;
-use std::{collections::BTreeSet, path::Path};
-use watchkeep_model::language::Language;
-use watchkeep_protocol::codes::{Words, pages};
 
 #[tokio::test]
 async fn the_portal_gets_chinese_and_programs_get_english() {

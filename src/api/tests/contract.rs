@@ -2,7 +2,7 @@
 
 use super::*;
 use serde_json::Value;
-use std::{collections::BTreeSet, path::PathBuf};
+use std::collections::BTreeSet;
 use watchkeep_admission::schema::schema;
 use watchkeep_model::Kind;
 

@@ -18,13 +18,13 @@ mod tenants;
 use crate::testing::service;
 use axum::{
     Router,
-    body::{Body, to_bytes},
+    body::Body,
     http::{HeaderMap, Request, StatusCode},
 };
 use serde_json::Value;
 use tokio::sync::watch;
 use tower::ServiceExt as _;
 use watchkeep_web::{
-    AppState, Settings, router,
+    AppState, Settings,
     testing::{Answer, closed, get, send, settings},
 };

@@ -38,7 +38,6 @@ use watchkeep_region as region;
 use watchkeep_render::{NodeFacts, known};
 use watchkeep_store::Store;
 use watchkeep_telemetry::names;
-use watchkeep_web as web;
 
 impl Node {
     /// Opens 8423, and gathers what rendering must know of this machine but its builds.

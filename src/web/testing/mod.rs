@@ -1,4 +1,5 @@
 //! A node's server for tests: a real store, and a cluster that responds as the test says.
+#![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 pub mod fake_cluster;
 mod fake_notify;

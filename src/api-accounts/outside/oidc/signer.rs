@@ -1,4 +1,5 @@
 //! Signs tokens as a provider does, with keys made for the test.
+#![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use ring::{

@@ -5,7 +5,6 @@ use crate::tests::*;
 use serde_json::json;
 use watchkeep_model::{Kind, observed::ProcessState};
 use watchkeep_store::command::Space;
-use watchkeep_web::testing::site::*;
 
 fn alert(n: u8, project: &str, severity: &str, silenced_by: &[&str]) -> Value {
     let state = if silenced_by.is_empty() { "active" } else { "suppressed" };

@@ -5,7 +5,6 @@ use crate::tests::*;
 use axum::{body::Bytes, routing::post};
 use serde_json::json;
 use watchkeep_model::{Kind, observed::ProcessState};
-use watchkeep_web::testing::site::*;
 
 /// Takes an empty message of Prometheus from `prom`, whose password is `hush`.
 async fn storage() -> String {

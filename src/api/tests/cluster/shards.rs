@@ -7,7 +7,6 @@ use watchkeep_api_query::shard_series;
 use watchkeep_model::{Kind, cluster::FEATURE_LEVEL, observed::ProcessState};
 use watchkeep_render::entry;
 use watchkeep_store::command::{Change, Space};
-use watchkeep_web::testing::site::*;
 
 #[tokio::test]
 async fn a_shard_that_cannot_be_read_is_told_by_its_nodes_and_none_is_no_answer() {

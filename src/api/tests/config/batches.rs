@@ -5,7 +5,6 @@ use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
 use watchkeep_model::Kind;
-use watchkeep_web::testing::site::*;
 
 const GOOD: &str = "kind: project\nname: shop\nlabels: {team: web}\nspec: {title: Shop}\n---\n\
                     kind: scrape-job\nname: node\nlabels: {team: web}\nspec: {}\n---\n\

@@ -4,7 +4,6 @@ use super::writes::{SHOP, apply, with};
 use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
-use watchkeep_web::testing::site::*;
 
 #[tokio::test]
 async fn a_revert_undoes_a_revision_unless_somebody_went_on() {

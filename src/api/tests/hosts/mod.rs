@@ -2,7 +2,7 @@
 
 mod consul;
 mod deployments;
-mod hosts;
+mod machines;
 mod packs;
 mod renewals;
 mod sources;

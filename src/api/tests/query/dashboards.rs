@@ -4,7 +4,6 @@ use crate::testing::site;
 use crate::tests::{tenants::*, *};
 use serde_json::json;
 use watchkeep_model::{Kind, spec::RoleName};
-use watchkeep_web::testing::site::*;
 
 fn titles(answer: &Answer) -> Vec<String> {
     let list = answer.json();

@@ -4,7 +4,6 @@ use crate::testing::site;
 use crate::tests::{config::reads::seed, *};
 use serde_json::json;
 use watchkeep_model::observed::ProcessState;
-use watchkeep_web::testing::site::*;
 
 #[tokio::test]
 async fn queries_fail_over_to_a_healthy_replica_and_pass_no_cookie_back() {

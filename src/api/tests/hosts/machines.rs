@@ -1,0 +1,258 @@
+//! Hosts, with what their agents say of them.
+
+use crate::testing::site;
+use crate::tests::*;
+use serde_json::json;
+use watchkeep_discovery::{Finder, Refused};
+use watchkeep_model::{
+    HostId, Kind,
+    host::{ExporterReport, ExporterState, Listening, Package, Report, StoredHost},
+    process::RunOnce,
+};
+use watchkeep_store::command::{Change, Space};
+use watchkeep_web::testing::site::*;
+
+/// Declares a host; what its agent has said.
+async fn host(site: &Site, name: &str, id: u128, report: Report) {
+    let spec = json!({"agent": HostId(id).to_string(), "address": "10.0.0.7"});
+    site.put(Kind::Host, name, spec).await;
+    let kept = StoredHost::after(None, report, [10, 0, 0, 7].into(), watchkeep_base::clock::now())
+        .unwrap();
+    let (key, row) = (HostId(id).to_string(), serde_json::to_vec(&kept).unwrap());
+    let put = Change::PutRow(Space::Host, key.into(), row.into());
+    site.front.deps().unwrap().write("test", "", Vec::new(), vec![put]).await.unwrap();
+}
+
+#[tokio::test]
+async fn a_host_shows_what_its_agent_says_and_what_is_wrong() {
+    let site = site().await;
+    let day_behind = Some(-86_400_000);
+    let report = |machine: &str, clock_ahead_ms| Report {
+        os: "Debian".into(),
+        machine: machine.into(),
+        clock_ahead_ms,
+        ..Report::default()
+    };
+    host(&site, "db-1", 1, report("m", day_behind)).await;
+    host(&site, "db-2", 2, report("m", Some(3))).await;
+    host(&site, "web-1", 3, report("w", None)).await;
+    let silent = json!({"agent": HostId(4).to_string(), "address": "10.0.0.8"});
+    site.put(Kind::Host, "web-2", silent).await;
+
+    let vera = site.cookie("vera").await;
+    let page = site.call(&vera, "GET", "/api/v1/hosts", Value::Null).await.json();
+    let wrong = |n: usize| {
+        let wrong = page["items"][n]["observed"]["wrong"].as_array().unwrap().iter();
+        wrong.map(|it| it["what"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
+    };
+    assert_eq!(
+        (wrong(0), wrong(1)),
+        (vec!["clock".into(), "same-machine".into()], vec!["same-machine".into()])
+    );
+    assert_eq!(wrong(2), [""; 0]);
+    assert_eq!(page["items"][0]["observed"]["wrong"][1]["about"], "db-2");
+    assert_eq!(
+        (&page["items"][3]["name"], page["items"][3].get("observed")),
+        (&json!("web-2"), None)
+    );
+
+    let one = site.call(&vera, "GET", "/api/v1/hosts/db-1", Value::Null).await;
+    assert_eq!(one.json()["observed"]["os"], "Debian");
+    // What is seen of it is part of the answer, so it is never the one from before.
+    let request = Request::get("/api/v1/hosts/db-1").header("cookie", &vera);
+    let request = request.header("if-none-match", one.header("etag")).body(Body::empty());
+    assert_eq!(send(&site.router, request.unwrap()).await.status, StatusCode::OK);
+}
+
+#[tokio::test]
+async fn an_exporter_shows_how_it_does_and_its_log_to_operators() {
+    let site = site().await;
+    let mysql = ExporterReport {
+        state: ExporterState::Failing,
+        version: "0.20.0".into(),
+        scraped: Some(watchkeep_model::UnixMs(0)),
+        error: Some("Access denied".into()),
+        log: vec!["level=error".into()],
+        ..ExporterReport::default()
+    };
+    let exporters = [("mysql".to_owned(), mysql)].into();
+    host(&site, "db-1", 1, Report { exporters, ..Report::default() }).await;
+    host(&site, "db-2", 2, Report::default()).await;
+    let spec =
+        json!({"program": "mysqld_exporter", "hosts": ["db-3"], "matchers": ["host=~\"db-.\""]});
+    site.put(Kind::Exporter, "mysql", spec).await;
+
+    let admin = site.cookie("admin").await;
+    let one = site.call(&admin, "GET", "/api/v1/hosts/db-1", Value::Null).await.json();
+    let mysql = &one["observed"]["exporters"]["mysql"];
+    assert_eq!((&mysql["state"], &mysql["log"]), (&json!("failing"), &json!(["level=error"])));
+    assert_eq!(one["observed"]["wrong"][0]["about"], "mysql");
+    let page = site.call(&admin, "GET", "/api/v1/exporters", Value::Null).await.json();
+    let observed = &page["items"][0]["observed"];
+    assert_eq!(observed["hosts"]["db-1"]["error"], "Access denied");
+    assert_eq!(observed["hosts"]["db-1"]["first_scrape"], "1970-01-01T00:00:00.000Z");
+    assert_eq!(
+        (&observed["hosts"]["db-2"], &observed["missing"]),
+        (&Value::Null, &json!(["db-3"]))
+    );
+
+    let vera = site.cookie("vera").await;
+    let one = site.call(&vera, "GET", "/api/v1/hosts/db-1", Value::Null).await.json();
+    let mysql = &one["observed"]["exporters"]["mysql"];
+    assert_eq!(
+        (&mysql["version"], &mysql["error"], &mysql["log"]),
+        (&json!("0.20.0"), &Value::Null, &json!([]))
+    );
+}
+
+#[tokio::test]
+async fn a_token_is_made_for_certain_addresses() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    let make = async |addresses: Value| {
+        let new = json!({"role": "host", "addresses": addresses});
+        site.call(&admin, "POST", "/api/v1/join-tokens", new).await
+    };
+    assert_eq!(make(json!(["10.0.0.7", "fd00::7"])).await.status, StatusCode::CREATED);
+    let tokens = site.call(&admin, "GET", "/api/v1/join-tokens", Value::Null).await.json();
+    assert_eq!(tokens["items"][0]["addresses"], json!(["10.0.0.7", "fd00::7"]));
+    let odd = make(json!(["10.0.0.7", "db-1"])).await;
+    assert_eq!(odd.status, StatusCode::UNPROCESSABLE_ENTITY);
+    assert_eq!(odd.json()["errors"][0]["path"], "addresses/1");
+}
+
+#[tokio::test]
+async fn what_runs_on_a_host_is_offered_until_it_is_monitored() {
+    let site = site().await;
+    let listens = |process: &str, port| Listening {
+        port,
+        address: [127, 0, 0, 1].into(),
+        process: process.into(),
+        package: None,
+    };
+    let mut listening =
+        vec![listens("mysqld", 3307), listens("beam.smp", 5672), listens("sshd", 22)];
+    let (name, version) = ("mariadb-server-core".into(), "11.8.3".into());
+    listening[0].package = Some(Package { name, version });
+    host(&site, "db-1", 1, Report { listening, ..Report::default() }).await;
+    let vera = site.cookie("vera").await;
+    let found = async || {
+        let one = site.call(&vera, "GET", "/api/v1/hosts/db-1", Value::Null).await;
+        one.json()["observed"]["found"].clone()
+    };
+    let mysqld = json!({"pack": "mysqld", "product": "MariaDB", "version": "11.8.3", "port": 3307,
+        "values": {"address": "127.0.0.1:3307"}});
+    let rabbitmq =
+        json!({"pack": "rabbitmq", "port": 5672, "values": {"targets": "10.0.0.7:15692"}});
+    assert_eq!(found().await, json!([mysqld, rabbitmq]));
+    let exporter = json!({"program": "mysqld_exporter", "hosts": ["db-1"]});
+    site.put(Kind::Exporter, "any", exporter).await;
+    assert_eq!(found().await, json!([rabbitmq]));
+    let target = json!({"job": "mq", "project": "shop", "targets": ["db-1:15692"]});
+    site.put(Kind::Target, "mq", target).await;
+    assert_eq!(found().await, json!([]));
+}
+
+#[tokio::test]
+async fn what_the_settings_name_is_monitored_by_itself_until_somebody_stops_it() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    let settings = async |packs: Value| {
+        let body = json!({"spec": {"monitor": packs}});
+        site.call(&admin, "PUT", "/api/v1/settings/default", body).await
+    };
+    let refused = settings(json!(["mysqld"])).await;
+    assert_eq!(refused.json()["errors"][0]["path"], "settings/default/spec/monitor/0");
+    assert!(settings(json!(["redis"])).await.status.is_success());
+    let listens = |process: &str, port| Listening {
+        port,
+        address: [127, 0, 0, 1].into(),
+        process: process.into(),
+        package: None,
+    };
+    let listening = vec![listens("redis-server", 6379), listens("nginx", 80)];
+    let report = Report { listening, ..Report::default() };
+    host(&site, "db-1", 1, report.clone()).await;
+    let admission = site.front.deps().unwrap().admission.clone();
+    let finder = Finder { store: site.store.clone(), admission };
+    let exporters = async || {
+        finder.look(&mut Refused::default()).await.unwrap();
+        let state = site.store.state();
+        let all = state.of(Kind::Exporter);
+        all.map(|it| (it.name.to_string(), it.spec["hosts"].clone())).collect::<Vec<_>>()
+    };
+    assert_eq!(exporters().await, [("redis-db-1".to_owned(), json!(["db-1"]))]);
+    assert!(site.store.state().get(Kind::RuleGroup, "redis").is_some());
+    let path = "/api/v1/packs/redis/services/redis-db-1";
+    assert!(site.call(&admin, "DELETE", path, Value::Null).await.status.is_success());
+    assert!(exporters().await.is_empty());
+    // A new machine under the old name is another one.
+    let gone = site.call(&admin, "DELETE", "/api/v1/hosts/db-1", Value::Null).await;
+    assert!(gone.status.is_success());
+    assert!(exporters().await.is_empty());
+    host(&site, "db-1", 2, report).await;
+    assert_eq!(exporters().await.len(), 1);
+}
+
+#[tokio::test]
+async fn what_was_found_and_is_refused_is_said_on_the_host_until_it_is_monitored() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    site.put(Kind::Settings, "default", json!({"monitor": ["redis"]})).await;
+    // Somebody's own, for another machine.
+    let taken = json!({"program": "redis_exporter", "hosts": ["db-2"]});
+    site.put(Kind::Exporter, "redis-db-1", taken).await;
+    let address = [127, 0, 0, 1].into();
+    let redis = Listening { port: 6379, address, process: "redis-server".into(), package: None };
+    host(&site, "db-1", 1, Report { listening: vec![redis], ..Report::default() }).await;
+    let admission = site.front.deps().unwrap().admission.clone();
+    let finder = Finder { store: site.store.clone(), admission };
+    let mut refused = Refused::default();
+    let mut wrong = async || {
+        finder.look(&mut refused).await.unwrap();
+        let host = site.call(&admin, "GET", "/api/v1/hosts/db-1", Value::Null).await.json();
+        let wrong = host["observed"]["wrong"].as_array().unwrap().iter();
+        wrong.map(|it| it["message"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
+    };
+    let said = wrong().await.join("; ");
+    assert!(said.contains("exporter/redis-db-1 exists already"), "{said}");
+    let gone = site.call(&admin, "DELETE", "/api/v1/exporters/redis-db-1", Value::Null).await;
+    assert!(gone.status.is_success());
+    assert_eq!(wrong().await, Vec::<String>::new());
+    let state = site.store.state();
+    assert_eq!(state.get(Kind::Exporter, "redis-db-1").unwrap().spec["hosts"], json!(["db-1"]));
+}
+
+#[tokio::test]
+async fn any_node_gives_machines_the_script_and_the_program() {
+    let site = site().await;
+    site.is_member().await;
+    let admin = site.cookie("admin").await;
+    let told = site.call(&admin, "GET", "/api/v1/host-installer", Value::Null).await.json();
+    let line = "curl -gfsSk --pinnedpubkey 'sha256//AbC=' https://10.9.8.7:8420/install | sudo sh -s -- \
+                --server 10.9.8.7";
+    assert_eq!(told["line"], line);
+
+    let asked = |host: &str| Request::get("/install").header("host", host).body(Body::empty());
+    let script = send(&site.router, asked("10.9.8.7:8420").unwrap()).await;
+    let text = String::from_utf8(script.body).unwrap();
+    assert!(text.contains("url='http://10.9.8.7:8420/install/watchkeep'"), "{text}");
+    assert!(!text.contains("='@"), "something was not filled in: {text}");
+    let parsed = watchkeep_supervise::run_once(RunOnce {
+        exe: "/bin/sh".into(),
+        args: vec!["-n".into()],
+        env: [].into(),
+        cwd: "/".into(),
+        binds: Vec::new(),
+        run_as: None,
+        timeout: watchkeep_store::testing::PATIENCE,
+        stdin: text.into_bytes(),
+    });
+    assert_eq!(parsed.await.unwrap().code, Some(0));
+    let odd = send(&site.router, asked("a';reboot;'").unwrap()).await;
+    assert_eq!(odd.status, StatusCode::BAD_REQUEST);
+
+    let program = get(&site.router, "/install/watchkeep").await;
+    assert_eq!((program.header("content-length"), program.body.as_slice()), ("3", &b"ELF"[..]));
+    assert_eq!(get(&site.router, "/install/else").await.status, StatusCode::NOT_FOUND);
+}
