@@ -149,7 +149,8 @@ async function drawn(page: Page) {
   await page.waitForFunction(() => {
     const ends = (animation: Animation) => animation.effect?.getComputedTiming().endTime !== Infinity;
     const moving = document.getAnimations().filter((each) => each.playState === "running" && ends(each));
-    return document.querySelector("h1") !== null && moving.length === 0;
+    const isPortal = document.getElementById("wk-boot") !== null;
+    return (!isPortal || document.querySelector("h1") !== null) && moving.length === 0;
   });
 }
 
