@@ -41,7 +41,7 @@ function Node({ node, status }: { node: ClusterNode; status: Status }) {
         </div>
         <div>
           <dt>{t("cluster.version")}</dt>
-          <dd>{node.version}</dd>
+          <dd>{node.commit ? `${node.version} (${node.commit})` : node.version}</dd>
         </div>
         <div>
           <dt>{t("cluster.components")}</dt>
