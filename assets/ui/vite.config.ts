@@ -57,6 +57,8 @@ export default defineConfig({
     setupFiles: ["./src/testing/setup.ts"],
     include: ["src/**/*.test.{ts,tsx}"],
     restoreMocks: true,
+    // By default one core stays idle, which is half of a small machine.
+    maxWorkers: "100%",
     // A busy machine takes its time.
     testTimeout: 120_000,
     hookTimeout: 120_000,
