@@ -17,7 +17,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown, timings::Timings};
 use watchkeep_model::{
     NodeId, UnixMs,
     audit::{Note, Verb},
@@ -31,8 +31,6 @@ use watchkeep_store::{
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_secs(5);
-/// All must have been able to for so long before the leader raises the level by itself.
-const STEADY: Duration = Duration::from_secs(60);
 const DEADLINE: Duration = Duration::from_secs(5);
 const META: &[u8] = b"meta";
 const PACE: &[u8] = b"level";
@@ -199,7 +197,7 @@ impl Raiser {
             self.able_since = None;
             return Ok(());
         }
-        let steady = self.able_since.get_or_insert_with(Instant::now).elapsed() >= STEADY;
+        let steady = is_steady(*self.able_since.get_or_insert_with(Instant::now), Instant::now());
         if !steady || step.rises.is_none_or(|at| at.0 > now_unix_ms()) {
             return Ok(());
         }
@@ -214,6 +212,11 @@ impl Raiser {
         tracing::info!(level = step.level, "the cluster's feature level was raised");
         Ok(())
     }
+}
+
+/// Whether all members have supported the next level for long enough.
+fn is_steady(able_since: Instant, now: Instant) -> bool {
+    now.duration_since(able_since) >= Timings::get().level_steady
 }
 
 impl Pace {
@@ -293,6 +296,13 @@ mod tests {
         let never = Pace { wait_s: None, ..Pace::default() };
         let step = next(&state, &heard(&state, &[2, 3, 3]), &never).unwrap();
         assert_eq!((step.level, step.behind.len(), step.rises), (2, 0, Some(UnixMs(0))));
+    }
+
+    #[test]
+    fn the_level_rises_by_itself_only_after_a_steady_minute() {
+        let since = Instant::now();
+        let after = |seconds| is_steady(since, since + Duration::from_secs(seconds));
+        assert_eq!([after(59), after(60)], [false, true]);
     }
 
     #[test]

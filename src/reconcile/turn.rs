@@ -29,7 +29,7 @@ use tokio::{
     time::{Instant, sleep, sleep_until},
 };
 use tokio_util::task::AbortOnDropHandle;
-use watchkeep_base::clock::now_unix_ms;
+use watchkeep_base::{clock::now_unix_ms, timings::Timings};
 use watchkeep_model::{NodeId, Revision, UnixMs, cluster::DeclaredState};
 use watchkeep_store::{
     Event, Store, StoreError, WriteError,
@@ -37,8 +37,6 @@ use watchkeep_store::{
 };
 use watchkeep_supervise::lease;
 
-/// A lease that stands still for so long is nobody's: longer than an election takes.
-const LAPSE: Duration = Duration::from_secs(20);
 /// Wait for a row that moved to arrive here.
 const SOON: Duration = Duration::from_millis(100);
 /// Wait after a store that could not be asked.
@@ -78,8 +76,8 @@ struct Standing {
 impl Turns {
     /// For this node.
     #[must_use]
-    pub const fn new(store: Store, node: NodeId) -> Self {
-        Self { store, node, lapse: LAPSE }
+    pub fn new(store: Store, node: NodeId) -> Self {
+        Self::lapsing(store, node, Timings::get().lease_lapse)
     }
 
     /// The same, for leases that lapse sooner or later than others.

@@ -25,6 +25,25 @@ async fn taken(turns: &Turns) -> Turn {
     tokio::time::timeout(PATIENCE, turns.take("prometheus")).await.expect("a turn in time")
 }
 
+#[tokio::test]
+async fn with_the_real_timers_a_lease_lapses_after_20_s_and_its_holder_lets_go_after_16() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = watchkeep_store::testing::single(dir.path()).await;
+    let [holder, other] = [1, 2].map(|n| Turns::new(store.clone(), NodeId(n)));
+    assert_eq!(holder.lasts(), Duration::from_secs(16));
+    let (key, mut standing) = (lead_key("thanos_compact"), None);
+    holder.write(&key, None).await.unwrap();
+
+    // Time is paused only while nothing is written: it would jump to the deadline of a write.
+    tokio::time::pause();
+    assert!(other.try_take(&key, &mut standing).await.unwrap().is_none());
+    tokio::time::advance(Duration::from_millis(19_999)).await;
+    assert!(other.try_take(&key, &mut standing).await.unwrap().is_none());
+    tokio::time::advance(Duration::from_millis(1)).await;
+    tokio::time::resume();
+    assert!(other.try_take(&key, &mut standing).await.unwrap().is_some());
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn of_all_who_want_to_restart_one_does_at_a_time() {
     let three = three().await;

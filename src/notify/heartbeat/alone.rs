@@ -12,7 +12,7 @@ use crate::{
 use bytes::Bytes;
 use futures_util::future::join_all;
 use std::{collections::BTreeSet, time::Duration};
-use watchkeep_base::clock::now_unix_ms;
+use watchkeep_base::{clock::now_unix_ms, timings::Timings};
 use watchkeep_model::{
     Kind, NodeId, UnixMs,
     cluster::DeclaredState,
@@ -21,8 +21,6 @@ use watchkeep_model::{
 };
 use watchkeep_render::{Placement, routing};
 
-/// Without quorum for so long is no change of leaders and no restart.
-const PATIENCE: Duration = Duration::from_secs(60);
 /// The rule that tells of it.
 const RULE: &str = "WatchkeepNoQuorum";
 /// So many looks must have found a way out: what waits for an answer while a cable is plugged in
@@ -51,7 +49,8 @@ impl Watch {
         };
         let state = self.cluster.state();
         let me = self.cluster.node();
-        if lost < PATIENCE || memory.told.is_some() || is_told_by_rule(&state, me) {
+        if lost < Timings::get().quorum_lost || memory.told.is_some() || is_told_by_rule(&state, me)
+        {
             return;
         }
         let missing = self.missing(&state).await;

@@ -12,15 +12,19 @@
 //! | any Prometheus | are silent, and none evaluates | no Prometheus evaluates |
 
 use super::{arrivals::Report, trouble::Trouble};
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+use watchkeep_base::timings::Timings;
 
-/// Nothing new for so long is too long: usually it is not half of it.
-const PATIENCE_MS: u64 = 60_000;
 /// While a program starts or stops because somebody wants it: reading back what it had takes time.
 const LONGER_MS: u64 = 300_000;
-/// An Alertmanager that has anything to say speaks more often.
-const SILENT_MS: u64 = 30_000;
 const ALERTMANAGER: &str = "alertmanager";
+
+fn missing_ms() -> u64 {
+    u64::try_from(Timings::get().heartbeat_missing.as_millis()).unwrap_or(u64::MAX)
+}
 
 /// What is known of the way.
 #[derive(Debug, Clone, Default)]
@@ -52,7 +56,7 @@ impl Way {
     /// Each Prometheus of which there was news lately.
     pub(super) fn heard(&self) -> BTreeSet<&str> {
         let lately =
-            |component: &&String| self.age_ms(component).is_some_and(|it| it < PATIENCE_MS);
+            |component: &&String| self.age_ms(component).is_some_and(|it| it < missing_ms());
         self.expected.keys().filter(lately).map(String::as_str).collect()
     }
 
@@ -63,7 +67,7 @@ impl Way {
 
     /// No Alertmanager speaks.
     pub(super) fn is_silent(&self) -> bool {
-        self.silence_ms() >= SILENT_MS
+        Duration::from_millis(self.silence_ms()) >= Timings::get().alertmanager_silent
     }
 
     /// What has stopped, and what works.
@@ -111,7 +115,7 @@ impl Way {
 
     fn patience_ms(&self, component: &str) -> u64 {
         let is_on_its_way = self.reports.iter().any(|it| it.on_their_way.contains(component));
-        if is_on_its_way { LONGER_MS } else { PATIENCE_MS }
+        if is_on_its_way { LONGER_MS } else { missing_ms() }
     }
 }
 

@@ -53,6 +53,21 @@ fn each_stage_is_told_by_what_is_still_heard() {
 }
 
 #[test]
+fn with_the_real_timers_a_stage_is_named_after_one_minute_and_within_two() {
+    let check = Timings::REAL.heartbeat_check.as_secs();
+    for alertmanager_stopped in [false, true] {
+        let is_named = |seconds: &u64| {
+            let silent = if alertmanager_stopped { *seconds } else { 5 };
+            let beats = [("1/prometheus", *seconds), ("1/prometheus_1", *seconds)];
+            !stopped(&way(vec![report(Some(silent), &beats)], alertmanager_stopped)).is_empty()
+        };
+        let first = (0..600).find(is_named).unwrap();
+        // The last heartbeat may arrive 10 s after its Prometheus has stopped, and a check may just have passed.
+        assert!(first >= 60 && 10 + first + check <= 120, "after {first} s");
+    }
+}
+
+#[test]
 fn one_replica_one_alertmanager_and_one_node_are_enough() {
     let hears = |sources: &[&str]| {
         let beats: Vec<(&str, u64)> = sources.iter().map(|source| (*source, 10)).collect();
@@ -126,10 +141,10 @@ proptest! {
         let Verdict { stopped, well } = way.judge();
         for trouble in &stopped {
             prop_assert!(!well.contains(&trouble.key()), "{trouble:?}");
-            prop_assert!(way.reports.iter().any(|report| report.listened_ms >= PATIENCE_MS));
+            prop_assert!(way.reports.iter().any(|report| report.listened_ms >= missing_ms()));
         }
         for report in &way.reports {
-            for (source, age) in report.beats.iter().filter(|(_, age)| **age < PATIENCE_MS) {
+            for (source, age) in report.beats.iter().filter(|(_, age)| **age < missing_ms()) {
                 let component = source.split('/').nth(1).unwrap_or_default();
                 let is_expected = way.expected.contains_key(component);
                 prop_assert_eq!(well.contains(component), is_expected, "{} {}", source, age);

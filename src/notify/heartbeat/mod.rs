@@ -45,7 +45,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tell::{Errand, Teller};
-use watchkeep_base::shutdown::Shutdown;
+use watchkeep_base::{shutdown::Shutdown, timings::Timings};
 use watchkeep_channel::Channels;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
 use watchkeep_model::{
@@ -56,8 +56,6 @@ use watchkeep_observe::prometheus::Prometheus;
 
 /// Method of the calls between nodes; an older binary refuses it, and has heard nothing then.
 pub(super) const METHOD: &str = "notify/heartbeat";
-/// From one look to the next.
-const EVERY: Duration = Duration::from_secs(10);
 /// For an answer of another node.
 const PATIENCE: Duration = Duration::from_secs(3);
 
@@ -144,7 +142,7 @@ impl Watch {
         let mut leading = lead::Memory::default();
         let mut alone = alone::Memory::default();
         loop {
-            tokio::time::sleep(EVERY).await;
+            tokio::time::sleep(Timings::get().heartbeat_check).await;
             let lost = self.cluster.quorum_lost_for();
             self.look_alone(&mut alone, lost).await;
             let leads = self.cluster.leadership().borrow().is_leader;

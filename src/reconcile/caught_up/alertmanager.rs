@@ -4,15 +4,13 @@
 use super::{a_moment, answer};
 use serde_json::{Map, Value};
 use std::time::Duration;
-use watchkeep_base::clock::now_unix_ms;
+use watchkeep_base::{clock::now_unix_ms, timings::Timings};
 use watchkeep_observe::{
     exposition::sample,
     http::{LocalError, LocalHttp},
 };
 use watchkeep_render::ProgramState;
 
-/// Each Prometheus sends what fires once more every minute, at its next evaluation.
-const SENT_AGAIN: Duration = Duration::from_secs(90);
 /// What Prometheus sends of an alert; Alertmanager refuses further fields.
 const SENT: [&str; 5] = ["labels", "annotations", "startsAt", "endsAt", "generatorURL"];
 
@@ -72,7 +70,7 @@ fn has_settled(status: &str) -> bool {
 fn is_old_enough(metrics: &str) -> bool {
     let now = Duration::from_millis(now_unix_ms()).as_secs_f64();
     sample(metrics, "process_start_time_seconds")
-        .is_some_and(|started| now - started >= SENT_AGAIN.as_secs_f64())
+        .is_some_and(|started| now - started >= Timings::get().alerts_resent.as_secs_f64())
 }
 
 #[cfg(test)]

@@ -1,0 +1,105 @@
+//! The long timers of a node, in one place, so that system tests can shorten them.
+//!
+//! `WATCHKEEP_TEST_TIMINGS=alerts_resent=5,heartbeat_check=2` sets some of them, in seconds. That is for tests
+//! alone: nodes of one cluster that disagree about a timer break each other's assumptions.
+
+use std::{sync::LazyLock, time::Duration};
+
+/// The environment variable that overrides timers.
+pub const VARIABLE: &str = "WATCHKEEP_TEST_TIMINGS";
+
+/// Timers that a test of real nodes would otherwise have to sit out.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Timings {
+    /// Between two checks of the heartbeats.
+    pub heartbeat_check: Duration,
+    /// Without a new heartbeat for so long a stage has stopped. Usually it takes less than half of it.
+    pub heartbeat_missing: Duration,
+    /// An Alertmanager that has anything to send does so more often.
+    pub alertmanager_silent: Duration,
+    /// Without quorum for so long is neither a change of leaders nor a restart.
+    pub quorum_lost: Duration,
+    /// All members must have supported a feature level for so long before the leader raises it by itself.
+    pub level_steady: Duration,
+    /// A lease that is not renewed for so long is free: longer than an election takes.
+    pub lease_lapse: Duration,
+    /// What a drop of targets must outlast when another replica does not see it. It may be a node that lost its
+    /// network, which its other targets show only after their next scrape.
+    pub drop_doubt: Duration,
+    /// After an undo, older revisions of the same jobs are not judged until its effect can be seen.
+    pub drop_recovery: Duration,
+    /// By then a new Alertmanager has every alert: Prometheus resends each minute, at its next evaluation.
+    pub alerts_resent: Duration,
+}
+
+impl Timings {
+    /// What holds outside of tests.
+    pub const REAL: Self = Self {
+        heartbeat_check: Duration::from_secs(10),
+        heartbeat_missing: Duration::from_secs(60),
+        alertmanager_silent: Duration::from_secs(30),
+        quorum_lost: Duration::from_secs(60),
+        level_steady: Duration::from_secs(60),
+        lease_lapse: Duration::from_secs(20),
+        drop_doubt: Duration::from_secs(20),
+        drop_recovery: Duration::from_secs(40),
+        alerts_resent: Duration::from_secs(90),
+    };
+
+    /// Those of this process. A variable that cannot be parsed changes nothing.
+    #[must_use]
+    pub fn get() -> &'static Self {
+        static TIMINGS: LazyLock<Timings> = LazyLock::new(|| {
+            let overrides = std::env::var(VARIABLE).unwrap_or_default();
+            Timings::parse(&overrides).unwrap_or(Timings::REAL)
+        });
+        &TIMINGS
+    }
+
+    /// The real timers with `overrides`: `name=seconds`, separated by commas.
+    ///
+    /// # Errors
+    /// An unknown name, or seconds that are not between 1 and 65535.
+    pub fn parse(overrides: &str) -> Result<Self, String> {
+        let mut timings = Self::REAL;
+        for pair in overrides.split_terminator(',') {
+            let (name, seconds) = pair.split_once('=').unwrap_or((pair, ""));
+            let timer = match name {
+                "heartbeat_check" => &mut timings.heartbeat_check,
+                "heartbeat_missing" => &mut timings.heartbeat_missing,
+                "alertmanager_silent" => &mut timings.alertmanager_silent,
+                "quorum_lost" => &mut timings.quorum_lost,
+                "level_steady" => &mut timings.level_steady,
+                "lease_lapse" => &mut timings.lease_lapse,
+                "drop_doubt" => &mut timings.drop_doubt,
+                "drop_recovery" => &mut timings.drop_recovery,
+                "alerts_resent" => &mut timings.alerts_resent,
+                _ => return Err(format!("there is no timer `{name}`")),
+            };
+            let seconds: std::num::NonZeroU16 =
+                seconds.parse().map_err(|error| format!("seconds of `{name}`: {error}"))?;
+            *timer = Duration::from_secs(seconds.get().into());
+        }
+        Ok(timings)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn overrides_change_the_named_timers_alone() {
+        assert_eq!(Timings::parse(""), Ok(Timings::REAL));
+        let (lease_lapse, alerts_resent) = (Duration::from_secs(3), Duration::from_secs(5));
+        let expected = Timings { lease_lapse, alerts_resent, ..Timings::REAL };
+        assert_eq!(Timings::parse("lease_lapse=3,alerts_resent=5"), Ok(expected));
+    }
+
+    #[test]
+    fn unknown_names_and_bad_seconds_are_refused() {
+        for bad in ["lease=3", "lease_lapse", "lease_lapse=0", "lease_lapse=3s", "lease_lapse=-1"] {
+            assert!(Timings::parse(bad).is_err(), "{bad}");
+        }
+    }
+}
