@@ -93,7 +93,7 @@ build_portal() {
   say "building the portal"
   install_portal_packages
   # Its types are checked with everything else, and that takes longer than to build it.
-  (cd assets/ui && npm run bundle >&2)
+  (cd assets/ui && npm run --silent bundle >/dev/null)
   printf '%s' "$hash" >"$stamp"
 }
 

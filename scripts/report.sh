@@ -54,7 +54,7 @@ report() {
   local name='@classname, " ", @name' passed failed skipped line
   cases "$FAILED" "concat('--- ', $name, ' ---
 ', substring(concat(failure, error), 1, 3000), '
-', substring(system-err, 1, 6000))"
+', substring(system-err[string-length() > string-length(../failure) + 80], 1, 6000))"
   cases "$FAILED" "concat('FAILED: ', $name)"
   cases "$SKIPPED" "concat('SKIPPED: ', $name, ' needs ', substring-before(substring-after(., '$NEEDS'), '
 '))"
