@@ -2,6 +2,7 @@
 
 mod access;
 mod audit;
+mod handed;
 mod oidc;
 mod own;
 mod provider;
