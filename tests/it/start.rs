@@ -123,3 +123,13 @@ async fn a_machine_without_certificate_authorities_runs_a_node_all_the_same() {
 fn is_empty(dir: &Path) -> bool {
     fs::read_dir(dir).map_or(true, |entries| entries.flatten().all(|entry| !entry.path().is_dir()))
 }
+
+#[test]
+fn the_version_names_the_commit() {
+    let output = Command::new(env!("CARGO_BIN_EXE_watchkeep")).arg("--version").output().unwrap();
+    let head = Command::new("git").args(["rev-parse", "HEAD"]).output().unwrap().stdout;
+    let Some(commit) = head.get(..7) else { watchkeep_base::testing::skip("a git checkout") };
+    let (version, commit) = (env!("CARGO_PKG_VERSION"), String::from_utf8_lossy(commit));
+    let expected = format!("watchkeep {version} ({commit})\n");
+    assert_eq!(String::from_utf8_lossy(&output.stdout), expected);
+}

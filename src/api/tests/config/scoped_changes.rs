@@ -194,3 +194,26 @@ async fn rules_of_a_scope_do_not_run_all_the_time_nor_write_books() {
     assert_eq!(put("5s", "x".repeat(16 * 1024)).await.status, 201);
     assert_eq!(put("0s", String::new()).await.status, 200, "the global interval");
 }
+
+#[tokio::test]
+async fn a_batch_is_refused_with_the_invalid_fields_of_all_its_objects() {
+    let tenants = Tenants::new().await;
+    let before = whole(&tenants);
+    let group = |name: &str, spec: Value| json!({"kind": "rule-group", "name": name, "spec": spec});
+    let rules = json!([{"alert": "A", "expr": "up == 0"}]);
+    let mut batch = vec![
+        group("fast", json!({"project": "shop", "interval": "1s", "rules": rules})),
+        group("claims", json!({"project": "shop", "labels": {"owner": "x"}, "rules": rules})),
+    ];
+    let apply = async |batch: Value| {
+        tenants.site.bearer(&tenants.developer, "POST", "/api/v1/apply", batch).await
+    };
+    let problem = apply(json!(batch)).await.json();
+    let errors = problem["errors"].as_array().unwrap();
+    let paths: Vec<_> = errors.iter().map(|error| error["path"].as_str().unwrap()).collect();
+    assert_eq!(paths, ["rule-group/fast/spec/interval", "rule-group/claims/spec/labels/owner"]);
+    // A forbidden object decides, wherever it stands.
+    batch.push(group("theirs", json!({"project": "bank", "rules": rules})));
+    assert_eq!(apply(json!(batch)).await.status, StatusCode::FORBIDDEN);
+    assert_eq!(whole(&tenants), before);
+}
