@@ -13,8 +13,10 @@ use tokio::{task::JoinHandle, time::sleep};
 
 /// A node that says nothing for so long is not waited for.
 const TRY: Duration = Duration::from_millis(400);
-/// Between two questions, and before the next node is asked.
+/// Before the next node is tried.
 const PAUSE: Duration = Duration::from_millis(20);
+/// Between two requests.
+const REST: Duration = Duration::from_millis(100);
 
 pub struct Patient {
     over: Arc<AtomicBool>,
@@ -44,8 +46,10 @@ async fn ask_on(net: &'static str, token: String, over: Arc<AtomicBool>) -> Dura
             break;
         }
         let asked = Instant::now();
+        // A new object for each write: one that is written again and again becomes a fault (WK-3031).
+        let path = format!("api/v1/departments/patient-{}", n / 2);
         for node in n.. {
-            let url = format!("http://{net}.{}:8420/api/v1/departments/patient", node % 3 + 1);
+            let url = format!("http://{net}.{}:8420/{path}", node % 3 + 1);
             let request = match n % 2 {
                 0 => http.put(url).json(&json!({"spec": {"title": n.to_string()}})),
                 _ => http.get(url),
@@ -57,7 +61,7 @@ async fn ask_on(net: &'static str, token: String, over: Arc<AtomicBool>) -> Dura
             sleep(PAUSE).await;
         }
         longest = longest.max(asked.elapsed());
-        sleep(PAUSE).await;
+        sleep(REST).await;
     }
     longest
 }
