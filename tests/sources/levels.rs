@@ -15,7 +15,6 @@ use serde_json::Value;
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
-    path::Path,
 };
 use watchkeep_admission::schema::schema;
 use watchkeep_model::{

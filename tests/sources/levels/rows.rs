@@ -1,7 +1,7 @@
 //! Fields and variants of the types that private rows hold, read from the sources: most are private
 //! to the module that writes them.
 
-use std::{collections::BTreeSet, fs, path::Path};
+use std::{collections::BTreeSet, fs};
 use watchkeep_model::level::FIRST_RELEASE;
 
 /// What a row is called here, the file of its type below `src`, and the type.
