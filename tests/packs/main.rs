@@ -58,7 +58,7 @@ async fn main() -> ExitCode {
         options.names.is_empty() || options.names.iter().any(|it| it == name)
     };
     let wanted: Vec<&'static Pack> = pack::all().iter().filter(is_wanted).collect();
-    let Some(site) = Site::for_many("127-packs", 1).await else { return ExitCode::SUCCESS };
+    let site = Site::for_many("127-packs", 1).await;
     declare(&site).await;
     if all(&site, &wanted) {
         return ExitCode::SUCCESS;
