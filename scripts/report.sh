@@ -36,7 +36,7 @@ nextest() {
 # as_test NAME COMMAND...: counts a command as one test.
 as_test() {
   local began=$SECONDS log=$WATCHKEEP_TEST_REPORTS/$1.log failure=
-  "${@:2}" 2>&1 | tee "$log" || failure="<failure>$(tail -n 30 "$log" | tr -cd '[:print:]\n' | xmlstarlet esc)</failure>"
+  "${@:2}" 2>&1 | tee "$log" || failure="<failure>$(tail -n 30 "$log" | tr -cd '[:print:]\n' | xmlstarlet esc)&#10;</failure>"
   printf '<testcase classname="scripts" name="%s" time="%d">%s</testcase>\n' "$1" $((SECONDS - began)) "$failure" \
     >"$WATCHKEEP_TEST_REPORTS/$1.xml"
 }
