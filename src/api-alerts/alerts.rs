@@ -21,9 +21,9 @@ use watchkeep_health::{
     timeline::{self, timeline},
 };
 use watchkeep_model::{NodeId, label::Labels, spec::RoleName};
-use watchkeep_notify::{book::Episode, receipt::Filter};
+use watchkeep_notify::{episodes::table::Episode, receipt::Filter};
 use watchkeep_observe::rules::{AlertLog, Transition};
-use watchkeep_silence::Wanted;
+use watchkeep_silence::DeclaredSilence;
 use watchkeep_web::{
     AppState,
     deps::Deps,
@@ -210,7 +210,7 @@ async fn alert(
     let filter = Filter { fingerprint: Some(wanted), ..Filter::default() };
     let receipts =
         deps.notify.receipts(&filter, None, RECEIPTS).map_err(Problem::internal)?.receipts;
-    let silences = Wanted::all(&deps.state());
+    let silences = DeclaredSilence::all(&deps.state());
     let (acknowledged, done) = care::of(&deps, wanted, &alert)?;
     let known = timeline::Known {
         labels: &alert.labels,

@@ -12,7 +12,9 @@ use watchkeep_access::{
 use watchkeep_base::clock::now;
 use watchkeep_health::alert::KnownAlert;
 use watchkeep_model::{Kind, audit::Verb, fingerprint::Fingerprint, label::Labels, spec};
-use watchkeep_notify::care::{self, Act, Done, Holder, Person, TEXT_MAX, Wish};
+use watchkeep_notify::people::handling::{
+    self, Act, ActionRecord, ActionRequest, Holder, Person, TEXT_MAX,
+};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{
     AppState,
@@ -106,7 +108,7 @@ async fn acknowledge_alert(
     Path(fingerprint): Path<String>,
     Json(form): Json<AcknowledgeAlert>,
 ) -> Result<axum::Json<AlertHolder>, Problem> {
-    let wish = Wish::Take { over: form.take_over };
+    let wish = ActionRequest::Take { over: form.take_over };
     act(&front, deps, &identity, &fingerprint, wish, form.comment).await
 }
 
@@ -122,7 +124,7 @@ async fn assign_alert(
     Path(fingerprint): Path<String>,
     Json(form): Json<AssignAlert>,
 ) -> Result<axum::Json<AlertHolder>, Problem> {
-    let wish = Wish::Give(given_to(&deps, &identity, &form.to)?);
+    let wish = ActionRequest::Give(given_to(&deps, &identity, &form.to)?);
     act(&front, deps, &identity, &fingerprint, wish, form.comment).await
 }
 
@@ -142,7 +144,7 @@ async fn comment_alert(
         let item = ProblemItem::new("text", "WK-1005", "a comment needs a text");
         return Err(Problem::invalid(vec![item]));
     }
-    act(&front, deps, &identity, &fingerprint, Wish::Comment, form.text).await
+    act(&front, deps, &identity, &fingerprint, ActionRequest::Comment, form.text).await
 }
 
 /// Give an alert back: it is nobody's, and is repeated again.
@@ -157,7 +159,7 @@ async fn release_alert(
     Path(fingerprint): Path<String>,
     Json(form): Json<ReleaseAlert>,
 ) -> Result<axum::Json<AlertHolder>, Problem> {
-    act(&front, deps, &identity, &fingerprint, Wish::Release, form.comment).await
+    act(&front, deps, &identity, &fingerprint, ActionRequest::Release, form.comment).await
 }
 
 async fn act(
@@ -165,7 +167,7 @@ async fn act(
     deps: Deps,
     identity: &Identity,
     fingerprint: &str,
-    wish: Wish,
+    wish: ActionRequest,
     text: String,
 ) -> Result<axum::Json<AlertHolder>, Problem> {
     if text.chars().count() > TEXT_MAX {
@@ -181,7 +183,7 @@ async fn act(
         return Err(Problem::forbidden(detail));
     }
     let is_over = matches!(alert.state.as_str(), "resolved" | "inactive");
-    if is_over && wish != Wish::Comment {
+    if is_over && wish != ActionRequest::Comment {
         let detail = format!("{} is no longer firing", alert.name);
         return Err(Problem::new(StatusCode::CONFLICT, "WK-5002", detail));
     }
@@ -192,12 +194,12 @@ async fn act(
     Ok(axum::Json(AlertHolder { acknowledged: holder.map(Acknowledged::from) }))
 }
 
-const fn verb(wish: &Wish) -> Verb {
+const fn verb(wish: &ActionRequest) -> Verb {
     match wish {
-        Wish::Take { .. } => Verb::AlertAcknowledge,
-        Wish::Give(_) => Verb::AlertAssign,
-        Wish::Comment => Verb::AlertComment,
-        Wish::Release => Verb::AlertRelease,
+        ActionRequest::Take { .. } => Verb::AlertAcknowledge,
+        ActionRequest::Give(_) => Verb::AlertAssign,
+        ActionRequest::Comment => Verb::AlertComment,
+        ActionRequest::Release => Verb::AlertRelease,
     }
 }
 
@@ -233,7 +235,7 @@ pub(super) fn hands(
         let fingerprint: Fingerprint = alert.fingerprint.parse().ok()?;
         Some((fingerprint, started(alert)))
     });
-    let holders = care::holders(&deps.store, firing)?.into_iter();
+    let holders = handling::holders(&deps.store, firing)?.into_iter();
     Ok(holders.map(|(fingerprint, holder)| (fingerprint.to_string(), holder.into())).collect())
 }
 
@@ -242,8 +244,8 @@ pub(super) fn of(
     deps: &Deps,
     fingerprint: Fingerprint,
     alert: &KnownAlert,
-) -> Result<(Option<Acknowledged>, Vec<Done>), Problem> {
-    let holder = care::holder(&deps.store, fingerprint, started(alert))?;
-    let done = care::read(&deps.store, fingerprint)?.map(|(_, care)| care.done);
+) -> Result<(Option<Acknowledged>, Vec<ActionRecord>), Problem> {
+    let holder = handling::holder(&deps.store, fingerprint, started(alert))?;
+    let done = handling::read(&deps.store, fingerprint)?.map(|(_, care)| care.done);
     Ok((holder.map(Acknowledged::from), done.unwrap_or_default()))
 }

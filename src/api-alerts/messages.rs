@@ -13,8 +13,8 @@ use watchkeep_model::{
     wording::{self, TemplateAlert},
 };
 use watchkeep_notify::{
-    link::zone,
-    push::{Push, PushError},
+    content::link::zone,
+    sending::push::{Push, PushError},
 };
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{

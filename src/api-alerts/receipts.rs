@@ -12,9 +12,9 @@ use watchkeep_channel::cause::Cause;
 use watchkeep_model::{label::Labels, spec::RoleName};
 use watchkeep_notify::{
     Inbound,
-    delivery::{Attempt, DeliveryId},
-    in_person::{InPerson, NotTold},
+    people::in_person::{InPerson, NotNotified},
     receipt::{self, Filter, Named},
+    sending::delivery::{Attempt, DeliveryId},
 };
 use watchkeep_scope::Projects;
 use watchkeep_web::{
@@ -236,7 +236,7 @@ impl Receipt {
 
 impl From<&InPerson> for ReceiptPerson {
     fn from(person: &InPerson) -> Self {
-        let not_told = |it: &NotTold| ReceiptNotTold {
+        let not_told = |it: &NotNotified| ReceiptNotTold {
             contact: it.contact.clone(),
             why: it.why.as_str().to_owned(),
         };

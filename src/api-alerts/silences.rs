@@ -18,9 +18,9 @@ use watchkeep_model::{
 };
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_silence::{
-    Held, Wanted,
-    held::PATH,
-    wanted::{self, Phase},
+    DeclaredSilence, RemoteSilence,
+    declared::{self, Phase},
+    remote::PATH,
 };
 use watchkeep_web::{
     change::{self, Author},
@@ -84,7 +84,7 @@ async fn preview_silence(
     ScopedDeps(deps): ScopedDeps,
     Json(form): Json<Matchers>,
 ) -> Result<axum::Json<Preview>, Problem> {
-    let prepared = wanted::prepare(&form.matchers)
+    let prepared = declared::prepare(&form.matchers)
         .filter(|matchers| !matchers.is_empty())
         .ok_or_else(|| {
             let message = "at least one matcher is required, and patterns must be RE2";
@@ -94,7 +94,7 @@ async fn preview_silence(
     let mut hidden: Vec<KnownAlert> = all
         .into_iter()
         .filter(|alert| deps.seen.holds_labels(&alert.labels))
-        .filter(|alert| wanted::all_hold(&prepared, &alert.labels))
+        .filter(|alert| declared::all_hold(&prepared, &alert.labels))
         .collect();
     alerts::sort(&mut hidden, None)?;
     let home = home(&form.matchers, &hidden);
@@ -164,7 +164,7 @@ async fn observed_silences(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Si
     let firing = firing.map(|(alerts, _)| alerts).unwrap_or_default();
     let state = deps.state();
     let now = now();
-    let mut all: Vec<Wanted> = Wanted::all(&state);
+    let mut all: Vec<DeclaredSilence> = DeclaredSilence::all(&state);
     all.sort_by_key(|silence| match silence.phase(now) {
         Phase::Expired => (Phase::Expired, u64::MAX - silence.ends.0),
         phase => (phase, silence.ends.0),
@@ -183,7 +183,7 @@ async fn observed_silences(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Si
     Ok(axum::Json(Silences { items, active }))
 }
 
-type HeldBy = BTreeMap<NodeId, Vec<Held>>;
+type HeldBy = BTreeMap<NodeId, Vec<RemoteSilence>>;
 
 /// The silences of every Alertmanager that answers.
 pub async fn ask_all(deps: &Deps) -> HeldBy {
@@ -203,11 +203,11 @@ pub async fn ask_all(deps: &Deps) -> HeldBy {
 }
 
 /// Nodes that answered and do not have it.
-fn missing(silence: &Wanted, held: &HeldBy, now: UnixMs) -> Vec<NodeId> {
+fn missing(silence: &DeclaredSilence, held: &HeldBy, now: UnixMs) -> Vec<NodeId> {
     if silence.phase(now) == Phase::Expired {
         return Vec::new();
     }
-    let has = |held: &&Held| {
+    let has = |held: &&RemoteSilence| {
         held.is_alive() && held.object() == Some(silence.name.as_str()) && held.says(silence, now)
     };
     let without = held.iter().filter(|(_, all)| !all.iter().any(|held| has(&held)));
@@ -215,14 +215,14 @@ fn missing(silence: &Wanted, held: &HeldBy, now: UnixMs) -> Vec<NodeId> {
 }
 
 fn observed(
-    silence: Wanted,
+    silence: DeclaredSilence,
     held: &HeldBy,
     missing_on: Vec<String>,
     firing: &[KnownAlert],
     now: UnixMs,
 ) -> SilenceState {
     let phase = silence.phase(now);
-    let ours = |held: &&Held| held.object() == Some(silence.name.as_str());
+    let ours = |held: &&RemoteSilence| held.object() == Some(silence.name.as_str());
     let ids: BTreeSet<&str> =
         held.values().flatten().filter(ours).map(|held| held.id.as_str()).collect();
     let hidden = |alert: &&KnownAlert| alert.silenced_by.iter().any(|id| ids.contains(id.as_str()));

@@ -6,7 +6,7 @@ use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::authorize::may_touch;
 use watchkeep_channel::cause::Cause;
 use watchkeep_model::{Kind, resource::Key};
-use watchkeep_notify::trial::{TestError, TestResult, Tried};
+use watchkeep_notify::sending::test_send::{TestAttempt, TestError, TestResult};
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
@@ -82,7 +82,7 @@ async fn test_receiver(
     identity: Identity,
     Path(name): Path<String>,
 ) -> Result<axum::Json<ChannelTest>, Problem> {
-    tested(&deps, &identity, Tried::Receiver(name)).await
+    tested(&deps, &identity, TestAttempt::Receiver(name)).await
 }
 
 /// Send a test over one channel, with the other side's answer. Leaves a receipt.
@@ -94,17 +94,17 @@ async fn test_channel(
     identity: Identity,
     Path(name): Path<String>,
 ) -> Result<axum::Json<ChannelTest>, Problem> {
-    tested(&deps, &identity, Tried::Channel(name)).await
+    tested(&deps, &identity, TestAttempt::Channel(name)).await
 }
 
 async fn tested(
     deps: &Deps,
     identity: &Identity,
-    tried: Tried,
+    tried: TestAttempt,
 ) -> Result<axum::Json<ChannelTest>, Problem> {
     let (kind, name) = match &tried {
-        Tried::Receiver(name) => (Kind::Receiver, name),
-        Tried::Channel(name) => (Kind::Channel, name),
+        TestAttempt::Receiver(name) => (Kind::Receiver, name),
+        TestAttempt::Channel(name) => (Kind::Channel, name),
     };
     let key = Key { kind, name: parse_name(kind, name)? };
     let sight = deps.sight(identity);

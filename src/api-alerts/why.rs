@@ -5,7 +5,7 @@ use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
 use watchkeep_health::why::{self, AFTER_MS, KEPT_MS, Known, Verdict};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
-use watchkeep_notify::{care, delivery::DeliveryId, receipt};
+use watchkeep_notify::{people::handling, receipt, sending::delivery::DeliveryId};
 use watchkeep_observe::rules::{AlertLog, Filter, Transition};
 use watchkeep_scope::access::DIMENSIONS;
 use watchkeep_web::{
@@ -123,7 +123,7 @@ fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Why
     let receipts = deps.notify.receipts(&filter, Some(before), RECEIPTS);
     let receipts = receipts.map_err(Problem::internal)?.receipts;
     let episodes = deps.notify.episodes(fingerprint).map_err(Problem::internal)?;
-    let done = care::read(&deps.store, fingerprint)?.map(|(_, care)| care.done);
+    let done = handling::read(&deps.store, fingerprint)?.map(|(_, care)| care.done);
     let known = Known {
         labels: &labels,
         at,

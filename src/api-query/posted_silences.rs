@@ -26,7 +26,7 @@ use watchkeep_model::{
     resource::Declared,
     spec::{Silence, SilenceMatcher},
 };
-use watchkeep_silence::Held;
+use watchkeep_silence::RemoteSilence;
 use watchkeep_web::{
     AppState,
     change::{self, Author},
@@ -153,7 +153,7 @@ fn new_name() -> Result<Name, Problem> {
 async fn name_of(deps: &Deps, id: &str) -> Result<Name, Problem> {
     let missing = || Problem::missing(format!("silence {id}"));
     let held = silences::ask_all(deps).await;
-    let found = held.values().flatten().find(|held| held.id == id).and_then(Held::object);
+    let found = held.values().flatten().find(|held| held.id == id).and_then(RemoteSilence::object);
     let name: Name = found.unwrap_or(id).parse().map_err(|_| missing())?;
     deps.state().get(Kind::Silence, name.as_str()).map(|_| name).ok_or_else(missing)
 }
@@ -162,7 +162,7 @@ async fn name_of(deps: &Deps, id: &str) -> Result<Name, Problem> {
 async fn arrived(deps: &Deps, name: &Name) -> String {
     let until = Instant::now() + ARRIVAL;
     loop {
-        let ours = |held: &&Held| held.is_alive() && held.object() == Some(name.as_str());
+        let ours = |held: &&RemoteSilence| held.is_alive() && held.object() == Some(name.as_str());
         let held = silences::ask_all(deps).await;
         if let Some(held) = held.values().flatten().find(ours) {
             return held.id.clone();

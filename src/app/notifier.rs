@@ -10,18 +10,19 @@ use watchkeep_base::{error_chain::ErrorChain, redact::Secret};
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_egress::{
     outgoing::{Lookup, NO_SUCH_NAME, Outside},
-    program::{Programs, Ran, Run},
+    program::{ProgramOutput, Programs, Run},
 };
 use watchkeep_model::{UnixMs, heartbeat::RECEIVER, process::RunOnce, resource::Declared};
 use watchkeep_notify::{
     Inbound, Notify,
-    book::Episode,
-    delivery::DeliveryId,
-    push::{Push, PushError, Pushed},
-    receipt::{self, Filter},
+    episodes::table::Episode,
+    receipt::{self, Filter, tally::Tally},
     secret::{Seal, SecretError},
-    tally::Tally,
-    trial::{TestError, TestResult, Tried},
+    sending::{
+        delivery::DeliveryId,
+        push::{Push, PushError, Pushed},
+        test_send::{TestAttempt, TestError, TestResult},
+    },
 };
 use watchkeep_peer::{
     data_key::DataKey,
@@ -61,13 +62,13 @@ pub fn outside(conf: &NotifyConf, brand: &BrandConf) -> Outside {
     }
 }
 
-async fn ran(run: RunOnce) -> Ran {
+async fn ran(run: RunOnce) -> ProgramOutput {
     match Runner::default().run_gently(run, GRACE).await {
-        Ok(output) => Ran::Ended(output),
+        Ok(output) => ProgramOutput::Ended(output),
         Err(error @ (SuperviseError::TimedOut { .. } | SuperviseError::Lost { .. })) => {
-            Ran::Lost(ErrorChain(&error).to_string())
+            ProgramOutput::Lost(ErrorChain(&error).to_string())
         }
-        Err(error) => Ran::NotStarted(ErrorChain(&error).to_string()),
+        Err(error) => ProgramOutput::NotStarted(ErrorChain(&error).to_string()),
     }
 }
 
@@ -150,7 +151,11 @@ impl deps::Notify for SharedNotifier {
         Box::pin(async move { self.0.pushes.push(&push).await })
     }
 
-    fn test(&self, tried: Tried, by: &str) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>> {
+    fn test(
+        &self,
+        tried: TestAttempt,
+        by: &str,
+    ) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>> {
         let by = by.to_owned();
         Box::pin(async move { self.0.trials.run(tried, &by).await })
     }

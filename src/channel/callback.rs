@@ -5,7 +5,7 @@
 //! may speak for a service can name another alert.
 
 use super::{
-    Means,
+    ChannelDeps,
     caller::{self, Caller},
     feishu_app, http, pagerduty, slack, telegram, tencent_voice, twilio_voice, wechat, wecom_app,
 };
@@ -38,11 +38,11 @@ pub struct Call<'a> {
 
 /// What it says.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Heard {
+pub enum CallbackEvent {
     /// It asks whether this is the right address, and wants this answer.
-    Asked(Answer),
+    Asked(CallbackResponse),
     /// Somebody takes an alert.
-    Taken(Taken),
+    Taken(Acknowledgement),
     /// Nobody got a message that it had taken.
     Lost {
         /// What it is called there, as its receipt names it.
@@ -50,7 +50,7 @@ pub enum Heard {
         /// For the receipt.
         why: String,
         /// What the service wants to hear.
-        answer: Answer,
+        answer: CallbackResponse,
     },
     /// Nothing that matters here.
     Other,
@@ -58,18 +58,18 @@ pub enum Heard {
 
 /// Somebody takes an alert.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Taken {
+pub struct Acknowledgement {
     /// Which.
-    pub what: Named,
+    pub what: AlertRef,
     /// Their id with the service, and what it calls them; `None` = whoever the message went to.
     pub by: Option<(String, String)>,
     /// How they are answered.
-    pub back: Back,
+    pub back: ReplyRoute,
 }
 
 /// How an alert is named.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Named {
+pub enum AlertRef {
     /// By what a button of ours holds.
     Ticket(String),
     /// By itself: to be believed of alerts that the channel was told of, and of no others.
@@ -78,7 +78,7 @@ pub enum Named {
 
 /// How somebody hears what came of it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Back {
+pub enum ReplyRoute {
     /// Not at all: the service shows it.
     Silent,
     /// Over an address that is good for this alone.
@@ -93,7 +93,7 @@ pub enum Back {
 
 /// The answer to a service.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Answer {
+pub struct CallbackResponse {
     /// Media type.
     pub kind: &'static str,
     /// May be empty.
@@ -102,7 +102,7 @@ pub struct Answer {
 
 /// Why it is not heard.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum Deaf {
+pub enum CallbackError {
     /// Such a channel is never called back, or not as it is set up.
     #[error("this channel does not accept calls")]
     Closed,
@@ -114,25 +114,25 @@ pub enum Deaf {
     Odd,
 }
 
-impl Answer {
+impl CallbackResponse {
     pub fn json(body: &Value) -> Self {
         Self { kind: "application/json", body: body.to_string() }
     }
 }
 
-impl Back {
+impl ReplyRoute {
     /// The answer that tells it; and the call that does so instead: address and body.
     #[must_use]
-    pub fn tell(&self, said: &str) -> (Answer, Option<(String, Value)>) {
-        let nothing = Answer { kind: "text/plain", body: String::new() };
+    pub fn tell(&self, said: &str) -> (CallbackResponse, Option<(String, Value)>) {
+        let nothing = CallbackResponse { kind: "text/plain", body: String::new() };
         match self {
             Self::Silent => (nothing, None),
             Self::Later(url) => (nothing, Some((url.clone(), slack::answer(said)))),
-            Self::Feishu => (Answer::json(&feishu_app::answer(said)), None),
-            Self::Telegram(press) => (Answer::json(&telegram::answer(press, said)), None),
+            Self::Feishu => (CallbackResponse::json(&feishu_app::answer(said)), None),
+            Self::Telegram(press) => (CallbackResponse::json(&telegram::answer(press, said)), None),
             Self::Spoken(language) => {
                 let body = twilio_voice::answer(said, *language);
-                (Answer { kind: "text/xml", body }, None)
+                (CallbackResponse { kind: "text/xml", body }, None)
             }
         }
     }
@@ -141,7 +141,7 @@ impl Back {
 /// Makes the call by which a service wants to hear what came of what it said; `false` = it did not take it.
 pub async fn tell_back(state: &DeclaredState, lookup: &Lookup, url: &str, body: Value) -> bool {
     let secrets: SecretValue = Arc::new(|name| Err(format!("secret `{name}` is not for this")));
-    let means = Means { guard: &Guard::of(state), lookup, secrets: &secrets };
+    let means = ChannelDeps { guard: &Guard::of(state), lookup, secrets: &secrets };
     let Ok(url) = http::read_url(url) else { return false };
     let told = Caller::new(means, BACK_SECONDS).call(caller::Call::new(url, body)).await;
     told.is_ok_and(|reply| reply.status.is_success())
@@ -182,10 +182,14 @@ pub const fn language(channel: &spec::Channel) -> Language {
 ///
 /// # Errors
 /// It does not show that, or is not to be understood.
-pub fn hear(channel: &spec::Channel, secret: &str, call: &Call<'_>) -> Result<Heard, Deaf> {
+pub fn hear(
+    channel: &spec::Channel,
+    secret: &str,
+    call: &Call<'_>,
+) -> Result<CallbackEvent, CallbackError> {
     let secret = secret.trim();
     if secret.is_empty() {
-        return Err(Deaf::Closed);
+        return Err(CallbackError::Closed);
     }
     match channel {
         spec::Channel::Slack(_) => slack::hear(secret, call),
@@ -196,7 +200,7 @@ pub fn hear(channel: &spec::Channel, secret: &str, call: &Call<'_>) -> Result<He
         spec::Channel::Wechat(_) => wechat::hear(secret, call),
         spec::Channel::TencentVoice(_) => tencent_voice::hear(secret, call),
         spec::Channel::TwilioVoice(voice) => twilio_voice::hear(secret, call, voice.language),
-        _ => Err(Deaf::Closed),
+        _ => Err(CallbackError::Closed),
     }
 }
 
@@ -207,19 +211,19 @@ impl Call<'_> {
     }
 
     /// The fields of its address, in order.
-    pub fn query(&self) -> Result<Vec<(String, String)>, Deaf> {
-        let url = Url::parse(self.url).map_err(|_| Deaf::Odd)?;
+    pub fn query(&self) -> Result<Vec<(String, String)>, CallbackError> {
+        let url = Url::parse(self.url).map_err(|_| CallbackError::Odd)?;
         Ok(url.query_pairs().into_owned().collect())
     }
 
-    pub fn json(&self) -> Result<Value, Deaf> {
-        serde_json::from_slice(self.body).map_err(|_| Deaf::Odd)
+    pub fn json(&self) -> Result<Value, CallbackError> {
+        serde_json::from_slice(self.body).map_err(|_| CallbackError::Odd)
     }
 
     /// The fields of a form, in order.
-    pub fn form(&self) -> Result<Vec<(String, String)>, Deaf> {
-        let text = str::from_utf8(self.body).map_err(|_| Deaf::Odd)?;
-        let mut url = Url::parse("http://form/").map_err(|_| Deaf::Odd)?;
+    pub fn form(&self) -> Result<Vec<(String, String)>, CallbackError> {
+        let text = str::from_utf8(self.body).map_err(|_| CallbackError::Odd)?;
+        let mut url = Url::parse("http://form/").map_err(|_| CallbackError::Odd)?;
         url.set_query(Some(text));
         Ok(url.query_pairs().into_owned().collect())
     }

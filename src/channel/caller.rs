@@ -2,9 +2,9 @@
 //! never repeats any.
 
 use super::{
-    Means, form_data,
+    ChannelDeps, form_data,
     http::{Reply, Service, ServiceError, read_url},
-    reply::{judge, outcome},
+    reply::{classify, outcome},
 };
 use crate::{
     cause::Cause,
@@ -67,7 +67,7 @@ pub(super) fn unusable(why: String) -> Outcome {
 }
 
 /// Calls the address that a secret holds, with a `POST` or else a `GET`, and nothing in it.
-pub async fn call(means: Means<'_>, secret: &str, posts: bool) -> Outcome {
+pub async fn call(means: ChannelDeps<'_>, secret: &str, posts: bool) -> Outcome {
     let caller = Caller::new(means, CALL_SECONDS);
     let opened = match caller.open(&[secret]) {
         Ok(opened) => opened,
@@ -79,7 +79,7 @@ pub async fn call(means: Means<'_>, secret: &str, posts: bool) -> Outcome {
     };
     let call = if posts { Call::new(url, Value::Null) } else { Call::get(url) };
     let told = match caller.call(call).await {
-        Ok(reply) => judge(reply.status, &reply.headers, &reply.body),
+        Ok(reply) => classify(reply.status, &reply.headers, &reply.body),
         Err(broken) => broken,
     };
     opened.scrub(told)
@@ -97,8 +97,8 @@ pub(super) struct Caller {
 }
 
 impl Caller {
-    pub(super) fn new(means: Means<'_>, timeout_seconds: u32) -> Self {
-        let Means { guard, lookup, secrets } = means;
+    pub(super) fn new(means: ChannelDeps<'_>, timeout_seconds: u32) -> Self {
+        let ChannelDeps { guard, lookup, secrets } = means;
         let (guard, lookup, secrets) = (guard.clone(), lookup.clone(), secrets.clone());
         let service = Mutex::default();
         Self { guard, lookup, secrets, timeout_seconds, product: None, service }
@@ -115,8 +115,8 @@ impl Caller {
     }
 
     /// The values of secrets as they are now. The error is for people.
-    pub(super) fn open(&self, names: &[&str]) -> Result<Opened, String> {
-        Opened::of_secrets(&self.secrets, names)
+    pub(super) fn open(&self, names: &[&str]) -> Result<OpenSecrets, String> {
+        OpenSecrets::of_secrets(&self.secrets, names)
     }
 
     /// The answer, or how the exchange broke.
@@ -158,9 +158,9 @@ impl Caller {
 const TOKEN: &str = "access token";
 
 /// Values of secrets by their names.
-pub(super) struct Opened(BTreeMap<String, Secret<String>>);
+pub(super) struct OpenSecrets(BTreeMap<String, Secret<String>>);
 
-impl Opened {
+impl OpenSecrets {
     /// The values as they are now. The error is for people.
     pub(super) fn of_secrets(secrets: &SecretValue, names: &[&str]) -> Result<Self, String> {
         let open = |&name: &&str| Ok((name.to_owned(), secrets(name)?));

@@ -2,10 +2,10 @@
 //! answers mean. [`JsonChannel`](super::json_channel::JsonChannel) speaks them all.
 
 use super::{
-    caller::{Call, Opened},
+    caller::{Call, OpenSecrets},
     http::Reply,
     reply::outcome,
-    token::Granted,
+    token::TokenGrant,
 };
 use crate::{
     cause::Cause,
@@ -24,11 +24,16 @@ pub(super) trait Dialect: Send + Sync + 'static {
     fn secrets(&self) -> Vec<&str>;
 
     /// The call that says `message`. The error is for people: nothing was sent then.
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String>;
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String>;
 
     /// What an answer means; `None` when it is not one of the service: a proxy's, or of a server that
     /// has failed.
-    fn judge(&self, reply: &Reply) -> Option<Verdict>;
+    fn classify(&self, reply: &Reply) -> Option<SendResult>;
 
     /// What the service calls the message that it has taken, if that can be changed there.
     fn message_id(&self, reply: &Reply) -> Option<String> {
@@ -41,8 +46,8 @@ pub(super) trait Dialect: Send + Sync + 'static {
         &self,
         named: &str,
         message: &Message,
-        manner: &Manner,
-        secrets: &Opened,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let _ = (named, message, manner, secrets);
         Err(format!("messages of {} cannot be changed", self.service()))
@@ -50,7 +55,7 @@ pub(super) trait Dialect: Send + Sync + 'static {
 
     /// The call that leaves a picture with the service, so that the message can name it; `None` where messages
     /// carry theirs, or have none.
-    fn upload(&self, picture: &Bytes, secrets: &Opened) -> Option<Call> {
+    fn upload(&self, picture: &Bytes, secrets: &OpenSecrets) -> Option<Call> {
         let _ = (picture, secrets);
         None
     }
@@ -68,7 +73,7 @@ pub(super) trait Dialect: Send + Sync + 'static {
         picture: &Bytes,
         named: &str,
         so_far: &[Reply],
-        secrets: &Opened,
+        secrets: &OpenSecrets,
     ) -> Option<Call> {
         let _ = (picture, named, so_far, secrets);
         None
@@ -76,13 +81,13 @@ pub(super) trait Dialect: Send + Sync + 'static {
 
     /// The call that gives a token for those that follow; `None` where they show the secret itself. The
     /// service has `refused` the latest token before its end. The error is for people.
-    fn sign_in(&self, secrets: &Opened, refused: bool) -> Result<Option<Call>, String> {
+    fn sign_in(&self, secrets: &OpenSecrets, refused: bool) -> Result<Option<Call>, String> {
         let _ = (secrets, refused);
         Ok(None)
     }
 
     /// What that call has given; `None` when the answer is not the service's.
-    fn granted(&self, reply: &Reply) -> Option<Result<Granted, Outcome>> {
+    fn granted(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
         let _ = reply;
         None
     }
@@ -99,7 +104,7 @@ pub(super) trait Dialect: Send + Sync + 'static {
     }
 
     /// The call that asks for it, by the answer that the message had; `None` where that is nothing to go by.
-    fn ask_status(&self, message: &Message, queued: &Reply, secrets: &Opened) -> Option<Call> {
+    fn ask_status(&self, message: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
         let _ = (message, queued, secrets);
         None
     }
@@ -119,7 +124,7 @@ pub(super) trait Dialect: Send + Sync + 'static {
 
 /// How a message is said.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(super) struct Manner {
+pub(super) struct SendOptions {
     /// What the sender is called.
     pub(super) product: Arc<str>,
     /// By name alone.
@@ -134,7 +139,7 @@ pub(super) struct Manner {
 
 /// What an answer means.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum SendResult {
     /// It ended so.
     Ended(Outcome),
     /// It was too long: in fewer words it may be taken, else it ended so.
@@ -147,7 +152,7 @@ pub(super) enum Verdict {
     Expired(Outcome),
 }
 
-impl Verdict {
+impl SendResult {
     /// It was taken.
     pub(super) fn taken(class: Class, how: impl Into<String>) -> Self {
         Self::Ended(outcome(class, how))
@@ -155,12 +160,12 @@ impl Verdict {
 
     /// It was not, for this reason and in the service's own words.
     pub(super) fn ended(class: Class, cause: Cause, said: impl Into<String>) -> Self {
-        Self::Ended(Outcome::told(class, cause, said))
+        Self::Ended(Outcome::with_cause(class, cause, said))
     }
 
     /// Held back by a limit: not before `wait_ms`.
     pub(super) fn limited(wait_ms: u64, said: impl Into<String>) -> Self {
-        let told = Outcome::told(Class::Limited, Cause::TooMany, said);
+        let told = Outcome::with_cause(Class::Limited, Cause::TooMany, said);
         Self::Ended(Outcome { wait_ms: Some(wait_ms), ..told })
     }
 

@@ -3,7 +3,7 @@
 use super::{
     markup::Markup,
     script::{Script, json_bytes},
-    text::{Said, Told},
+    text::{AlertText, MessageText},
 };
 
 /// Counted as in the JSON of a request.
@@ -25,12 +25,12 @@ fn put(c: char, _: Option<char>, into: &mut String) {
 }
 
 /// A paragraph each, but for the lines of a list.
-pub(super) fn markdown(said: &Said) -> String {
+pub(super) fn markdown(said: &AlertText) -> String {
     let mut parts = vec![format!("### {}", said.headline)];
     if said.apart {
         parts.extend(MARKUP.lines(said).into_iter().filter(|line| !line.is_empty()));
     } else {
-        let line = |alert: &Told| format!("- {}", MARKUP.first_line(alert));
+        let line = |alert: &MessageText| format!("- {}", MARKUP.first_line(alert));
         parts.push(said.alerts.iter().map(line).collect::<Vec<_>>().join("\n"));
         parts.extend(MARKUP.links(&said.links));
         parts.extend(said.notes.iter().cloned());

@@ -3,14 +3,14 @@
 
 use super::{
     feishu_app,
-    links::{Leads, Link},
-    text::{Said, Told},
+    links::{Link, LinkTarget},
+    text::{AlertText, MessageText},
 };
 use crate::alert::Severity;
 use serde_json::{Value, json};
 
 /// With its headline, and the ids of those whom it mentions. Where it `presses`, buttons take an alert there.
-pub(super) fn card(said: &Said, headline: &str, mention: &[String], presses: bool) -> Value {
+pub(super) fn card(said: &AlertText, headline: &str, mention: &[String], presses: bool) -> Value {
     let template = match said.severity() {
         None => "green",
         Some(Severity::Info) => "blue",
@@ -20,7 +20,7 @@ pub(super) fn card(said: &Said, headline: &str, mention: &[String], presses: boo
     let mut elements: Vec<Value> = if said.apart {
         said.alerts.iter().flat_map(|alert| apart(alert, presses)).collect()
     } else {
-        let line = |alert: &Told| format!("{} {}", alert.name, alert.about);
+        let line = |alert: &MessageText| format!("{} {}", alert.name, alert.about);
         let list = plain(&said.alerts.iter().map(line).collect::<Vec<_>>().join("\n"));
         [list].into_iter().chain(buttons(&said.links, false)).collect()
     };
@@ -43,7 +43,7 @@ fn plain(text: &str) -> Value {
     json!({"tag": "div", "text": {"tag": "plain_text", "content": text}})
 }
 
-fn apart(alert: &Told, presses: bool) -> Vec<Value> {
+fn apart(alert: &MessageText, presses: bool) -> Vec<Value> {
     let lines = [&alert.name, &alert.about].into_iter().chain(&alert.texts);
     let lines: Vec<&str> = lines.map(String::as_str).filter(|line| !line.is_empty()).collect();
     [plain(&lines.join("\n"))].into_iter().chain(buttons(&alert.links, presses)).collect()
@@ -52,7 +52,7 @@ fn apart(alert: &Told, presses: bool) -> Vec<Value> {
 /// Each opens a page, but for those that are pressed.
 fn buttons(links: &[Link], presses: bool) -> Option<Value> {
     let button = |link: &Link| {
-        let sort = if link.leads == Leads::Acknowledge { "primary" } else { "default" };
+        let sort = if link.leads == LinkTarget::Acknowledge { "primary" } else { "default" };
         let text = json!({"tag": "plain_text", "content": link.label});
         match link.ticket().filter(|_| presses) {
             Some(ticket) => json!({"tag": "button", "type": sort, "text": text,

@@ -2,7 +2,7 @@
 //! and no proxy is taken from the environment: both would lead past the check of the address. One that an
 //! admin has set resolves names itself; what is known of them here is judged all the same.
 
-use super::reply::{forbidden, judge, judge_error};
+use super::reply::{classify, forbidden, judge_error};
 use crate::outcome::Outcome;
 use reqwest::{
     Client, Method, Proxy, RequestBuilder, Response, StatusCode, Url, header::HeaderMap,
@@ -10,7 +10,7 @@ use reqwest::{
 };
 use std::{sync::Arc, time::Duration};
 use watchkeep_base::http_client;
-use watchkeep_egress::outgoing::{Guard, Guarded, Lookup, NoWay, Refused};
+use watchkeep_egress::outgoing::{BlockedAddress, ConnectError, Guard, GuardedResolver, Lookup};
 
 /// Longest wait for a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -36,14 +36,14 @@ pub(super) enum ServiceError {
 pub(super) struct Service {
     /// The address when the URL names one: those are not resolved, so the resolver's guard does
     /// not see them.
-    refused: Option<Refused>,
+    refused: Option<BlockedAddress>,
     client: Client,
     /// Where a proxy will connect to.
-    behind: Option<Behind>,
+    behind: Option<ProxiedService>,
 }
 
 /// A service behind a proxy.
-struct Behind {
+struct ProxiedService {
     host: String,
     port: u16,
     guard: Guard,
@@ -96,9 +96,11 @@ impl Service {
         let proxy = guard.beyond.proxy(url);
         let connects_to = proxy.and_then(Url::port_or_known_default).unwrap_or(port);
         let (lookup, own) = (lookup.clone(), guard.clone());
-        let resolver = Guarded { lookup: lookup.clone(), guard: own.clone(), port: connects_to };
+        let resolver =
+            GuardedResolver { lookup: lookup.clone(), guard: own.clone(), port: connects_to };
         let resolver = Arc::new(resolver);
-        let behind = proxy.map(|_| Behind { host: host.to_owned(), port, guard: own, lookup });
+        let behind =
+            proxy.map(|_| ProxiedService { host: host.to_owned(), port, guard: own, lookup });
         let proxy = proxy.map(|url| Proxy::all(url.clone())).transpose();
         let proxy = proxy.map_err(|error| ServiceError::Client(error.without_url()))?;
         let client = http_client::build_believing(guard.beyond.authorities(), |builder| {
@@ -122,11 +124,11 @@ impl Service {
     }
 
     /// Whether a proxy would lead to where nobody may be sent, as far as that is known here.
-    async fn refused_behind(&self) -> Option<Refused> {
-        let Behind { host, port, guard, lookup } = self.behind.as_ref()?;
+    async fn refused_behind(&self) -> Option<BlockedAddress> {
+        let ProxiedService { host, port, guard, lookup } = self.behind.as_ref()?;
         let addresses = guard.addresses(lookup, host, *port);
         match tokio::time::timeout(LOOKUP_TIMEOUT, addresses).await {
-            Ok(Err(NoWay::Refused(refused))) => Some(refused),
+            Ok(Err(ConnectError::Refused(refused))) => Some(refused),
             _ => None,
         }
     }
@@ -149,7 +151,7 @@ impl Service {
         match read(&mut reply).await {
             Ok(body) => Ok(Reply { status, headers, body }),
             // The status line is there: an error stays one, a success is not certain.
-            Err(_) if !status.is_success() => Err(judge(status, &headers, b"")),
+            Err(_) if !status.is_success() => Err(classify(status, &headers, b"")),
             Err(error) => Err(judge_error(error)),
         }
     }

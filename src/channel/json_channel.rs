@@ -3,11 +3,11 @@
 
 use super::{
     Channel,
-    caller::{Call, Caller, Opened, unusable},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, Caller, OpenSecrets, unusable},
+    dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    reply::{judge, outcome},
-    token::{Granted, Tokens},
+    reply::{classify, outcome},
+    token::{TokenGrant, Tokens},
 };
 use crate::{
     cause::Cause,
@@ -38,8 +38,8 @@ impl JsonChannel {
         Self { dialect: Box::new(dialect), caller, tokens: Tokens::default() }
     }
 
-    async fn deliver(&self, message: &Message, secrets: &mut Opened) -> Outcome {
-        let manner = Manner { product: self.caller.product(), ..Manner::default() };
+    async fn deliver(&self, message: &Message, secrets: &mut OpenSecrets) -> Outcome {
+        let manner = SendOptions { product: self.caller.product(), ..SendOptions::default() };
         let (mut manner, mut to_do) = (manner, None);
         let mut pass = match self.sign_in(secrets, None).await {
             Ok(pass) => pass,
@@ -59,30 +59,32 @@ impl JsonChannel {
                 Ok(reply) => reply,
                 Err(broken) => return broken,
             };
-            let next = match self.dialect.judge(&reply) {
+            let next = match self.dialect.classify(&reply) {
                 None => return foreign(self.dialect.service(), &reply),
-                Some(Verdict::Ended(ended)) => {
+                Some(SendResult::Ended(ended)) => {
                     let named =
                         self.dialect.message_id(&reply).filter(|_| ended.class.is_success());
                     let ended = answered(&reply, with(ended, to_do));
                     let ended = Outcome { message: named, ..ended };
                     return self.track(message, &reply, ended, secrets).await;
                 }
-                Some(Verdict::TooLong(ended)) => (Manner { short: true, ..manner.clone() }, ended),
-                Some(Verdict::Garbled(ended)) => {
+                Some(SendResult::TooLong(ended)) => {
+                    (SendOptions { short: true, ..manner.clone() }, ended)
+                }
+                Some(SendResult::Garbled(ended)) => {
                     if ended.cause == Some(Cause::Content) {
                         to_do = Some(format!("by name alone: {}", ended.reason));
                     }
-                    (Manner { plain: true, ..manner.clone() }, ended)
+                    (SendOptions { plain: true, ..manner.clone() }, ended)
                 }
                 // Once: two chats that name each other would have no end.
-                Some(Verdict::Moved(to, ended)) => {
+                Some(SendResult::Moved(to, ended)) => {
                     let to = manner.to.clone().or(Some(to));
                     to_do = Some(ended.reason.clone());
-                    (Manner { to, ..manner.clone() }, ended)
+                    (SendOptions { to, ..manner.clone() }, ended)
                 }
                 // Once, too: what is refused with a new one is refused for something else.
-                Some(Verdict::Expired(ended)) => match pass.take() {
+                Some(SendResult::Expired(ended)) => match pass.take() {
                     None => return answered(&reply, ended),
                     refused => match self.sign_in(secrets, refused).await {
                         Ok(_) => continue,
@@ -98,14 +100,14 @@ impl JsonChannel {
     }
 
     /// Leaves the picture with the service, if it has to be there before the message.
-    async fn upload(&self, message: &Message, secrets: &Opened) -> Option<String> {
+    async fn upload(&self, message: &Message, secrets: &OpenSecrets) -> Option<String> {
         let call = self.dialect.upload(message.picture()?, secrets)?;
         let reply = timeout(PICTURE, self.caller.call(call)).await.ok()?.ok()?;
         self.dialect.picture_id(&reply)
     }
 
     /// Sends the picture after the message, which is there whatever becomes of that.
-    async fn add_picture(&self, message: &Message, named: &str, secrets: &Opened) {
+    async fn add_picture(&self, message: &Message, named: &str, secrets: &OpenSecrets) {
         let Some(picture) = message.picture() else { return };
         let shown = async {
             let mut so_far = Vec::new();
@@ -124,7 +126,7 @@ impl JsonChannel {
         message: &Message,
         queued: &Reply,
         ended: Outcome,
-        secrets: &Opened,
+        secrets: &OpenSecrets,
     ) -> Outcome {
         if !ended.class.is_success() {
             return ended;
@@ -146,7 +148,7 @@ impl JsonChannel {
         &self,
         message: &Message,
         queued: &Reply,
-        secrets: &Opened,
+        secrets: &OpenSecrets,
     ) -> Option<Outcome> {
         let mut wait = SOON;
         loop {
@@ -164,7 +166,7 @@ impl JsonChannel {
     /// that was `refused` is not taken again.
     async fn sign_in(
         &self,
-        secrets: &mut Opened,
+        secrets: &mut OpenSecrets,
         refused: Option<u64>,
     ) -> Result<Option<u64>, Outcome> {
         let Some(usual) = self.dialect.sign_in(secrets, false).map_err(unusable)? else {
@@ -180,7 +182,7 @@ impl JsonChannel {
         Ok(Some(pass.n))
     }
 
-    async fn ask(&self, call: Call) -> Result<Granted, Outcome> {
+    async fn ask(&self, call: Call) -> Result<TokenGrant, Outcome> {
         let reply = self.caller.call(call).await.map_err(nothing_sent)?;
         match self.dialect.granted(&reply) {
             Some(given) => given.map_err(|refused| answered(&reply, refused)),
@@ -193,7 +195,7 @@ impl JsonChannel {
 fn nothing_sent(broken: Outcome) -> Outcome {
     match (broken.class, broken.cause) {
         (Class::Unknown, Some(Cause::NoAnswer)) => {
-            Outcome::told(Class::Retry, Cause::Busy, "no response when signing in")
+            Outcome::with_cause(Class::Retry, Cause::Busy, "no response when signing in")
         }
         (Class::Unknown, _) => Outcome { class: Class::Retry, ..broken },
         _ => broken,
@@ -226,7 +228,7 @@ fn numbered(ended: Outcome, number: &str) -> Outcome {
 /// An answer that is not the service's.
 fn foreign(service: &str, reply: &Reply) -> Outcome {
     if !reply.status.is_success() {
-        return judge(reply.status, &reply.headers, &reply.body);
+        return classify(reply.status, &reply.headers, &reply.body);
     }
     let what = format!(
         "the response is not from {service}: a proxy or sign-in page may have intercepted the message"

@@ -1,11 +1,11 @@
 //! What a channel has by its kind alone: the compiler asks here for whatever kind is new.
 
 use super::{
-    Channel, Means, aliyun_sms, bark, caller::Caller, dingtalk_app, dingtalk_robot, discord, exec,
-    feishu_app, feishu_robot, json_channel::JsonChannel, mail, ntfy, pagerduty, phone, slack,
+    Channel, ChannelDeps, aliyun_sms, bark, caller::Caller, dingtalk_app, dingtalk_robot, discord,
+    exec, feishu_app, feishu_robot, json_channel::JsonChannel, mail, ntfy, pagerduty, phone, slack,
     syslog, teams, telegram, tencent_sms, twilio_sms, webhook, wechat, wecom_app, wecom_robot,
 };
-use crate::pace::Pace;
+use crate::rate_limit::RateLimit;
 use std::sync::Arc;
 use watchkeep_egress::outgoing::Outside;
 use watchkeep_model::spec::{self, ChannelKind};
@@ -13,30 +13,30 @@ use watchkeep_model::spec::{self, ChannelKind};
 /// How fast the service of a `spec.type` may be sent messages; `None` = as fast as it answers, and
 /// as much at once as there is.
 #[must_use]
-pub fn pace(kind: &str) -> Option<Pace> {
+pub fn rate_limit(kind: &str) -> Option<RateLimit> {
     match ChannelKind::of(kind)? {
         ChannelKind::Webhook
         | ChannelKind::Mail
         | ChannelKind::Gotify
         | ChannelKind::Syslog
         | ChannelKind::Exec => None,
-        ChannelKind::DingtalkRobot => Some(dingtalk_robot::PACE),
-        ChannelKind::WecomRobot => Some(wecom_robot::PACE),
-        ChannelKind::FeishuRobot => Some(feishu_robot::PACE),
-        ChannelKind::Slack => Some(slack::PACE),
-        ChannelKind::Telegram => Some(telegram::PACE),
-        ChannelKind::Teams => Some(teams::PACE),
-        ChannelKind::Discord => Some(discord::PACE),
-        ChannelKind::Ntfy => Some(ntfy::PACE),
-        ChannelKind::Bark => Some(bark::PACE),
-        ChannelKind::Pagerduty => Some(pagerduty::PACE),
-        ChannelKind::WecomApp => Some(wecom_app::PACE),
-        ChannelKind::DingtalkApp => Some(dingtalk_app::PACE),
-        ChannelKind::FeishuApp => Some(feishu_app::PACE),
-        ChannelKind::Wechat => Some(wechat::PACE),
-        ChannelKind::AliyunSms => Some(aliyun_sms::PACE),
-        ChannelKind::TencentSms => Some(tencent_sms::PACE),
-        ChannelKind::TwilioSms => Some(twilio_sms::PACE),
+        ChannelKind::DingtalkRobot => Some(dingtalk_robot::RATE_LIMIT),
+        ChannelKind::WecomRobot => Some(wecom_robot::RATE_LIMIT),
+        ChannelKind::FeishuRobot => Some(feishu_robot::RATE_LIMIT),
+        ChannelKind::Slack => Some(slack::RATE_LIMIT),
+        ChannelKind::Telegram => Some(telegram::RATE_LIMIT),
+        ChannelKind::Teams => Some(teams::RATE_LIMIT),
+        ChannelKind::Discord => Some(discord::RATE_LIMIT),
+        ChannelKind::Ntfy => Some(ntfy::RATE_LIMIT),
+        ChannelKind::Bark => Some(bark::RATE_LIMIT),
+        ChannelKind::Pagerduty => Some(pagerduty::RATE_LIMIT),
+        ChannelKind::WecomApp => Some(wecom_app::RATE_LIMIT),
+        ChannelKind::DingtalkApp => Some(dingtalk_app::RATE_LIMIT),
+        ChannelKind::FeishuApp => Some(feishu_app::RATE_LIMIT),
+        ChannelKind::Wechat => Some(wechat::RATE_LIMIT),
+        ChannelKind::AliyunSms => Some(aliyun_sms::RATE_LIMIT),
+        ChannelKind::TencentSms => Some(tencent_sms::RATE_LIMIT),
+        ChannelKind::TwilioSms => Some(twilio_sms::RATE_LIMIT),
         ChannelKind::AliyunVoice | ChannelKind::TencentVoice | ChannelKind::TwilioVoice => {
             Some(phone::CALLS)
         }
@@ -46,7 +46,7 @@ pub fn pace(kind: &str) -> Option<Pace> {
 /// Whether people are sent a line over the channels of a `spec.type` when somebody takes an alert that they
 /// were told of.
 #[must_use]
-pub fn takes_news(kind: &str) -> bool {
+pub fn takes_updates(kind: &str) -> bool {
     let Some(kind) = ChannelKind::of(kind) else { return false };
     match kind {
         ChannelKind::Mail
@@ -81,7 +81,7 @@ pub fn takes_news(kind: &str) -> bool {
 /// The channel that these settings describe. The error is for people.
 pub(super) fn open(
     settings: spec::Channel,
-    means: Means<'_>,
+    means: ChannelDeps<'_>,
     outside: &Outside,
 ) -> Result<Arc<dyn Channel>, String> {
     let Outside { programs, product, .. } = outside;

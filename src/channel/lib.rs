@@ -30,7 +30,6 @@ pub mod callback;
 mod caller;
 pub mod cause;
 mod crypt;
-mod declared;
 mod dialect;
 mod dingtalk_app;
 mod dingtalk_markdown;
@@ -52,10 +51,11 @@ mod measured;
 pub mod message;
 mod ntfy;
 pub mod outcome;
-pub mod pace;
 mod pagerduty;
 mod phone;
+pub mod rate_limit;
 mod refusal;
+mod registry;
 mod reply;
 mod script;
 mod slack;
@@ -81,8 +81,8 @@ mod wecom_robot;
 mod words;
 
 pub use caller::call;
-pub use declared::{Channels, NoChannel, Open};
-pub use kinds::{pace, takes_news};
+pub use kinds::{rate_limit, takes_updates};
+pub use registry::{ChannelError, Channels, OpenChannel};
 
 use crate::{message::Message, outcome::Outcome};
 use futures_util::future::BoxFuture;
@@ -98,7 +98,7 @@ pub trait Channel: Send + Sync {
 
 /// What channels need of their surroundings.
 #[derive(Clone, Copy)]
-pub struct Means<'a> {
+pub struct ChannelDeps<'a> {
     pub guard: &'a Guard,
     pub lookup: &'a Lookup,
     pub secrets: &'a SecretValue,
@@ -106,7 +106,7 @@ pub struct Means<'a> {
 
 /// A time as messages name it, to the minute and with its zone.
 #[must_use]
-pub fn time_said(at: UnixMs, language: Language, place: Option<&TimeZone>) -> String {
+pub fn format_time(at: UnixMs, language: Language, place: Option<&TimeZone>) -> String {
     times::minute(at, language, place)
 }
 

@@ -5,7 +5,7 @@ use super::{
     script::{Script, plain, utf16},
     words,
 };
-use crate::message::{Data, Shown};
+use crate::message::{AlertView, Notification};
 use reqwest::Url;
 use watchkeep_model::language::Language;
 
@@ -16,7 +16,7 @@ const PLAIN: Script = Script { put: plain, size: utf16 };
 
 /// What a link is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Leads {
+pub(super) enum LinkTarget {
     /// Whoever was told takes the alert.
     Acknowledge,
     /// The alert's page in the portal.
@@ -32,7 +32,7 @@ pub(super) enum Leads {
 /// One address.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Link {
-    pub(super) leads: Leads,
+    pub(super) leads: LinkTarget,
     /// For people, as plain text.
     pub(super) label: String,
     /// Without brackets, blanks and quotes.
@@ -41,7 +41,7 @@ pub(super) struct Link {
 
 impl Link {
     /// `None` when `url` is no address that can be opened.
-    fn new(leads: Leads, url: &str, language: Language) -> Option<Self> {
+    fn new(leads: LinkTarget, url: &str, language: Language) -> Option<Self> {
         let label = words::link(language, leads).to_owned();
         Some(Self { leads, label, url: address(url)? })
     }
@@ -49,7 +49,7 @@ impl Link {
     /// What the link that takes an alert is signed with: enough for a button that does so where it stands.
     pub(super) fn ticket(&self) -> Option<&str> {
         let ticket = self.url.split_once("/ack?t=").map(|(_, ticket)| ticket);
-        ticket.filter(|_| self.leads == Leads::Acknowledge)
+        ticket.filter(|_| self.leads == LinkTarget::Acknowledge)
     }
 
     /// Whether it can be a button of a service that takes at most `longest` characters. Several refuse
@@ -62,28 +62,28 @@ impl Link {
 }
 
 /// Those of an alert, the most useful first.
-pub(super) fn of(alert: &Shown, language: Language) -> Vec<Link> {
+pub(super) fn of(alert: &AlertView, language: Language) -> Vec<Link> {
     if alert.ours.is_message {
         let named = |(title, url): (&str, &str)| {
-            let link = Link::new(Leads::Elsewhere, url, language)?;
+            let link = Link::new(LinkTarget::Elsewhere, url, language)?;
             let label = PLAIN.cut(title, LABEL);
             Some(if label.is_empty() { link } else { Link { label, ..link } })
         };
         return crate::message::pushed_links(&alert.annotations).filter_map(named).collect();
     }
     let urls = [
-        (Leads::Acknowledge, alert.ours.acknowledge_url.as_deref()),
-        (Leads::Page, alert.ours.page_url.as_deref()),
-        (Leads::Graph, Some(alert.generator_url.as_str())),
+        (LinkTarget::Acknowledge, alert.ours.acknowledge_url.as_deref()),
+        (LinkTarget::Page, alert.ours.page_url.as_deref()),
+        (LinkTarget::Graph, Some(alert.generator_url.as_str())),
     ];
     urls.into_iter().filter_map(|(leads, url)| Link::new(leads, url?, language)).collect()
 }
 
 /// To all alerts, for a message that is about several. An alert's page lies below the list.
-pub(super) fn list(data: &Data, language: Language) -> Option<Link> {
+pub(super) fn list(data: &Notification, language: Language) -> Option<Link> {
     let page = data.alerts.iter().find_map(|alert| alert.ours.page_url.as_deref())?;
     let (list, _) = page.rsplit_once('/').filter(|_| data.alerts.len() > 1)?;
-    Link::new(Leads::List, list, language)
+    Link::new(LinkTarget::List, list, language)
 }
 
 /// An address that ends no link early; `None` when it is none, or only its beginning was kept.
@@ -104,16 +104,16 @@ mod tests {
     use super::*;
     use crate::testing::messages::{alert, linked, message, pushed};
 
-    fn urls(alert: &Shown) -> Vec<(Leads, String)> {
+    fn urls(alert: &AlertView) -> Vec<(LinkTarget, String)> {
         of(alert, Language::En).into_iter().map(|link| (link.leads, link.url)).collect()
     }
 
     #[test]
     fn acknowledging_comes_first_then_the_page_then_the_graph() {
         let wanted = [
-            (Leads::Acknowledge, "https://wk.example/ack?t=AAAA"),
-            (Leads::Page, "https://wk.example/alerts/00000000000000f1"),
-            (Leads::Graph, "http://node/graph?g0.expr=up%28%29&x=1"),
+            (LinkTarget::Acknowledge, "https://wk.example/ack?t=AAAA"),
+            (LinkTarget::Page, "https://wk.example/alerts/00000000000000f1"),
+            (LinkTarget::Graph, "http://node/graph?g0.expr=up%28%29&x=1"),
         ];
         let alert = linked(alert("DiskFull", "critical"));
         assert_eq!(urls(&alert), wanted.map(|(leads, url)| (leads, url.to_owned())));
@@ -146,7 +146,8 @@ mod tests {
 
     #[test]
     fn a_button_needs_a_host_with_a_dot_and_has_an_end() {
-        let fits = |url: &str| Link::new(Leads::Page, url, Language::En).unwrap().fits_button(40);
+        let fits =
+            |url: &str| Link::new(LinkTarget::Page, url, Language::En).unwrap().fits_button(40);
         assert!(fits("https://wk.example/alerts") && fits("https://10.0.0.1:8420/"));
         assert!(fits("https://[fd00::1]:8420/") && !fits("http://localhost:8420/"));
         assert!(!fits("https://wk.example/alerts/00000000000000f1"));

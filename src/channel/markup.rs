@@ -3,7 +3,7 @@
 use super::{
     links::Link,
     script::Script,
-    text::{Said, Told},
+    text::{AlertText, MessageText},
 };
 
 /// What a service's markup is made of.
@@ -41,7 +41,7 @@ impl Markup {
     }
 
     /// All but the headline; an empty line comes before each alert that stands apart.
-    pub(super) fn lines(&self, said: &Said) -> Vec<String> {
+    pub(super) fn lines(&self, said: &AlertText) -> Vec<String> {
         let mut lines = Vec::new();
         for alert in &said.alerts {
             if said.apart {
@@ -59,7 +59,7 @@ impl Markup {
     }
 
     /// Name and state.
-    pub(super) fn first_line(&self, alert: &Told) -> String {
+    pub(super) fn first_line(&self, alert: &MessageText) -> String {
         match alert.name.as_str() {
             "" => alert.about.clone(),
             name => format!("{} {}", (self.strong)(name), alert.about),
@@ -67,7 +67,7 @@ impl Markup {
     }
 
     /// All of it, for below a title: what that says is not said again.
-    pub(super) fn below_title(&self, said: &Said) -> String {
+    pub(super) fn below_title(&self, said: &AlertText) -> String {
         match said.headline == said.title {
             true => self.lines(said).join("\n").trim_start().to_owned(),
             false => self.text(said),
@@ -75,7 +75,7 @@ impl Markup {
     }
 
     /// All of it, the headline made to stand out.
-    pub(super) fn text(&self, said: &Said) -> String {
+    pub(super) fn text(&self, said: &AlertText) -> String {
         let lines = [(self.strong)(&said.headline)].into_iter().chain(self.lines(said));
         lines.collect::<Vec<_>>().join("\n")
     }

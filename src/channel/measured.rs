@@ -3,7 +3,7 @@
 //! links to.
 
 use super::words;
-use crate::message::{Shown, expression};
+use crate::message::{AlertView, expression};
 use watchkeep_model::{
     language::Language,
     promql,
@@ -11,7 +11,7 @@ use watchkeep_model::{
 };
 
 /// `value 0.952381, threshold > 0.9`; `None` unless both are known.
-pub(super) fn measured(alert: &Shown, language: Language) -> Option<String> {
+pub(super) fn measured(alert: &AlertView, language: Language) -> Option<String> {
     let text = |name| alert.annotations.get(name).map(|text| text.trim());
     let value = text("value").filter(|text| !text.is_empty())?;
     let threshold = match text("threshold").filter(|text| !text.is_empty()) {

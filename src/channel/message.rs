@@ -16,12 +16,12 @@ pub struct Message {
     /// When the alerts came in.
     pub timestamp: UnixMs,
     /// The notification.
-    pub data: Data,
+    pub data: Notification,
 }
 
 /// Part of [`Message`].
 #[derive(Debug, Clone, PartialEq, Serialize)]
-pub struct Data {
+pub struct Notification {
     /// The same on every attempt, as in the header `webhook-id`.
     pub id: String,
     /// Name of the cluster.
@@ -34,7 +34,7 @@ pub struct Data {
     pub status: Status,
     /// Why it is sent: new, a repeat, or over. A `firing` one with status `resolved` tells both
     /// at once: the alert was over before it could be delivered.
-    pub about: About,
+    pub about: NotificationKind,
     /// Labels of Alertmanager's group.
     pub group_labels: Labels,
     /// Sent by a node that had no quorum.
@@ -46,7 +46,7 @@ pub struct Data {
     /// Alerts that Alertmanager had left out.
     pub truncated_alerts: u64,
     /// Those that fire first.
-    pub alerts: Vec<Shown>,
+    pub alerts: Vec<AlertView>,
     /// Somebody tries the channel; the alert is made up.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub test: bool,
@@ -59,12 +59,24 @@ pub struct Data {
     /// The message that it takes the place of, as the service calls it.
     #[serde(skip)]
     pub changes: Option<String>,
+    /// Set when this is a later step of a policy.
+    #[serde(skip)]
+    pub escalation: Option<Escalation>,
+}
+
+/// Why a later step of a policy is notified.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Escalation {
+    /// The receivers and people that were notified before, and have not acknowledged.
+    pub notified: Vec<String>,
+    /// Since the first of them was notified.
+    pub waited_ms: u64,
 }
 
 /// One alert as told, with Alertmanager's names.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Shown {
+pub struct AlertView {
     /// Sixteen hex digits.
     pub fingerprint: String,
     /// From 1: which firing of it.
@@ -88,12 +100,12 @@ pub struct Shown {
     pub flags: Vec<String>,
     /// What Alertmanager does not say.
     #[serde(flatten)]
-    pub ours: Ours,
+    pub ours: AlertExtras,
 }
 
-/// Part of [`Shown`]: where it leads, and who has it.
+/// Part of [`AlertView`]: where it leads, and who has it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
-pub struct Ours {
+pub struct AlertExtras {
     /// To its page in the portal.
     #[serde(rename = "pageURL", skip_serializing_if = "Option::is_none")]
     pub page_url: Option<String>,
@@ -145,7 +157,7 @@ impl Message {
 /// What a notification is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum About {
+pub enum NotificationKind {
     /// Alerts began to fire.
     Firing,
     /// They still do.

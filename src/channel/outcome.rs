@@ -103,8 +103,20 @@ impl Outcome {
     }
 
     /// What `cause` means, with the other side's own words.
-    pub fn told(class: Class, cause: Cause, said: impl Into<String>) -> Self {
+    pub fn with_cause(class: Class, cause: Cause, said: impl Into<String>) -> Self {
         Self::new(class, "").because(cause, said).in_full()
+    }
+
+    /// A refusal that is not known to be permanent. No list of a vendor's codes is complete, so it is retried.
+    pub fn unrecognized(said: impl Into<String>) -> Self {
+        Self::with_cause(Class::Retry, Cause::Refused, said)
+    }
+
+    /// The service works, and refused this message or could not reach this recipient. That gets a few retries, the
+    /// fallback starts at once, and the channel's other messages do not wait.
+    #[must_use]
+    pub fn is_soft_refusal(&self) -> bool {
+        self.class == Class::Retry && matches!(self.cause, Some(Cause::Refused | Cause::Recipient))
     }
 
     /// Says what its reason comes down to, and which part of it is somebody else's.

@@ -4,15 +4,15 @@ use super::template::ALERTS_AT_ONCE;
 use crate::{
     alert::Status,
     cause::Cause,
-    message::{Data, Message},
+    message::{Message, Notification},
     outcome::{Class, Outcome},
-    pace::Pace,
+    rate_limit::RateLimit,
 };
 
 /// Who was called looks at the alerts: what comes within five minutes is for the next call. Services allow five
 /// calls an hour to the same number, also such as nobody answers.
-pub(super) const CALLS: Pace =
-    Pace { per_minute: 1, gap_ms: 300_000, alerts_at_once: ALERTS_AT_ONCE };
+pub(super) const CALLS: RateLimit =
+    RateLimit { per_minute: 1, gap_ms: 300_000, alerts_at_once: ALERTS_AT_ONCE };
 
 /// So often somebody is called who does not answer; who is next is told by the steps of a policy.
 const TRIES: u32 = 3;
@@ -21,11 +21,11 @@ const TRIES: u32 = 3;
 const AGAIN_MS: u64 = 120_000;
 
 /// What follows from a call that nobody has answered, in the service's words.
-pub(super) fn unanswered(data: &Data, said: String) -> Outcome {
+pub(super) fn unanswered(data: &Notification, said: String) -> Outcome {
     match data.tries + 1 >= TRIES {
-        true => Outcome::told(Class::Rejected, Cause::Recipient, said),
+        true => Outcome::with_cause(Class::Rejected, Cause::Recipient, said),
         false => {
-            let told = Outcome::told(Class::Retry, Cause::Recipient, said);
+            let told = Outcome::with_cause(Class::Retry, Cause::Recipient, said);
             Outcome { wait_ms: Some(AGAIN_MS), ..told }
         }
     }

@@ -2,11 +2,11 @@
 //! functions are called; where they cannot be had, the examples in the tests of each channel have to do.
 
 use super::{
-    callback::{Call, Heard, hear},
+    callback::{Call, CallbackEvent, hear},
     tests::ready,
 };
 use crate::testing::{
-    faulty::{Answer, Faulty},
+    faulty::{FakeResponse, Faulty},
     messages::{alert, message},
 };
 use reqwest::header::HeaderMap;
@@ -87,7 +87,7 @@ fn with_clients(dir: &Path) -> Option<PathBuf> {
 
 /// The request that the channel of `spec` makes; its secret is `value`.
 async fn sent(mut spec: Value, value: &str) -> String {
-    let server = Faulty::start(vec![Answer::status(200, "{}")]).await;
+    let server = Faulty::start(vec![FakeResponse::status(200, "{}")]).await;
     spec["url"] = format!("http://{}/", server.addr).into();
     let mut message = message(vec![alert("DiskFull", "critical")]);
     message.data.to = "13800000000".to_owned();
@@ -104,5 +104,5 @@ fn is_heard(spec: Value, body: &str, headers: &[(&'static str, &str)]) {
     let headers: HeaderMap = headers.collect();
     let now = UnixMs(1_700_000_000_000);
     let call = Call { url: CALLED, headers: &headers, body: body.as_bytes(), now };
-    assert_eq!(hear(&channel, SECRET, &call), Ok(Heard::Other));
+    assert_eq!(hear(&channel, SECRET, &call), Ok(CallbackEvent::Other));
 }

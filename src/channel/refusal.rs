@@ -15,7 +15,7 @@ const TOO_FAST: [i64; 5] = [130_101, 410_100, 45_009, 45_033, 11_232];
 const WAIT_MS: u64 = 60_000;
 
 /// What the body of a good answer says against the message; `None` = nothing.
-pub(super) fn judge(body: &[u8]) -> Option<Outcome> {
+pub(super) fn classify(body: &[u8]) -> Option<Outcome> {
     let answer: Value = serde_json::from_slice(body).ok()?;
     let number = |field: &str| answer[field].as_i64();
     let code = number("errcode").filter(|code| *code != 0);
@@ -26,12 +26,12 @@ pub(super) fn judge(body: &[u8]) -> Option<Outcome> {
     let words = words(&answer);
     let said = code.map_or_else(|| words.to_owned(), |code| format!("{code}: {words}"));
     Some(match code {
-        Some(-1) => Outcome::told(Class::Retry, Cause::Busy, said),
+        Some(-1) => Outcome::with_cause(Class::Retry, Cause::Busy, said),
         Some(code) if TOO_FAST.contains(&code) => Outcome {
             wait_ms: Some(WAIT_MS),
-            ..Outcome::told(Class::Limited, Cause::TooMany, said)
+            ..Outcome::with_cause(Class::Limited, Cause::TooMany, said)
         },
-        _ => Outcome::told(Class::Rejected, Cause::Refused, said),
+        _ => Outcome::with_cause(Class::Rejected, Cause::Refused, said),
     })
 }
 
@@ -48,7 +48,7 @@ mod tests {
 
     #[test]
     fn a_refusal_is_told_from_an_answer_that_only_looks_like_one() {
-        let class = |body: &str| judge(body.as_bytes()).map(|judged| judged.class);
+        let class = |body: &str| classify(body.as_bytes()).map(|judged| judged.class);
         for (body, wanted) in [
             (r#"{"errcode":310000,"errmsg":"keywords not in content"}"#, Class::Rejected),
             (r#"{"errcode":45009,"errmsg":"api freq out of limit"}"#, Class::Limited),
@@ -70,7 +70,7 @@ mod tests {
         ] {
             assert_eq!(class(fine), None, "{fine}");
         }
-        let said = judge(br#"{"errcode":310000,"errmsg":"keywords not in content"}"#).unwrap();
+        let said = classify(br#"{"errcode":310000,"errmsg":"keywords not in content"}"#).unwrap();
         assert!(said.reason.contains("310000: keywords not in content"), "{}", said.reason);
     }
 }

@@ -11,7 +11,7 @@ use reqwest::{
 };
 use std::error::Error;
 use watchkeep_base::{clock::now_unix_ms, error_chain::find};
-use watchkeep_egress::outgoing::{NoWay, Refused, Unresolved};
+use watchkeep_egress::outgoing::{BlockedAddress, ConnectError, ResolveError};
 use watchkeep_model::UnixMs;
 
 /// How the HTTP client says that a proxy wants credentials before it leads to an `https` address. The error
@@ -30,14 +30,14 @@ pub(super) fn outcome(class: Class, reason: impl Into<String>) -> Outcome {
 }
 
 /// Judges a complete answer.
-pub(super) fn judge(status: StatusCode, headers: &HeaderMap, body: &[u8]) -> Outcome {
+pub(super) fn classify(status: StatusCode, headers: &HeaderMap, body: &[u8]) -> Outcome {
     let wait_ms = retry_after_ms(headers, UnixMs(now_unix_ms()));
     let http = format!("HTTP {}", status.as_u16());
-    let told = |class, cause| Outcome::told(class, cause, http.as_str());
+    let told = |class, cause| Outcome::with_cause(class, cause, http.as_str());
     let judged = match status.as_u16() {
         202 => outcome(Class::Accepted, format!("accepted ({http})")),
         200..=299 if is_html(headers, body) => told(Class::Unknown, Cause::Foreign),
-        200..=299 => refusal::judge(body)
+        200..=299 => refusal::classify(body)
             .unwrap_or_else(|| outcome(Class::Delivered, format!("delivered ({http})"))),
         300..=399 => told(Class::Rejected, Cause::Redirect),
         407 => told(Class::Rejected, Cause::Proxy),
@@ -57,10 +57,10 @@ pub(super) fn judge(status: StatusCode, headers: &HeaderMap, body: &[u8]) -> Out
 /// Judges an exchange that broke. The address is kept out of the words: it may hold a secret.
 pub(super) fn judge_error(error: reqwest::Error) -> Outcome {
     let error = error.without_url();
-    if let Some(refused) = find::<Refused>(&error) {
+    if let Some(refused) = find::<BlockedAddress>(&error) {
         return forbidden(refused);
     }
-    if let Some(unresolved) = find::<Unresolved>(&error) {
+    if let Some(unresolved) = find::<ResolveError>(&error) {
         return no_name(unresolved);
     }
     if error.is_builder() {
@@ -69,33 +69,33 @@ pub(super) fn judge_error(error: reqwest::Error) -> Outcome {
     }
     let root = root(&error);
     if root.contains(PROXY_IS_CLOSED) {
-        return Outcome::told(Class::Rejected, Cause::Proxy, "HTTP 407");
+        return Outcome::with_cause(Class::Rejected, Cause::Proxy, "HTTP 407");
     }
     if error.is_connect() {
         return no_connection(&root);
     }
     if error.is_timeout() {
-        return Outcome::told(Class::Unknown, Cause::NoAnswer, "");
+        return Outcome::with_cause(Class::Unknown, Cause::NoAnswer, "");
     }
     outcome(Class::Unknown, format!("{root}; the message may have arrived"))
         .because(Cause::NoAnswer, root)
 }
 
 /// Nobody can be connected to at a host.
-pub(super) fn no_way(why: &NoWay) -> Outcome {
+pub(super) fn no_way(why: &ConnectError) -> Outcome {
     match why {
-        NoWay::Refused(refused) => forbidden(refused),
-        NoWay::Unresolved(unresolved) => no_name(unresolved),
+        ConnectError::Refused(refused) => forbidden(refused),
+        ConnectError::Unresolved(unresolved) => no_name(unresolved),
     }
 }
 
-fn no_name(unresolved: &Unresolved) -> Outcome {
+fn no_name(unresolved: &ResolveError) -> Outcome {
     let told = outcome(Class::Retry, unresolved.to_string());
     told.because(Cause::NoName, unresolved.0.as_str())
 }
 
 /// Nobody may be sent there.
-pub(super) fn forbidden(refused: &Refused) -> Outcome {
+pub(super) fn forbidden(refused: &BlockedAddress) -> Outcome {
     outcome(Class::Rejected, refused.to_string()).because(Cause::Forbidden, refused.0.to_string())
 }
 
@@ -194,13 +194,13 @@ mod tests {
             (500, Class::Retry),
             (503, Class::Retry),
         ] {
-            let judged = judge(StatusCode::from_u16(status).unwrap(), &HeaderMap::new(), b"");
+            let judged = classify(StatusCode::from_u16(status).unwrap(), &HeaderMap::new(), b"");
             assert_eq!(judged.class, class, "{status}");
         }
         let ok = StatusCode::OK;
-        assert_eq!(judge(ok, &HeaderMap::new(), b" <!DOCTYPE html>").class, Class::Unknown);
+        assert_eq!(classify(ok, &HeaderMap::new(), b" <!DOCTYPE html>").class, Class::Unknown);
         let html = headers("content-type", "text/html; charset=utf-8");
-        assert_eq!(judge(ok, &html, b"").class, Class::Unknown);
-        assert_eq!(judge(ok, &HeaderMap::new(), b"ok").class, Class::Delivered);
+        assert_eq!(classify(ok, &html, b"").class, Class::Unknown);
+        assert_eq!(classify(ok, &HeaderMap::new(), b"ok").class, Class::Delivered);
     }
 }

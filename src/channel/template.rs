@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     alert::Severity,
-    message::{Message, Shown},
+    message::{AlertView, Message},
 };
 use watchkeep_model::{language::Language, spec::channel::TemplateWord};
 
@@ -56,7 +56,7 @@ pub(super) fn fill(
 }
 
 /// Of those that fire, or that are over where all are.
-pub(super) fn worst(message: &Message) -> Option<&Shown> {
+pub(super) fn worst(message: &Message) -> Option<&AlertView> {
     let alerts = message.data.alerts.iter();
     alerts.min_by_key(|alert| (alert.status, Severity::of(&alert.labels)))
 }

@@ -1,11 +1,11 @@
 //! What all channels have in common, against servers that fail as they are told.
 
-use super::{Channels, NoChannel, Open};
+use super::{ChannelError, Channels, OpenChannel};
 use crate::{
     cause::Cause,
     outcome::Class,
     testing::{
-        faulty::{Answer, Faulty},
+        faulty::{FakeResponse, Faulty},
         messages::{alert, message},
     },
 };
@@ -23,7 +23,7 @@ use watchkeep_egress::outgoing::{Lookup, SecretValue};
 use watchkeep_model::{Kind, UnixMs, fixture::Declared, spec::ChannelKind, wall_clock};
 
 /// The channel of `spec`, which may connect to `addr`, with these values of secrets.
-pub(super) fn ready(spec: Value, addr: SocketAddr, values: &[(&str, &str)]) -> Open {
+pub(super) fn ready(spec: Value, addr: SocketAddr, values: &[(&str, &str)]) -> OpenChannel {
     let mut declared = Declared::new();
     let allow = json!({"outgoing": {"allow": [addr.to_string()]}});
     declared.put(Kind::Settings, "default", allow);
@@ -43,7 +43,7 @@ pub(super) fn ready(spec: Value, addr: SocketAddr, values: &[(&str, &str)]) -> O
 const PATIENCE: Duration = Duration::from_secs(120);
 
 /// A channel of each kind that takes one call over HTTP, leading to `addr`. Its secret is `token`.
-fn robots(addr: SocketAddr) -> Vec<(ChannelKind, Open)> {
+fn robots(addr: SocketAddr) -> Vec<(ChannelKind, OpenChannel)> {
     let url = format!("http://{addr}");
     let address = format!("{url}/hook/a-long-part-that-is-secret");
     let values = [("address", address.as_str()), ("token", "a-token-that-is-secret")];
@@ -96,32 +96,34 @@ fn robots(addr: SocketAddr) -> Vec<(ChannelKind, Open)> {
 
 #[tokio::test]
 async fn whatever_comes_in_place_of_a_services_answer_is_told_from_it() {
-    let html = Answer::with(200, "Content-Type: text/html\r\n", "<html>sign in</html>");
-    let elsewhere = Faulty::start(vec![Answer::status(200, "ok")]).await;
+    let html = FakeResponse::with(200, "Content-Type: text/html\r\n", "<html>sign in</html>");
+    let elsewhere = Faulty::start(vec![FakeResponse::status(200, "ok")]).await;
     let location = format!("Location: http://{}/\r\n", elsewhere.addr);
-    let redirect = Answer::with(302, &location, "");
-    let limited = Answer::with(429, "Retry-After: 7\r\n", "");
+    let redirect = FakeResponse::with(302, &location, "");
+    let limited = FakeResponse::with(429, "Retry-After: 7\r\n", "");
     let begun = b"HTTP/1.1 200 X\r\nContent-Length: 1000\r\n\r\n{".to_vec();
     for (answer, class) in [
         (html, Class::Unknown),
-        (Answer::status(200, "{\"errco"), Class::Unknown),
-        (Answer::status(200, ""), Class::Unknown),
-        (Answer::Raw(begun.clone()), Class::Unknown),
-        (Answer::RawThenHang(begun.clone()), Class::Unknown),
-        (Answer::RawThenDrip(begun), Class::Unknown),
-        (Answer::status(500, "<html>oops</html>"), Class::Retry),
-        (Answer::status(502, ""), Class::Retry),
+        (FakeResponse::status(200, "{\"errco"), Class::Unknown),
+        (FakeResponse::status(200, ""), Class::Unknown),
+        (FakeResponse::Raw(begun.clone()), Class::Unknown),
+        (FakeResponse::RawThenHang(begun.clone()), Class::Unknown),
+        (FakeResponse::RawThenDrip(begun), Class::Unknown),
+        (FakeResponse::status(500, "<html>oops</html>"), Class::Retry),
+        (FakeResponse::status(502, ""), Class::Retry),
         (redirect, Class::Rejected),
-        (Answer::status(407, ""), Class::Rejected),
+        (FakeResponse::status(407, ""), Class::Rejected),
         (limited, Class::Limited),
-        (Answer::Hang, Class::Unknown),
-        (Answer::Reset, Class::Unknown),
+        (FakeResponse::Hang, Class::Unknown),
+        (FakeResponse::Reset, Class::Unknown),
     ] {
         let server = Faulty::start(vec![answer.clone()]).await;
         let mut message = message(vec![alert("DiskFull", "critical")]);
         message.data.to = "13800000000".to_owned();
-        let never_ends =
-            matches!(answer, Answer::RawThenHang(_) | Answer::RawThenDrip(_) | Answer::Hang);
+        let never_ends = matches!(
+            answer,
+            FakeResponse::RawThenHang(_) | FakeResponse::RawThenDrip(_) | FakeResponse::Hang
+        );
         let robots = robots(server.addr);
         let sending = join_all(robots.iter().map(|(_, open)| open.send(&message)));
         let outcomes = match never_ends {
@@ -130,7 +132,7 @@ async fn whatever_comes_in_place_of_a_services_answer_is_told_from_it() {
         };
         for ((kind, _), outcome) in robots.iter().zip(outcomes) {
             // Half an answer, or none, is one to whoever reads none.
-            let is_cut = matches!(&answer, Answer::Raw(it) if it.ends_with(b"errco")
+            let is_cut = matches!(&answer, FakeResponse::Raw(it) if it.ends_with(b"errco")
                 || it.starts_with(b"HTTP/1.1 200") && it.ends_with(b"\r\n\r\n"));
             if *kind == ChannelKind::Teams && is_cut {
                 continue;
@@ -159,7 +161,7 @@ async fn whatever_comes_in_place_of_a_services_answer_is_told_from_it() {
 
 #[tokio::test]
 async fn nobody_is_called_where_the_secret_is_missing_or_no_address() {
-    let server = Faulty::start(vec![Answer::status(200, "ok")]).await;
+    let server = Faulty::start(vec![FakeResponse::status(200, "ok")]).await;
     let spec = json!({"type": "slack", "address_secret": "address"});
     for (value, words) in [
         ("hunter2-is-a-password", "is not an address"),
@@ -186,8 +188,8 @@ async fn nobody_is_called_where_the_secret_is_missing_or_no_address() {
 #[tokio::test]
 async fn a_secret_that_names_another_server_is_followed_at_once() {
     let (one, other) = (
-        Faulty::start(vec![Answer::status(200, "ok")]).await,
-        Faulty::start(vec![Answer::status(200, "ok")]).await,
+        Faulty::start(vec![FakeResponse::status(200, "ok")]).await,
+        Faulty::start(vec![FakeResponse::status(200, "ok")]).await,
     );
     let mut declared = Declared::new();
     let allow = json!({"outgoing": {"allow": [one.addr.to_string(), other.addr.to_string()]}});
@@ -223,7 +225,7 @@ fn a_password_goes_to_no_server_that_another_project_names() {
     for owner in [json!({}), json!({"project": "bank"})] {
         declared.put(Kind::Secret, "mail", owner.clone());
         let found = channels.find(&declared.state(), "mail");
-        assert!(matches!(found, Err(NoChannel::Unusable { .. })), "{owner}");
+        assert!(matches!(found, Err(ChannelError::Unusable { .. })), "{owner}");
     }
 }
 
@@ -244,7 +246,7 @@ async fn a_picture_shows_the_time_of_the_site_unless_its_channel_is_read_elsewhe
 }
 
 /// A webhook at `url`, in a site with these settings of what is outside.
-fn hook(url: &str, outgoing: Value) -> Open {
+fn hook(url: &str, outgoing: Value) -> OpenChannel {
     let mut declared = Declared::new();
     declared.put(Kind::Settings, "default", json!({ "outgoing": outgoing }));
     declared.put(Kind::Channel, "chat", json!({"type": "webhook", "url": url}));
@@ -260,7 +262,7 @@ fn hook(url: &str, outgoing: Value) -> Open {
 
 #[tokio::test]
 async fn a_proxy_finds_what_has_no_name_here_and_leads_nobody_inside() {
-    let answers = vec![Answer::status(200, "ok"), Answer::status(407, "")];
+    let answers = vec![FakeResponse::status(200, "ok"), FakeResponse::status(407, "")];
     let proxy = Faulty::start(answers).await;
     let through =
         |direct: &[&str]| json!({"proxy": format!("http://{}", proxy.addr), "direct": direct});

@@ -9,11 +9,11 @@ use super::{
     links::{self, Link},
     measured::measured,
     script::{Script, plain},
-    words::{self, Counted},
+    words::{self, Counts},
 };
 use crate::{
     alert::{Severity, Status},
-    message::{Data, Message, Shown},
+    message::{AlertView, Message, Notification},
 };
 use std::{collections::BTreeSet, mem};
 use watchkeep_model::language::Language;
@@ -55,13 +55,13 @@ impl Room {
 
 /// What a message says. All of it is ready for the service's markup but the title and links.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Said {
+pub(super) struct AlertText {
     /// What the notification on a phone shows, as plain text.
     pub(super) title: String,
     /// `FIRING: 2 alerts for ops (cluster lab)`; of a message that stands alone its title.
     pub(super) headline: String,
     /// The worst first.
-    pub(super) alerts: Vec<Told>,
+    pub(super) alerts: Vec<MessageText>,
     /// Whether each has a paragraph of its own; else they are lines of a list.
     pub(super) apart: bool,
     /// To all alerts, where the message is about several.
@@ -72,7 +72,7 @@ pub(super) struct Said {
 
 /// What it says of one alert.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Told {
+pub(super) struct MessageText {
     /// How bad it is; `None` = it is over.
     pub(super) severity: Option<Severity>,
     /// Of the alert; empty where the headline says it.
@@ -86,7 +86,7 @@ pub(super) struct Told {
     pub(super) links: Vec<Link>,
 }
 
-impl Said {
+impl AlertText {
     /// Of the worst alert; `None` = all are over.
     pub(super) fn severity(&self) -> Option<Severity> {
         self.alerts.iter().filter_map(|alert| alert.severity).min()
@@ -127,14 +127,14 @@ impl Said {
 }
 
 /// Room of one alert, which is spent text by text.
-struct Purse {
+struct Budget {
     script: Script,
     /// What the markup adds to a link.
     link: usize,
     left: usize,
 }
 
-impl Purse {
+impl Budget {
     /// At most one of so many `parts` of what is left.
     fn spend(&mut self, text: &str, parts: usize) -> String {
         let cut = self.script.cut(text, self.left / parts);
@@ -169,9 +169,9 @@ pub(super) fn say(
     script: Script,
     room: Room,
     short: bool,
-) -> Said {
+) -> AlertText {
     let data = &message.data;
-    let mut alerts: Vec<&Shown> = data.alerts.iter().collect();
+    let mut alerts: Vec<&AlertView> = data.alerts.iter().collect();
     alerts.sort_by_key(|alert| (alert.status, Severity::of(&alert.labels)));
     let hidden = alerts.len().saturating_sub(room.alerts) as u64 + data.omitted;
     alerts.truncate(room.alerts);
@@ -186,11 +186,11 @@ pub(super) fn say(
     let apart = alerts.len() <= APART;
     let left = each.saturating_sub(if apart { room.apart } else { room.line });
     let in_full = apart && !short && left >= LEAST_IN_FULL;
-    let tell = |alert: &&Shown| {
+    let tell = |alert: &&AlertView| {
         // The headline of a message that stands alone is its title.
         let name = words::name(alert, language);
         let name = if script.whole(name) == headline { "" } else { name };
-        let purse = Purse { script, link: room.link, left };
+        let purse = Budget { script, link: room.link, left };
         match in_full {
             true => in_full_of(alert, name, language, purse),
             false => in_a_line(alert, name, language, purse, apart),
@@ -198,11 +198,11 @@ pub(super) fn say(
     };
     let alerts = alerts.iter().map(tell).collect();
     let links = list.map(|(_, link)| link).into_iter().collect();
-    Said { title: title(data, language, script), headline, alerts, apart, links, notes }
+    AlertText { title: title(data, language, script), headline, alerts, apart, links, notes }
 }
 
 /// `FIRING: DiskFull, NodeDown`; of messages their titles.
-fn title(data: &Data, language: Language, script: Script) -> String {
+fn title(data: &Notification, language: Language, script: Script) -> String {
     let names: BTreeSet<&str> =
         data.alerts.iter().map(|alert| words::name(alert, language)).collect();
     let names = names.into_iter().collect::<Vec<_>>().join(", ");
@@ -215,8 +215,8 @@ fn title(data: &Data, language: Language, script: Script) -> String {
 }
 
 /// What is not shown one by one.
-fn notes(data: &Data, hidden: u64, language: Language) -> Vec<String> {
-    let counted = [(hidden, Counted::Hidden), (data.truncated_alerts, Counted::LeftOut)];
+fn notes(data: &Notification, hidden: u64, language: Language) -> Vec<String> {
+    let counted = [(hidden, Counts::Hidden), (data.truncated_alerts, Counts::LeftOut)];
     let counted = counted.iter().filter(|(n, _)| *n > 0);
     let mut notes: Vec<String> =
         counted.map(|(n, what)| words::note(language, *what, *n)).collect();
@@ -226,16 +226,22 @@ fn notes(data: &Data, hidden: u64, language: Language) -> Vec<String> {
     notes
 }
 
-fn severity(alert: &Shown) -> Option<Severity> {
+fn severity(alert: &AlertView) -> Option<Severity> {
     (alert.status == Status::Firing).then(|| Severity::of(&alert.labels))
 }
 
 /// `DiskFull` and `critical db-1:9100`, and where it stands `apart` its first link.
-fn in_a_line(alert: &Shown, name: &str, language: Language, mut purse: Purse, apart: bool) -> Told {
+fn in_a_line(
+    alert: &AlertView,
+    name: &str,
+    language: Language,
+    mut purse: Budget,
+    apart: bool,
+) -> MessageText {
     let mut links = if apart { links::of(alert, language) } else { Vec::new() };
     links.truncate(1);
     let links = purse.keep(links, LEAST_TEXT);
-    let Purse { script, left: room, .. } = purse;
+    let Budget { script, left: room, .. } = purse;
     let label = |name| alert.labels.get(name).map(String::as_str);
     let place = if alert.ours.is_message { "sender" } else { "instance" };
     let mut about: Vec<&str> = ["severity", place].into_iter().filter_map(label).collect();
@@ -248,10 +254,10 @@ fn in_a_line(alert: &Shown, name: &str, language: Language, mut purse: Purse, ap
     let kept = script.size_of(&about).min(room * 2 / 5);
     let name = script.cut(name, room - kept);
     let about = script.cut(&about, room.saturating_sub(script.size_of(&name)));
-    Told { severity: severity(alert), name, about, texts: Vec::new(), links }
+    MessageText { severity: severity(alert), name, about, texts: Vec::new(), links }
 }
 
-fn in_full_of(alert: &Shown, name: &str, language: Language, mut room: Purse) -> Told {
+fn in_full_of(alert: &AlertView, name: &str, language: Language, mut room: Budget) -> MessageText {
     let name = room.spend(name, 4);
     let status = [words::status(language, alert.status)];
     let first = if alert.ours.is_message { &status[..0] } else { &status[..] };
@@ -271,11 +277,11 @@ fn in_full_of(alert: &Shown, name: &str, language: Language, mut room: Purse) ->
             .to_vec()
     };
     let texts = texts.into_iter().chain([comment]).filter(|text| !text.is_empty()).collect();
-    Told { severity: severity(alert), name, about, texts, links }
+    MessageText { severity: severity(alert), name, about, texts, links }
 }
 
 /// `labels: instance=db-1:9100`
-fn labels(alert: &Shown, language: Language) -> String {
+fn labels(alert: &AlertView, language: Language) -> String {
     let labels =
         alert.labels.iter().filter(|(name, _)| !matches!(name.as_str(), "alertname" | "severity"));
     let labels: Vec<String> = labels.map(|(name, value)| format!("{name}={value}")).collect();

@@ -14,7 +14,7 @@ use watchkeep_base::redact::Secret;
 const REFUSED: Duration = Duration::from_secs(60);
 
 /// As a service gives it.
-pub(super) struct Granted {
+pub(super) struct TokenGrant {
     pub(super) token: String,
     /// From now on.
     pub(super) seconds: u64,
@@ -22,7 +22,7 @@ pub(super) struct Granted {
 
 /// One that is in use.
 #[derive(Clone)]
-pub(super) struct Pass {
+pub(super) struct AccessToken {
     pub(super) token: Secret<String>,
     /// They are counted: a service may give the same one again.
     pub(super) n: u64,
@@ -31,16 +31,16 @@ pub(super) struct Pass {
 /// The latest, for all messages of a channel.
 #[derive(Default)]
 pub(super) struct Tokens {
-    /// [`Held::n`], to be read without waiting.
+    /// [`CachedToken::n`], to be read without waiting.
     latest: AtomicU64,
-    held: Mutex<Held>,
+    held: Mutex<CachedToken>,
 }
 
 #[derive(Default)]
-struct Held {
+struct CachedToken {
     /// What it was had for.
     asked: Secret<String>,
-    answer: Option<Result<Pass, Outcome>>,
+    answer: Option<Result<AccessToken, Outcome>>,
     until: Option<Instant>,
     n: u64,
 }
@@ -52,8 +52,8 @@ impl Tokens {
         &self,
         asked: Secret<String>,
         refused: Option<u64>,
-        ask: impl Future<Output = Result<Granted, Outcome>> + Send,
-    ) -> Result<Pass, Outcome> {
+        ask: impl Future<Output = Result<TokenGrant, Outcome>> + Send,
+    ) -> Result<AccessToken, Outcome> {
         let before = self.latest.load(Ordering::Acquire);
         let mut held = self.held.lock().await;
         // What came while this one waited is for it, too, also that nobody answers.
@@ -70,8 +70,13 @@ impl Tokens {
             Err(_) => Duration::ZERO,
         };
         let n = held.n + 1;
-        let answer = given.map(|granted| Pass { token: Secret::new(granted.token), n });
-        *held = Held { asked, answer: Some(answer.clone()), until: Some(Instant::now() + kept), n };
+        let answer = given.map(|granted| AccessToken { token: Secret::new(granted.token), n });
+        *held = CachedToken {
+            asked,
+            answer: Some(answer.clone()),
+            until: Some(Instant::now() + kept),
+            n,
+        };
         self.latest.store(n, Ordering::Release);
         answer
     }
@@ -89,14 +94,16 @@ mod tests {
     }
 
     impl Counted {
-        async fn get(&self, secret: &str, refused: Option<u64>) -> Result<Pass, Outcome> {
+        async fn get(&self, secret: &str, refused: Option<u64>) -> Result<AccessToken, Outcome> {
             let ask = async {
                 let n = self.asked.fetch_add(1, Ordering::SeqCst) + 1;
                 tokio::task::yield_now().await;
                 match secret {
-                    "wrong" => Err(Outcome::told(Class::Rejected, Cause::Credentials, "40001")),
-                    "away" => Err(Outcome::told(Class::Retry, Cause::Busy, "")),
-                    _ => Ok(Granted { token: format!("token-{n}"), seconds: 7_200 }),
+                    "wrong" => {
+                        Err(Outcome::with_cause(Class::Rejected, Cause::Credentials, "40001"))
+                    }
+                    "away" => Err(Outcome::with_cause(Class::Retry, Cause::Busy, "")),
+                    _ => Ok(TokenGrant { token: format!("token-{n}"), seconds: 7_200 }),
                 }
             };
             self.tokens.get(Secret::new(secret.to_owned()), refused, ask).await

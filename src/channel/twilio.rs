@@ -2,9 +2,9 @@
 
 use super::{
     caller::Call,
-    dialect::Verdict,
+    dialect::SendResult,
     http::{Reply, below},
-    reply::judge as judge_http,
+    reply::classify as judge_http,
 };
 use crate::{
     cause::Cause,
@@ -26,7 +26,7 @@ pub(super) struct Account<'a> {
 
 /// What was made, or why it was not.
 #[derive(Deserialize)]
-pub(super) struct Answer {
+pub(super) struct ApiResponse {
     sid: Option<String>,
     /// How far it is; of a refusal the HTTP status.
     #[serde(default)]
@@ -38,7 +38,7 @@ pub(super) struct Answer {
     message: Option<String>,
 }
 
-impl Answer {
+impl ApiResponse {
     /// `None` when it is not an answer of Twilio's.
     pub(super) fn of(reply: &Reply) -> Option<Self> {
         serde_json::from_slice(&reply.body).ok()
@@ -68,7 +68,7 @@ impl Account<'_> {
 
     /// Asks how far the one is that `made` tells of.
     pub(super) fn ask(&self, what: &str, made: &Reply) -> Option<Call> {
-        let id = Answer::of(made)?.sid?;
+        let id = ApiResponse::of(made)?.sid?;
         let url = self.below(what, Some(&format!("{id}.json"))).ok()?;
         Some(Call { headers: self.headers(), ..Call::get(url) })
     }
@@ -86,25 +86,25 @@ impl Account<'_> {
 }
 
 /// Whether something was made; `taken` says what that means.
-pub(super) fn judge(reply: &Reply, taken: &str) -> Option<Verdict> {
-    let answer = Answer::of(reply)?;
+pub(super) fn classify(reply: &Reply, taken: &str) -> Option<SendResult> {
+    let answer = ApiResponse::of(reply)?;
     if reply.status.is_success() {
-        return answer.sid.map(|_| Verdict::taken(Class::Accepted, taken));
+        return answer.sid.map(|_| SendResult::taken(Class::Accepted, taken));
     }
     let code = answer.code?;
     let said = format!("Twilio {code}: {}", answer.message.unwrap_or_default());
-    let refused = |cause| Verdict::ended(Class::Rejected, cause, said.as_str());
+    let refused = |cause| SendResult::ended(Class::Rejected, cause, said.as_str());
     Some(match code {
-        70_005 => Verdict::limited(PAUSE_MS, said),
+        70_005 => SendResult::limited(PAUSE_MS, said),
         // The header says how long.
         _ if reply.status.as_u16() == 429 || reply.status.is_server_error() => {
-            Verdict::Ended(judge_http(reply.status, &reply.headers, b"").in_words(said))
+            SendResult::Ended(judge_http(reply.status, &reply.headers, b"").in_words(said))
         }
         20_003 => refused(Cause::Credentials),
         21_211 | 21_610 | 21_612 | 21_614 => refused(Cause::Recipient),
         21_606 => refused(Cause::Settings),
         21_608 => refused(Cause::Account),
-        21_617 => Verdict::TooLong(Outcome::told(Class::Rejected, Cause::TooLong, said)),
+        21_617 => SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, said)),
         _ => refused(Cause::Refused),
     })
 }
@@ -117,10 +117,10 @@ mod tests {
         header::{HeaderMap, RETRY_AFTER},
     };
 
-    fn judged(status: u16, body: &str) -> Option<Verdict> {
+    fn judged(status: u16, body: &str) -> Option<SendResult> {
         let headers = HeaderMap::from_iter([(RETRY_AFTER, "7".parse().unwrap())]);
         let status = StatusCode::from_u16(status).unwrap();
-        judge(&Reply { status, headers, body: body.into() }, "queued")
+        classify(&Reply { status, headers, body: body.into() }, "queued")
     }
 
     #[test]

@@ -1,13 +1,13 @@
 //! What messages say in each language. Names, labels and texts of alerts stay as they are.
 
 use super::{
-    links::Leads,
+    links::LinkTarget,
     script::{Script, plain, utf16},
     times,
 };
 use crate::{
     alert::Status,
-    message::{Data, Shown},
+    message::{AlertView, Notification},
 };
 use watchkeep_model::language::Language;
 
@@ -18,7 +18,7 @@ const PLAIN: Script = Script { put: plain, size: utf16 };
 
 /// What a note counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Counted {
+pub(super) enum Counts {
     /// Alerts that have no room.
     Hidden,
     /// Notifications that are part of this one.
@@ -28,7 +28,7 @@ pub(super) enum Counted {
 }
 
 /// Of an alert, or the title of a message.
-pub(super) fn name(alert: &Shown, language: Language) -> &str {
+pub(super) fn name(alert: &AlertView, language: Language) -> &str {
     let named = alert.labels.get("alertname").map(String::as_str);
     named.filter(|name| !name.trim().is_empty()).unwrap_or(match language {
         Language::En => "alert",
@@ -55,7 +55,7 @@ pub(super) const fn status(language: Language, status: Status) -> &'static str {
 }
 
 /// Whether any of the alerts fires; `None` where there are only messages of programs.
-pub(super) fn standing(data: &Data) -> Option<Status> {
+pub(super) fn standing(data: &Notification) -> Option<Status> {
     data.alerts.iter().filter(|alert| !alert.ours.is_message).map(|alert| alert.status).min()
 }
 
@@ -68,7 +68,7 @@ pub(super) const fn message(language: Language) -> &'static str {
 }
 
 /// `FIRING: 2 alerts for ops (cluster lab)`; of a message that stands alone its title.
-pub(super) fn headline(language: Language, data: &Data) -> String {
+pub(super) fn headline(language: Language, data: &Notification) -> String {
     let (to, cluster) = (&data.receiver, &data.cluster);
     match (language, data.test, data.alerts.as_slice()) {
         (Language::En, true, _) => {
@@ -121,16 +121,16 @@ const fn comma(language: Language) -> &'static str {
 }
 
 /// What is not shown one by one.
-pub(super) fn note(language: Language, counted: Counted, n: u64) -> String {
+pub(super) fn note(language: Language, counted: Counts, n: u64) -> String {
     match (language, counted) {
-        (Language::En, Counted::Hidden) => format!("{n} more alerts are not shown"),
-        (Language::Zh, Counted::Hidden) => format!("另有 {n} 条告警未在此列出"),
-        (Language::En, Counted::Merged) => {
+        (Language::En, Counts::Hidden) => format!("{n} more alerts are not shown"),
+        (Language::Zh, Counts::Hidden) => format!("另有 {n} 条告警未在此列出"),
+        (Language::En, Counts::Merged) => {
             format!("{n} further notifications were merged into this one")
         }
-        (Language::Zh, Counted::Merged) => format!("另有 {n} 条通知已并入本条"),
-        (Language::En, Counted::LeftOut) => format!("{n} alerts were left out by Alertmanager"),
-        (Language::Zh, Counted::LeftOut) => format!("Alertmanager 省略了 {n} 条告警"),
+        (Language::Zh, Counts::Merged) => format!("另有 {n} 条通知已并入本条"),
+        (Language::En, Counts::LeftOut) => format!("{n} alerts were left out by Alertmanager"),
+        (Language::Zh, Counts::LeftOut) => format!("Alertmanager 省略了 {n} 条告警"),
     }
 }
 
@@ -143,7 +143,7 @@ pub(super) const fn local(language: Language) -> &'static str {
 }
 
 /// `FIRING, critical, since T, over at T, Ann Li is handling it`, and of a message who sent it and when.
-pub(super) fn line(language: Language, first: &[&str], alert: &Shown) -> String {
+pub(super) fn line(language: Language, first: &[&str], alert: &AlertView) -> String {
     let label = |name| alert.labels.get(name).map(|text| PLAIN.cut(text, BRIEF));
     let mut parts: Vec<String> = first.iter().map(|&part| part.to_owned()).collect();
     let place = alert.ours.place.as_ref();
@@ -172,7 +172,7 @@ pub(super) fn list(language: Language, parts: impl IntoIterator<Item = String>) 
 }
 
 /// Says who has the alert.
-pub(super) fn handled(language: Language, alert: &Shown) -> Option<String> {
+pub(super) fn handled(language: Language, alert: &AlertView) -> Option<String> {
     let name = PLAIN.cut(alert.ours.acknowledged_by.as_deref()?, BRIEF);
     Some(match language {
         Language::En => format!("{name} is handling it"),
@@ -205,18 +205,18 @@ pub(super) const fn picture(language: Language) -> &'static str {
 }
 
 /// Names a link.
-pub(super) const fn link(language: Language, leads: Leads) -> &'static str {
+pub(super) const fn link(language: Language, leads: LinkTarget) -> &'static str {
     match (language, leads) {
-        (Language::En, Leads::Acknowledge) => "Acknowledge",
-        (Language::En, Leads::Page) => "Details",
-        (Language::En, Leads::Graph) => "Graph",
-        (Language::En, Leads::List) => "All alerts",
-        (Language::En, Leads::Elsewhere) => "Open link",
-        (Language::Zh, Leads::Acknowledge) => "确认",
-        (Language::Zh, Leads::Page) => "详情",
-        (Language::Zh, Leads::Graph) => "图表",
-        (Language::Zh, Leads::List) => "全部告警",
-        (Language::Zh, Leads::Elsewhere) => "打开链接",
+        (Language::En, LinkTarget::Acknowledge) => "Acknowledge",
+        (Language::En, LinkTarget::Page) => "Details",
+        (Language::En, LinkTarget::Graph) => "Graph",
+        (Language::En, LinkTarget::List) => "All alerts",
+        (Language::En, LinkTarget::Elsewhere) => "Open link",
+        (Language::Zh, LinkTarget::Acknowledge) => "确认",
+        (Language::Zh, LinkTarget::Page) => "详情",
+        (Language::Zh, LinkTarget::Graph) => "图表",
+        (Language::Zh, LinkTarget::List) => "全部告警",
+        (Language::Zh, LinkTarget::Elsewhere) => "打开链接",
     }
 }
 

@@ -13,7 +13,7 @@ use watchkeep_base::{
     http_client,
     redact::{Secret, scrub},
 };
-use watchkeep_egress::outgoing::{Guard, Refused};
+use watchkeep_egress::outgoing::{BlockedAddress, Guard};
 use watchkeep_model::spec::{Source, SourceType};
 
 /// Longest wait for a connection.
@@ -163,7 +163,7 @@ async fn within<T>(
 }
 
 fn why(error: reqwest::Error) -> String {
-    match find::<Refused>(&error) {
+    match find::<BlockedAddress>(&error) {
         Some(refused) => refused.to_string(),
         None => ErrorChain(&error.without_url()).to_string(),
     }

@@ -12,7 +12,7 @@ use watchkeep_admission::{
     Expect, Put, steers_scrape,
     sync::{Known, Said},
 };
-use watchkeep_egress::{outgoing::Guard, written};
+use watchkeep_egress::{outgoing::Guard, target_address};
 use watchkeep_import::{self as import, FileKind, FileRead, Wishes};
 use watchkeep_model::{
     Kind, Name,
@@ -225,11 +225,11 @@ pub(super) fn leads_inside(address: &str, guard: &Guard) -> bool {
     if let Ok(ip) = address.parse::<IpAddr>() {
         return is_refused(ip, 0);
     }
-    let Some((host, port)) = written::parts(address) else { return true };
-    match written::numeric(&host) {
+    let Some((host, port)) = target_address::parts(address) else { return true };
+    match target_address::numeric(&host) {
         Some(ip) => is_refused(ip, port),
-        None if written::is_loopback(&host) => is_refused(Ipv4Addr::LOCALHOST.into(), port),
-        None => written::ends_in_number(&host),
+        None if target_address::is_loopback(&host) => is_refused(Ipv4Addr::LOCALHOST.into(), port),
+        None => target_address::ends_in_number(&host),
     }
 }
 

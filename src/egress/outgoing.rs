@@ -5,7 +5,7 @@
 //! answer between a check and its use). Loopback, link-local and the members' own addresses are
 //! refused unless `settings.outgoing.allow` lists exactly that `address:port`.
 
-use super::{beyond::Beyond, program::Programs};
+use super::{program::Programs, proxy::ProxySettings};
 use futures_util::future::BoxFuture;
 use std::{
     collections::BTreeSet,
@@ -47,7 +47,7 @@ const METADATA_V6: Ipv6Addr = Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254)
 pub struct Guard {
     own: BTreeSet<IpAddr>,
     allow: BTreeSet<SocketAddr>,
-    pub beyond: Beyond,
+    pub beyond: ProxySettings,
 }
 
 /// An address nobody may be sent to.
@@ -56,22 +56,22 @@ pub struct Guard {
     "address {0} is not allowed: it is loopback, link-local or the cluster's own; an admin can \
      allow it in settings.outgoing.allow"
 )]
-pub struct Refused(pub SocketAddr);
+pub struct BlockedAddress(pub SocketAddr);
 
 /// A name that did not resolve.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("the name cannot be resolved: {0}")]
-pub struct Unresolved(pub String);
+pub struct ResolveError(pub String);
 
 /// Why nobody can be connected to at a host.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum NoWay {
+pub enum ConnectError {
     /// Nobody may be sent there.
     #[error(transparent)]
-    Refused(#[from] Refused),
+    Refused(#[from] BlockedAddress),
     /// It has no address.
     #[error(transparent)]
-    Unresolved(#[from] Unresolved),
+    Unresolved(#[from] ResolveError),
 }
 
 impl Guard {
@@ -86,7 +86,7 @@ impl Guard {
         Self {
             own: own.map(|address| address.to_canonical()).collect(),
             allow: settings.outgoing.allow.iter().filter_map(|text| text.parse().ok()).collect(),
-            beyond: Beyond::of(&settings.outgoing),
+            beyond: ProxySettings::of(&settings.outgoing),
         }
     }
 
@@ -101,13 +101,13 @@ impl Guard {
     ///
     /// # Errors
     /// It is not.
-    pub fn check(&self, to: SocketAddr) -> Result<(), Refused> {
+    pub fn check(&self, to: SocketAddr) -> Result<(), BlockedAddress> {
         let address = to.ip().to_canonical();
         let listed = self.allow.contains(&SocketAddr::new(address, to.port()));
         if listed || !(self.own.contains(&address) || is_inside(address)) {
             return Ok(());
         }
-        Err(Refused(to))
+        Err(BlockedAddress(to))
     }
 
     /// The addresses of a host, by its name or as it is written. All of them may be connected to: one
@@ -120,14 +120,14 @@ impl Guard {
         lookup: &Lookup,
         host: &str,
         port: u16,
-    ) -> Result<Vec<SocketAddr>, NoWay> {
+    ) -> Result<Vec<SocketAddr>, ConnectError> {
         let literal = host.trim_start_matches('[').trim_end_matches(']').parse::<IpAddr>();
         let found = match literal {
             Ok(ip) => vec![ip],
-            Err(_) => lookup(host.to_owned()).await.map_err(Unresolved)?,
+            Err(_) => lookup(host.to_owned()).await.map_err(ResolveError)?,
         };
         if found.is_empty() {
-            return Err(Unresolved("it has no address".to_owned()).into());
+            return Err(ResolveError("it has no address".to_owned()).into());
         }
         let found: Vec<_> = found.into_iter().map(|ip| SocketAddr::new(ip, port)).collect();
         found.iter().try_for_each(|address| self.check(*address))?;
@@ -164,25 +164,25 @@ fn embedded(v6: Ipv6Addr) -> std::net::Ipv4Addr {
 }
 
 /// A resolver for one client that only ever connects to one port.
-pub struct Guarded {
+pub struct GuardedResolver {
     pub lookup: Lookup,
     pub guard: Guard,
     pub port: u16,
 }
 
-impl reqwest::dns::Resolve for Guarded {
+impl reqwest::dns::Resolve for GuardedResolver {
     fn resolve(&self, name: reqwest::dns::Name) -> reqwest::dns::Resolving {
         let found = (self.lookup)(name.as_str().to_owned());
         let (guard, port) = (self.guard.clone(), self.port);
         Box::pin(async move {
-            let found = found.await.map_err(Unresolved)?;
+            let found = found.await.map_err(ResolveError)?;
             let found: Vec<_> = found.into_iter().map(|ip| SocketAddr::new(ip, port)).collect();
             // One bad address condemns the name: which one is tried is not for the name to say.
             for address in &found {
                 guard.check(*address)?;
             }
             if found.is_empty() {
-                return Err(Unresolved("it has no address".to_owned()).into());
+                return Err(ResolveError("it has no address".to_owned()).into());
             }
             Ok(Box::new(found.into_iter()) as reqwest::dns::Addrs)
         })
@@ -221,7 +221,7 @@ mod tests {
             "[fd00:ec2::254]:80",
         ] {
             let to: SocketAddr = inside.parse().unwrap();
-            assert_eq!(guard.check(to), Err(Refused(to)), "{inside}");
+            assert_eq!(guard.check(to), Err(BlockedAddress(to)), "{inside}");
         }
         for outside in ["10.1.2.3:80", "8.8.8.8:443", "[2001:db8::1]:80", "127.0.0.1:9999"] {
             assert_eq!(guard.check(outside.parse().unwrap()), Ok(()), "{outside}");

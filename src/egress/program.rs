@@ -20,7 +20,7 @@ const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 
 /// How a program ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Ran {
+pub enum ProgramOutput {
     /// By itself, or by a signal.
     Ended(RunOutput),
     /// It began, and nobody knows how far it came; in words.
@@ -30,14 +30,14 @@ pub enum Ran {
 }
 
 /// Runs a program to its end; supplied by whoever may start processes.
-pub type Run = Arc<dyn Fn(RunOnce) -> BoxFuture<'static, Ran> + Send + Sync>;
+pub type Run = Arc<dyn Fn(RunOnce) -> BoxFuture<'static, ProgramOutput> + Send + Sync>;
 
 /// The programs of this node. Cheap to clone; by default there are none.
 #[derive(Clone, Default)]
-pub struct Programs(Option<Allowed>);
+pub struct Programs(Option<AllowedPrograms>);
 
 #[derive(Clone)]
-struct Allowed {
+struct AllowedPrograms {
     folder: PathBuf,
     run_as: Option<RunAs>,
     run: Run,
@@ -47,19 +47,19 @@ impl Programs {
     /// Those that lie in `folder`, an absolute path, run as this user.
     #[must_use]
     pub fn within(folder: PathBuf, run_as: Option<RunAs>, run: Run) -> Self {
-        Self(Some(Allowed { folder, run_as, run }))
+        Self(Some(AllowedPrograms { folder, run_as, run }))
     }
 
     /// Runs the program `name`, which reads `stdin`. It has so much time.
-    pub async fn run(&self, name: &str, stdin: Vec<u8>, timeout: Duration) -> Ran {
-        let Some(Allowed { folder, run_as, run }) = &self.0 else {
+    pub async fn run(&self, name: &str, stdin: Vec<u8>, timeout: Duration) -> ProgramOutput {
+        let Some(AllowedPrograms { folder, run_as, run }) = &self.0 else {
             let why = "this node runs no programs for channels: name their folder in its conf file, as \
                        `programs` below `[notify]`";
-            return Ran::NotStarted(why.to_owned());
+            return ProgramOutput::NotStarted(why.to_owned());
         };
         let exe = match find(folder, name) {
             Ok(exe) => exe,
-            Err(why) => return Ran::NotStarted(why),
+            Err(why) => return ProgramOutput::NotStarted(why),
         };
         let env = [("PATH", PATH), ("LANG", "C.UTF-8")];
         let env = env.map(|(name, value)| (name.to_owned(), value.to_owned()));
@@ -155,6 +155,8 @@ mod tests {
     #[tokio::test]
     async fn without_a_folder_nothing_is_run() {
         let ran = Programs::default().run("call.sh", Vec::new(), Duration::from_secs(1)).await;
-        assert!(matches!(ran, Ran::NotStarted(why) if why.contains("`programs` below `[notify]`")));
+        assert!(
+            matches!(ran, ProgramOutput::NotStarted(why) if why.contains("`programs` below `[notify]`"))
+        );
     }
 }

@@ -9,7 +9,7 @@ use super::{
 };
 use std::collections::{BTreeMap, HashMap};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint};
-use watchkeep_notify::tally::{Fate, Sums, Tally};
+use watchkeep_notify::receipt::tally::{Fate, Sums, Tally};
 use watchkeep_observe::rules::SeenRules;
 use watchkeep_scope::projects;
 

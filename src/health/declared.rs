@@ -11,8 +11,8 @@ use watchkeep_model::{
 };
 use watchkeep_scope::{Projects, declared::lies_within};
 use watchkeep_silence::{
-    Wanted,
-    wanted::{all_hold, prepare},
+    DeclaredSilence,
+    declared::{all_hold, prepare},
 };
 
 /// Something with a title.
@@ -144,7 +144,10 @@ fn rules(state: &DeclaredState, places: &HashMap<String, usize>, projects: &mut 
 /// A silence is a project's when it says so: by a matcher on a dimension that the project has.
 fn silences(state: &DeclaredState, projects: &mut [Project]) {
     for object in state.of(Kind::Silence) {
-        let Some(Wanted { mut matchers, starts, ends, .. }) = Wanted::of(object) else { continue };
+        let Some(DeclaredSilence { mut matchers, starts, ends, .. }) = DeclaredSilence::of(object)
+        else {
+            continue;
+        };
         matchers.retain(|matcher| DIMENSIONS.contains(&&*matcher.name));
         if matchers.is_empty() {
             continue;

@@ -3,7 +3,7 @@
 
 use super::alert::KnownAlert;
 use watchkeep_model::fingerprint::Fingerprint;
-use watchkeep_notify::book::Episode;
+use watchkeep_notify::episodes::table::Episode;
 use watchkeep_observe::rules::{AlertLog, Filter, State, Transition};
 use watchkeep_store::StoreError;
 

@@ -13,7 +13,7 @@ mod step;
 pub use step::{Step, Verdict};
 
 use std::collections::{BTreeMap, HashSet};
-use watchkeep_channel::{message::About, outcome::Class};
+use watchkeep_channel::{message::NotificationKind, outcome::Class};
 use watchkeep_model::{
     Kind, Resource, UnixMs,
     cluster::DeclaredState,
@@ -23,8 +23,8 @@ use watchkeep_model::{
     spec::{Inhibition, RuleGroup},
 };
 use watchkeep_notify::{
-    book::Episode,
-    care::Done,
+    episodes::table::Episode,
+    people::handling::ActionRecord,
     receipt::{Receipt, State as Sent},
 };
 use watchkeep_observe::rules::{State, Transition};
@@ -59,7 +59,7 @@ pub struct Known<'a> {
     /// What became of its notifications.
     pub receipts: &'a [Receipt],
     /// What people did about it.
-    pub done: &'a [Done],
+    pub done: &'a [ActionRecord],
 }
 
 /// The explanation.
@@ -224,7 +224,9 @@ fn way(known: &Known<'_>, told: &Told<'_>) -> Step {
 
 /// Whoever had it then, and therefore kept it from being repeated.
 fn acknowledged(known: &Known<'_>, since: Option<UnixMs>) -> Option<Step> {
-    use watchkeep_notify::care::Deed::{Acknowledged, Assigned, Commented, Released};
+    use watchkeep_notify::people::handling::AlertAction::{
+        Acknowledged, Assigned, Commented, Released,
+    };
     let since = since?;
     let then = known.done.iter().filter(|done| done.at >= since && done.at <= known.at);
     let last = then.filter(|done| done.what != Commented).max_by_key(|done| done.at)?;
@@ -242,7 +244,7 @@ fn sent(known: &Known<'_>, since: Option<UnixMs>) -> Vec<Step> {
     let to = known.at.0.saturating_add(AFTER_MS);
     let own = known.receipts.iter().filter(|receipt| {
         !receipt.test
-            && receipt.about != About::Resolved
+            && receipt.about != NotificationKind::Resolved
             && (from..=to).contains(&receipt.created.0)
     });
     let mut steps: BTreeMap<(&str, &str, &str), Step> = BTreeMap::new();

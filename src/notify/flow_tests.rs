@@ -3,7 +3,7 @@
 mod tried;
 mod without_quorum;
 
-use super::{
+use crate::{
     receipt::{Filter, Receipt, State},
     testing::{Memory, PlainSeal, Shared, body},
     *,
@@ -16,7 +16,7 @@ use watchkeep_base::{
 };
 use watchkeep_channel::{
     outcome::Class,
-    testing::faulty::{Answer, Faulty},
+    testing::faulty::{FakeResponse, Faulty},
 };
 use watchkeep_demo::inbox::{Inbox, Mode};
 use watchkeep_egress::outgoing::Lookup;
@@ -170,14 +170,14 @@ async fn three_alertmanagers_over_three_nodes_make_one_message_and_one_receipt()
 
 #[tokio::test]
 async fn failing_channel_is_tried_again_under_the_same_id_until_it_takes_the_message() {
-    let html = Answer::with(200, "Content-Type: text/html\r\n", "<html>sign in</html>");
+    let html = FakeResponse::with(200, "Content-Type: text/html\r\n", "<html>sign in</html>");
     let answers = vec![
-        Answer::status(500, ""),
-        Answer::with(429, "Retry-After: 0\r\n", ""),
+        FakeResponse::status(500, ""),
+        FakeResponse::with(429, "Retry-After: 0\r\n", ""),
         html,
-        Answer::Reset,
-        Answer::Hang,
-        Answer::status(200, "ok"),
+        FakeResponse::Reset,
+        FakeResponse::Hang,
+        FakeResponse::status(200, "ok"),
     ];
     let server = Faulty::start(answers).await;
     let shared = Shared::new(declared(&[("hook", format!("http://{}/", server.addr))]));
@@ -203,8 +203,8 @@ async fn failing_channel_is_tried_again_under_the_same_id_until_it_takes_the_mes
 
 #[tokio::test]
 async fn refusal_and_end_of_schedule_leave_a_receipt_that_says_why() {
-    let refusing = Faulty::start(vec![Answer::status(404, "")]).await;
-    let failing = Faulty::start(vec![Answer::status(500, "")]).await;
+    let refusing = Faulty::start(vec![FakeResponse::status(404, "")]).await;
+    let failing = Faulty::start(vec![FakeResponse::status(500, "")]).await;
     let shared = Shared::new(declared(&[
         ("gone", format!("http://{}/token-topsecret", refusing.addr)),
         ("broken", format!("http://{}/token-topsecret", failing.addr)),
@@ -293,7 +293,7 @@ async fn what_is_no_webhook_is_refused_for_good() {
 
 #[tokio::test]
 async fn deposed_leader_that_does_not_know_it_sends_nothing_more() {
-    let server = Faulty::start(vec![Answer::status(500, "")]).await;
+    let server = Faulty::start(vec![FakeResponse::status(500, "")]).await;
     let shared = Shared::new(declared(&[("hook", format!("http://{}/", server.addr))]));
     let node = Node::start(&shared, 1).await;
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
@@ -317,7 +317,7 @@ async fn deposed_leader_that_does_not_know_it_sends_nothing_more() {
 
 #[tokio::test]
 async fn channel_that_hangs_delays_no_other() {
-    let hanging = Faulty::start(vec![Answer::Hang]).await;
+    let hanging = Faulty::start(vec![FakeResponse::Hang]).await;
     let inbox = inbox().await;
     let shared = Shared::new(declared(&[
         ("hangs", format!("http://{}/", hanging.addr)),
@@ -380,7 +380,7 @@ async fn backlog_of_a_failing_channel_becomes_one_message_that_counts_it() {
 
 #[tokio::test]
 async fn channel_deleted_while_something_waits_ends_it_with_a_receipt() {
-    let server = Faulty::start(vec![Answer::status(500, "")]).await;
+    let server = Faulty::start(vec![FakeResponse::status(500, "")]).await;
     let shared = Shared::new(declared(&[("hook", format!("http://{}/", server.addr))]));
     let node = Node::start(&shared, 1).await;
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);

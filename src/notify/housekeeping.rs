@@ -1,14 +1,13 @@
 //! Retention: closed episodes, receipts and who had which alert go after a time, values of deleted
 //! secrets and what is known of former templates at once. Done by the leader once an hour.
 
-use super::{
-    book::{Episode, decode},
-    care,
-    delivery::DeliveryId,
-    failing_template,
+use crate::{
+    content::failing_template,
+    episodes::table::{Episode, decode},
+    people::handling,
     receipt::after,
     secret::is_orphan,
-    sending_term::SendingTerm,
+    sending::{delivery::DeliveryId, term::SendingTerm},
 };
 use bytes::Bytes;
 use watchkeep_base::clock::now_unix_ms;
@@ -62,7 +61,7 @@ async fn sweep_care(sending: &SendingTerm, oldest: UnixMs) -> Result<(), StoreEr
     while let Some((rows, next)) = page(sending, Space::Care, &start)? {
         let mut past = Vec::new();
         for (key, revision, row) in &rows {
-            if care::is_past(&*sending.cluster, key, row, oldest)? {
+            if handling::is_past(&*sending.cluster, key, row, oldest)? {
                 past.push((key, *revision));
             }
         }

@@ -12,85 +12,39 @@
 //! each end of an episode when nothing fails, and at least once when something does; nothing
 //! queued disappears without a receipt.
 
-mod absence;
-mod attempt;
-pub mod book;
-pub mod care;
 pub mod cluster;
-pub mod compose;
-mod deliver;
-pub mod delivery;
-mod draft;
-mod ending;
-pub mod episode;
-mod escalate;
-pub mod failing_template;
-mod fallback;
-pub mod graph;
+pub mod content;
+pub mod episodes;
 mod heartbeat;
 mod housekeeping;
-pub mod in_person;
-pub mod inbound;
 pub mod intake;
-mod lately;
-mod leading_sender;
-mod lenient;
-pub mod link;
-mod local;
-pub mod memory;
-mod merge;
+pub mod local;
 pub mod metrics;
-pub mod news;
-pub mod on_call;
-mod others;
-pub mod over_store;
-pub mod overlay;
-pub mod payload;
-pub mod plan;
-pub mod push;
-pub mod put_back;
-mod queue;
+pub mod people;
 pub mod receipt;
-mod recipients;
-mod replicas;
-pub mod schedule;
 pub mod secret;
-mod sending_term;
-pub mod sight;
-pub mod spool;
+pub mod sending;
 mod start;
-pub mod submission;
-pub mod tally;
 #[cfg(test)]
 mod testing;
-pub mod timing;
-mod to_leader;
-mod together;
-pub mod trial;
-pub mod verdict;
-mod waiting;
-pub mod way;
-mod way_out;
-mod wording;
-mod worker;
 
 pub use cluster::Cluster;
+pub use cluster::over_store::OverStore;
 pub use heartbeat::{Lacking, Programs, lacking};
-pub use inbound::Inbound;
-pub use intake::{Intake, IntakeAnswer};
+pub use intake::body::Inbound;
+pub use intake::{Intake, IntakeResponse};
 pub use metrics::Metrics;
-pub use over_store::OverStore;
-pub use push::Pushes;
 pub use receipt::Receipts;
-pub use schedule::Tuning;
 pub use secret::Secrets;
-pub use trial::Trials;
+pub use sending::push::Pushes;
+pub use sending::schedule::Tuning;
+pub use sending::test_send::TestSender;
 
 use bytes::Bytes;
+use content::graph::Graphs;
+use episodes::replicas::OwnReplica;
 use futures_util::future::BoxFuture;
-use graph::Graphs;
 use heartbeat::Heartbeat;
-use replicas::OwnReplica;
 use std::sync::Arc;
 use tokio_util::task::TaskTracker;
 use watchkeep_model::{
@@ -107,7 +61,7 @@ pub struct Notify {
     /// Counts.
     pub metrics: Arc<Metrics>,
     /// Sends tests.
-    pub trials: Trials,
+    pub trials: TestSender,
     /// Seals and opens passwords.
     pub secrets: Secrets,
     /// Draws the pictures of messages, once it knows whom to ask for series.
@@ -164,9 +118,9 @@ impl Service for Calls {
         body: Bytes,
     ) -> BoxFuture<'static, Result<Bytes, Refusal>> {
         let service = match method {
-            way_out::METHOD => return Box::pin(async { Ok(Bytes::new()) }),
-            trial::METHOD => &self.trials,
-            replicas::METHOD => &self.replicas,
+            local::reachability::METHOD => return Box::pin(async { Ok(Bytes::new()) }),
+            sending::test_send::METHOD => &self.trials,
+            episodes::replicas::METHOD => &self.replicas,
             heartbeat::METHOD => &self.heartbeat,
             _ => &self.intake,
         };

@@ -1,6 +1,6 @@
 //! What the notifier counts; the telemetry reads it when `/metrics` is asked.
 
-use super::delivery::DeliveryId;
+use crate::sending::delivery::DeliveryId;
 use std::{
     collections::BTreeMap,
     sync::{
@@ -29,7 +29,7 @@ pub struct Metrics {
 
 /// How a webhook was answered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Answered {
+pub enum IntakeResult {
     /// 200 after commit.
     Committed = 0,
     /// 200 after the local spool was synced.
@@ -77,7 +77,7 @@ const ANSWERS: [&str; 5] = ["committed", "spooled", "refused", "unavailable", "t
 const MAX_LOST: usize = 20;
 
 impl Metrics {
-    pub(super) fn answered(&self, answered: Answered) {
+    pub(super) fn answered(&self, answered: IntakeResult) {
         self.webhooks[answered as usize].fetch_add(1, Ordering::Relaxed);
     }
 

@@ -2,11 +2,11 @@
 //! channel signs in. There is no way to read one back through the API.
 //!
 //! A value belongs to one life of its object: a secret that is deleted and made again under its
-//! name has no value until one is set. Rows without an object are swept by [`super::housekeeping`].
+//! name has no value until one is set. Rows without an object are swept by [`crate::housekeeping`].
 
-use super::{
-    book::{decode, encode},
+use crate::{
     cluster::Cluster,
+    episodes::table::{decode, encode},
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -174,5 +174,4 @@ pub(super) fn is_orphan(state: &DeclaredState, key: &Bytes, row: &[u8]) -> bool 
 }
 
 #[cfg(test)]
-#[path = "secret_tests.rs"]
 mod tests;

@@ -1,30 +1,33 @@
 //! How the parts of the notifier come together.
 
-use super::{
+use crate::{
     Notify,
-    absence::{Absence, Whereabouts},
     cluster::Cluster,
-    deliver::Sender,
-    escalate,
-    graph::Graphs,
+    content::{
+        graph::Graphs,
+        link::{self, Signer},
+    },
+    episodes::{
+        absence::{Absence, Whereabouts},
+        replica_alerts::ReplicaSource,
+        replicas::{OwnReplica, Replicas},
+        waiting,
+        worker::{self, Writer},
+    },
     heartbeat::{self, Heartbeat},
-    inbound::Budget,
-    intake::Intake,
-    leading_sender::LeadingSender,
-    link::{self, Signer},
-    local::{self, Local},
+    intake::{Intake, body::Budget, forward::ToLeader},
+    local::{
+        self, Local,
+        spool::{self, Spool},
+    },
     metrics::Metrics,
-    push::Pushes,
+    people::escalate,
     receipt::Receipts,
-    replicas::{OwnReplica, Replicas},
-    schedule::Tuning,
     secret::{Seal, Secrets},
-    sight::Looker,
-    spool::{self, Spool},
-    to_leader::ToLeader,
-    trial::Trials,
-    waiting,
-    worker::{self, Writer},
+    sending::{
+        leading_sender::LeadingSender, push::Pushes, schedule::Tuning, sender::Sender,
+        test_send::TestSender,
+    },
 };
 use std::{path::Path, sync::Arc};
 use tokio_util::task::TaskTracker;
@@ -110,7 +113,7 @@ impl Notify {
         Ok(Self {
             intake,
             receipts: Receipts::new(cluster.clone()),
-            trials: Trials::new(cluster.clone(), common.channels),
+            trials: TestSender::new(cluster.clone(), common.channels),
             secrets,
             graphs: common.graphs,
             pushes: Pushes::new(cluster, common.metrics.clone()),
@@ -150,7 +153,8 @@ impl Common {
     /// Takes alerts, and decides who is told: at once, after a while, or when nobody has taken them.
     fn take_in(&self, heartbeat: Heartbeat, leading: Arc<LeadingSender>) -> Intake {
         let (cluster, shutdown) = (&self.cluster, &self.shutdown);
-        let looker = Looker::new(cluster.node(), self.prometheus.clone(), self.whereabouts.clone());
+        let looker =
+            ReplicaSource::new(cluster.node(), self.prometheus.clone(), self.whereabouts.clone());
         let looker = Arc::new(looker);
         let deadline = self.tuning.write_deadline;
         let (submitter, worker) = worker::start(

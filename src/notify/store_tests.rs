@@ -1,6 +1,6 @@
 //! The notifier over the real store: restarts, three nodes, lost leaders and lost quorum.
 
-use super::{
+use crate::{
     receipt::{Filter, Receipt, State},
     testing::{Replicas, body},
     *,
@@ -16,7 +16,7 @@ use tokio::time::timeout;
 use watchkeep_base::{clock::now_unix_ms, eventually::eventually, shutdown::Shutdown};
 use watchkeep_channel::{
     outcome::Class,
-    testing::faulty::{Answer, Faulty},
+    testing::faulty::{FakeResponse, Faulty},
 };
 use watchkeep_demo::inbox::{Inbox, Mode};
 use watchkeep_egress::outgoing::Lookup;
@@ -97,7 +97,7 @@ async fn notifier(
     let tuning = tuning(hold);
     let cluster = OverStore::new(store.clone(), network.transport(node), node);
     let lookup: Lookup = Arc::new(|_| Box::pin(async { Err("no names here".to_owned()) }));
-    let seal = Arc::new(super::testing::PlainSeal);
+    let seal = Arc::new(crate::testing::PlainSeal);
     Notify::start_with(cluster, prometheus, lookup, seal, dir, tuning, shutdown).await.unwrap()
 }
 
@@ -118,7 +118,8 @@ async fn ended(notify: &Notify, count: usize) -> Vec<Receipt> {
 fn process_that_is_killed_while_sending_sends_again_after_its_restart_under_the_same_id() {
     let dir = tempfile::tempdir().unwrap();
     let outside = tokio::runtime::Runtime::new().unwrap();
-    let server = outside.block_on(Faulty::start(vec![Answer::Hang, Answer::status(200, "ok")]));
+    let server =
+        outside.block_on(Faulty::start(vec![FakeResponse::Hang, FakeResponse::status(200, "ok")]));
     let network = MemoryNetwork::default();
     let first = tokio::runtime::Runtime::new().unwrap();
     let store = first.block_on(async {

@@ -8,7 +8,7 @@ mod replicas;
 pub(super) use memory::{Memory, Shared};
 pub(super) use replicas::Replicas;
 
-use super::secret::Seal;
+use crate::secret::Seal;
 use serde_json::Value;
 use watchkeep_base::{clock::now_unix_ms, redact::Secret};
 use watchkeep_model::UnixMs;

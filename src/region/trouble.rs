@@ -3,7 +3,7 @@
 use http::StatusCode;
 use std::fmt;
 use watchkeep_base::error_chain::{ErrorChain, find};
-use watchkeep_egress::outgoing::{Refused, Unresolved};
+use watchkeep_egress::outgoing::{BlockedAddress, ResolveError};
 
 /// Code of all of them; its page is in `web`.
 pub const CODE: &str = "WK-3050";
@@ -102,11 +102,11 @@ impl Trouble {
     /// Of a server that gave no answer.
     pub(super) fn of_error(server: &str, error: reqwest::Error) -> Self {
         let error = error.without_url();
-        if let Some(refused) = find::<Refused>(&error) {
+        if let Some(refused) = find::<BlockedAddress>(&error) {
             return Self::new(Meaning::Inside, refused.0.to_string());
         }
         let said = ErrorChain(&error).to_string();
-        let meaning = if find::<Unresolved>(&error).is_some() {
+        let meaning = if find::<ResolveError>(&error).is_some() {
             Meaning::Name
         } else if said.contains("certificate") {
             Meaning::Certificate

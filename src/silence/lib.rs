@@ -12,13 +12,13 @@
 //! Silences without the mark are somebody else's and never touched. Called by `app` (the loop)
 //! and `web` (reading).
 
-pub mod held;
+pub mod declared;
 pub mod plan;
+pub mod remote;
 pub mod sync;
-pub mod wanted;
 
-pub use held::Held;
-pub use wanted::Wanted;
+pub use declared::DeclaredSilence;
+pub use remote::RemoteSilence;
 
 #[cfg(test)]
 mod tests;

@@ -7,8 +7,8 @@
 //! Alertmanager alone holds, so nothing flaps while they are cut off from each other.
 
 use super::{
-    Wanted,
-    held::{Held, Posted},
+    DeclaredSilence,
+    remote::{PostableSilence, RemoteSilence},
 };
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::{NodeId, UnixMs};
@@ -22,41 +22,41 @@ pub struct Instance {
     /// Of which node.
     pub node: NodeId,
     /// All its silences, ended ones too.
-    pub held: Vec<Held>,
+    pub held: Vec<RemoteSilence>,
 }
 
 /// One thing to do.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Step {
     /// Post it to this node's Alertmanager.
-    Post(NodeId, String, Posted),
+    Post(NodeId, String, PostableSilence),
     /// End the one with this id there.
     Expire(NodeId, String),
 }
 
 /// Since when (ms since 1970) an Alertmanager has lacked a silence, by name and node.
-pub type Lacking = BTreeMap<(String, NodeId), UnixMs>;
+pub type MissingSilences = BTreeMap<(String, NodeId), UnixMs>;
 
 /// What to do. `instances` are those that answered, the one to post to first; `lacking` is the
 /// memory between two rounds and is brought up to date.
 #[must_use]
 pub fn plan(
-    wanted: &[Wanted],
+    wanted: &[DeclaredSilence],
     instances: &[Instance],
-    lacking: &mut Lacking,
+    lacking: &mut MissingSilences,
     now: UnixMs,
 ) -> Vec<Step> {
-    let alive: Vec<&Wanted> = wanted.iter().filter(|wanted| wanted.ends > now).collect();
+    let alive: Vec<&DeclaredSilence> = wanted.iter().filter(|wanted| wanted.ends > now).collect();
     let mut steps = Vec::new();
     let mut ended = BTreeSet::new();
-    let mut still = Lacking::new();
+    let mut still = MissingSilences::new();
     for wanted in &alive {
         one(wanted, instances, (lacking, &mut still), now, &mut ended, &mut steps);
     }
     *lacking = still;
     let names: BTreeSet<&str> = alive.iter().map(|wanted| wanted.name.as_str()).collect();
     for instance in instances {
-        let dead = |held: &&Held| {
+        let dead = |held: &&RemoteSilence| {
             held.is_alive() && held.object().is_some_and(|name| !names.contains(name))
         };
         for held in instance.held.iter().filter(dead) {
@@ -67,16 +67,17 @@ pub fn plan(
 }
 
 fn one(
-    wanted: &Wanted,
+    wanted: &DeclaredSilence,
     instances: &[Instance],
-    (lacking, still): (&Lacking, &mut Lacking),
+    (lacking, still): (&MissingSilences, &mut MissingSilences),
     now: UnixMs,
     ended: &mut BTreeSet<String>,
     steps: &mut Vec<Step>,
 ) {
-    let copies = |instance: &'_ Instance| -> (Vec<Held>, Vec<Held>) {
-        let ours = |held: &&Held| held.is_alive() && held.object() == Some(wanted.name.as_str());
-        let mut ours: Vec<Held> = instance.held.iter().filter(ours).cloned().collect();
+    let copies = |instance: &'_ Instance| -> (Vec<RemoteSilence>, Vec<RemoteSilence>) {
+        let ours =
+            |held: &&RemoteSilence| held.is_alive() && held.object() == Some(wanted.name.as_str());
+        let mut ours: Vec<RemoteSilence> = instance.held.iter().filter(ours).cloned().collect();
         ours.sort_by(|a, b| a.id.cmp(&b.id));
         ours.into_iter().partition(|held| held.says(wanted, now))
     };
@@ -100,12 +101,17 @@ fn one(
         // Once more after the same time, should it not help.
         still.insert(key, now);
         posted = true;
-        let post = Posted::of(wanted, bad.first(), now);
+        let post = PostableSilence::of(wanted, bad.first(), now);
         steps.push(Step::Post(instance.node, wanted.name.clone(), post));
     }
 }
 
-fn expire(instance: &Instance, held: &Held, ended: &mut BTreeSet<String>, steps: &mut Vec<Step>) {
+fn expire(
+    instance: &Instance,
+    held: &RemoteSilence,
+    ended: &mut BTreeSet<String>,
+    steps: &mut Vec<Step>,
+) {
     if ended.insert(held.id.clone()) {
         steps.push(Step::Expire(instance.node, held.id.clone()));
     }

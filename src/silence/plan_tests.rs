@@ -5,8 +5,8 @@ use watchkeep_model::spec::SilenceMatcher;
 
 const NOW: UnixMs = UnixMs(1_000_000);
 
-fn wanted(name: &str) -> Wanted {
-    Wanted {
+fn wanted(name: &str) -> DeclaredSilence {
+    DeclaredSilence {
         name: name.into(),
         by: "ann".into(),
         starts: UnixMs(500_000),
@@ -22,8 +22,8 @@ fn wanted(name: &str) -> Wanted {
 }
 
 /// As an Alertmanager holds what was posted at the time.
-fn held(id: &str, wanted: &Wanted, posted: UnixMs) -> Held {
-    let json = serde_json::to_value(Posted::of(wanted, None, posted)).unwrap();
+fn held(id: &str, wanted: &DeclaredSilence, posted: UnixMs) -> RemoteSilence {
+    let json = serde_json::to_value(PostableSilence::of(wanted, None, posted)).unwrap();
     let state = if wanted.starts > NOW { "pending" } else { "active" };
     serde_json::from_value(serde_json::json!({
         "id": id, "status": {"state": state}, "comment": json["comment"],
@@ -34,12 +34,12 @@ fn held(id: &str, wanted: &Wanted, posted: UnixMs) -> Held {
     .unwrap()
 }
 
-fn instance(node: u64, held: &[Held]) -> Instance {
+fn instance(node: u64, held: &[RemoteSilence]) -> Instance {
     Instance { node: NodeId(node), held: held.to_vec() }
 }
 
-fn planned(wanted: &[Wanted], instances: &[Instance]) -> Vec<Step> {
-    plan(wanted, instances, &mut Lacking::new(), NOW)
+fn planned(wanted: &[DeclaredSilence], instances: &[Instance]) -> Vec<Step> {
+    plan(wanted, instances, &mut MissingSilences::new(), NOW)
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn a_new_silence_is_posted_once_and_left_to_gossip() {
 #[test]
 fn an_edit_replaces_the_old_copy_and_a_leftover_is_ended() {
     let old = held("a", &wanted("work"), UnixMs(600_000));
-    let longer = Wanted { ends: UnixMs(10_000_000), ..wanted("work") };
+    let longer = DeclaredSilence { ends: UnixMs(10_000_000), ..wanted("work") };
     let steps = planned(std::slice::from_ref(&longer), &[instance(1, std::slice::from_ref(&old))]);
     let [Step::Post(_, _, post)] = steps.as_slice() else { panic!("{steps:?}") };
     assert_eq!(post.id.as_deref(), Some("a"));
@@ -85,9 +85,9 @@ fn of_two_good_copies_the_smaller_id_stays_and_is_ended_nowhere() {
 #[test]
 fn what_is_deleted_or_over_is_ended_and_foreign_ones_are_left_alone() {
     let gone = held("a", &wanted("gone"), NOW);
-    let over = Wanted { ends: NOW, ..wanted("over") };
+    let over = DeclaredSilence { ends: NOW, ..wanted("over") };
     let was = held("b", &wanted("over"), NOW);
-    let foreign = Held { comment: "by hand".into(), id: "c".into(), ..gone.clone() };
+    let foreign = RemoteSilence { comment: "by hand".into(), id: "c".into(), ..gone.clone() };
     let mut expired = held("d", &wanted("gone"), NOW);
     expired.status.state = "expired".into();
     let all = [instance(1, &[gone.clone(), was, foreign, expired]), instance(2, &[gone])];
@@ -100,7 +100,7 @@ fn one_that_gossip_does_not_reach_gets_its_own_copy_after_a_while() {
     let silence = wanted("work");
     let all = [instance(1, &[held("a", &silence, NOW)]), instance(2, &[])];
     let wanted = [silence];
-    let mut lacking = Lacking::new();
+    let mut lacking = MissingSilences::new();
     assert_eq!(plan(&wanted, &all, &mut lacking, NOW), []);
     let soon = UnixMs(NOW.0 + GOSSIP_MS - 1);
     assert_eq!(plan(&wanted, &all, &mut lacking, soon), []);
@@ -112,10 +112,10 @@ fn one_that_gossip_does_not_reach_gets_its_own_copy_after_a_while() {
 
 #[test]
 fn a_silence_that_begins_later_keeps_its_start() {
-    let later = Wanted { starts: UnixMs(2_000_000), ..wanted("later") };
+    let later = DeclaredSilence { starts: UnixMs(2_000_000), ..wanted("later") };
     let there = held("a", &later, NOW);
     assert_eq!(planned(std::slice::from_ref(&later), &[instance(1, &[there])]), []);
-    let earlier = Wanted { starts: UnixMs(1_500_000), ..wanted("later") };
+    let earlier = DeclaredSilence { starts: UnixMs(1_500_000), ..wanted("later") };
     let steps = planned(&[earlier], &[instance(1, &[held("a", &later, NOW)])]);
     assert!(
         matches!(steps.as_slice(), [Step::Post(_, _, post)] if post.id.as_deref() == Some("a")),

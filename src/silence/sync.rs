@@ -2,9 +2,9 @@
 //! hints: each round reads all that is declared and all that is held.
 
 use super::{
-    Held, Wanted,
-    held::{PATH, path_of},
-    plan::{Instance, Lacking, Step, plan},
+    DeclaredSilence, RemoteSilence,
+    plan::{Instance, MissingSilences, Step, plan},
+    remote::{PATH, path_of},
 };
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
@@ -68,7 +68,7 @@ impl Syncer {
             return;
         }
         let mut changes = self.store.changes();
-        let mut lacking = Lacking::new();
+        let mut lacking = MissingSilences::new();
         while self.store.raft().borrow().is_leader {
             changes.mark_unchanged();
             let state = self.store.state();
@@ -104,8 +104,8 @@ impl Syncer {
         }
     }
 
-    async fn round(&self, state: &DeclaredState, lacking: &mut Lacking) {
-        let wanted = Wanted::all(state);
+    async fn round(&self, state: &DeclaredState, lacking: &mut MissingSilences) {
+        let wanted = DeclaredSilence::all(state);
         let instances = read(&*self.alertmanagers).await;
         let steps = plan(&wanted, &instances, lacking, UnixMs(now_unix_ms()));
         for step in steps {
@@ -149,7 +149,7 @@ pub async fn read(alertmanagers: &dyn Alertmanagers) -> Vec<Instance> {
         if !answer.status().is_success() {
             return None;
         }
-        let held: Vec<Held> = serde_json::from_slice(answer.body())
+        let held: Vec<RemoteSilence> = serde_json::from_slice(answer.body())
             .inspect_err(|error| tracing::warn!(%node, %error, "silences cannot be read"))
             .ok()?;
         Some(Instance { node, held })

@@ -11,9 +11,11 @@ use watchkeep_model::{
     Kind, UnixMs, audit::Note, cluster::DeclaredState, fingerprint::Fingerprint, spec,
 };
 use watchkeep_notify::{
-    care::{self, Act, Care, Holder, Person, Wish},
-    news,
-    overlay::Overlay,
+    cluster::overlay::Overlay,
+    people::{
+        handling::{self, Act, ActionRequest, Handling, Holder, Person},
+        updates,
+    },
 };
 use watchkeep_store::WriteError;
 
@@ -71,13 +73,13 @@ fn draft(
     deps: &Deps,
     all: &[Doing<'_>],
     note: &Note,
-) -> Result<(Vec<Option<Holder>>, news::Writes), Problem> {
+) -> Result<(Vec<Option<Holder>>, updates::Writes), Problem> {
     let (mut overlay, mut holders) = (Overlay::new(&deps.store), Vec::new());
     for Doing { fingerprint, starts_at, act } in all {
-        let read = care::read(&overlay, *fingerprint)?;
-        let firing = care::firing(&overlay, *fingerprint, *starts_at)?;
+        let read = handling::read(&overlay, *fingerprint)?;
+        let firing = handling::firing(&overlay, *fingerprint, *starts_at)?;
         let revision = read.as_ref().map(|(revision, _)| *revision);
-        let mut care = Care::of(read.map(|(_, care)| care), firing, act.at);
+        let mut care = Handling::of(read.map(|(_, care)| care), firing, act.at);
         let is_new = care.act(act).map_err(|held| {
             let detail = format!("{held}; take it over if you mean to");
             Problem::new(StatusCode::CONFLICT, "WK-5001", detail)
@@ -87,7 +89,7 @@ fn draft(
             continue;
         }
         let (condition, kept) = care.write(*fingerprint, revision);
-        let news = news::of(&overlay, &deps.whole(), *fingerprint, act)?;
+        let news = updates::of(&overlay, &deps.whole(), *fingerprint, act)?;
         overlay.add(news);
         overlay.add((vec![condition], vec![kept, (&said(note, *fingerprint, act)).into()]));
     }
@@ -97,7 +99,7 @@ fn draft(
 /// `note` about one alert, with what was done in words.
 fn said(note: &Note, fingerprint: Fingerprint, act: &Act) -> Note {
     let to = match &act.wish {
-        Wish::Give(to) => format!("to {}", to.id),
+        ActionRequest::Give(to) => format!("to {}", to.id),
         _ => String::new(),
     };
     let said = [to.as_str(), act.text.trim()].into_iter().filter(|text| !text.is_empty());

@@ -13,13 +13,14 @@ use watchkeep_health::Replicas;
 use watchkeep_model::{NodeId, UnixMs, audit, cluster::DeclaredState, resource::Declared};
 use watchkeep_notify::{
     Inbound,
-    book::Episode,
-    delivery::DeliveryId,
-    push::{Push, PushError, Pushed},
-    receipt::{self, Filter},
+    episodes::table::Episode,
+    receipt::{self, Filter, tally::Tally},
     secret::SecretError,
-    tally::Tally,
-    trial::{TestError, TestResult, Tried},
+    sending::{
+        delivery::DeliveryId,
+        push::{Push, PushError, Pushed},
+        test_send::{TestAttempt, TestError, TestResult},
+    },
 };
 use watchkeep_observe::metadata::Metadata;
 use watchkeep_peer::data_key::DataKey;
@@ -82,7 +83,11 @@ pub trait Notify: Send + Sync + 'static {
     fn push(&self, push: Push) -> BoxFuture<'_, Result<Pushed, PushError>>;
 
     /// Sends a test and waits for the answers.
-    fn test(&self, tried: Tried, by: &str) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>>;
+    fn test(
+        &self,
+        tried: TestAttempt,
+        by: &str,
+    ) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>>;
 
     /// The write that sets a secret's value in the name of `by`.
     ///

@@ -5,14 +5,14 @@ use super::change::Author;
 use crate::{alert_action::Doing, deps::Deps, language};
 use watchkeep_admission::{Action, Outcome};
 use watchkeep_base::clock::now;
-use watchkeep_channel::time_said;
+use watchkeep_channel::format_time;
 use watchkeep_health::{alert::KnownAlert, gathered::gather};
 use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language};
 use watchkeep_notify::{
-    care::{Act, Wish},
-    link::zone,
+    content::link::zone,
+    people::handling::{Act, ActionRequest},
 };
-use watchkeep_silence::wanted::{Phase, Prepared, Wanted, all_hold, prepare};
+use watchkeep_silence::declared::{CompiledMatchers, DeclaredSilence, Phase, all_hold, prepare};
 
 /// What holds back more alerts is maintenance: nobody needs a word about each.
 const MOST: usize = 20;
@@ -23,9 +23,9 @@ pub async fn tell(deps: &Deps, author: &Author, outcome: &Outcome) {
         plan.key.kind == Kind::Silence && plan.action == Action::Create && outcome.written.is_some()
     });
     let (state, now) = (deps.whole(), now());
-    let wanted =
-        made.filter_map(|plan| Wanted::of(state.get(Kind::Silence, plan.key.name.as_str())?));
-    let active: Vec<(Wanted, Prepared)> = wanted
+    let wanted = made
+        .filter_map(|plan| DeclaredSilence::of(state.get(Kind::Silence, plan.key.name.as_str())?));
+    let active: Vec<(DeclaredSilence, CompiledMatchers)> = wanted
         .filter(|silence| silence.phase(now) == Phase::Active)
         .filter_map(|silence| prepare(&silence.matchers).map(|matchers| (silence, matchers)))
         .collect();
@@ -40,7 +40,7 @@ pub async fn tell(deps: &Deps, author: &Author, outcome: &Outcome) {
         let held: Vec<&KnownAlert> = alerts.iter().filter(holds).take(MOST + 1).collect();
         if held.len() <= MOST {
             let text = words(deps, &state, &silence);
-            said.push((Act { by: by.clone(), at: now, wish: Wish::Comment, text }, held));
+            said.push((Act { by: by.clone(), at: now, wish: ActionRequest::Comment, text }, held));
         }
     }
     let about = said.iter().flat_map(|(act, held)| held.iter().map(move |alert| (act, *alert)));
@@ -56,9 +56,9 @@ pub async fn tell(deps: &Deps, author: &Author, outcome: &Outcome) {
     }
 }
 
-fn words(deps: &Deps, state: &DeclaredState, silence: &Wanted) -> String {
+fn words(deps: &Deps, state: &DeclaredState, silence: &DeclaredSilence) -> String {
     let language = language::of_site(deps).unwrap_or_default();
-    let until = time_said(silence.ends, language, zone(state).as_ref());
+    let until = format_time(silence.ends, language, zone(state).as_ref());
     match language {
         Language::En => format!("Silenced until {until}: {}", silence.comment),
         Language::Zh => format!("已静默至 {until}：{}", silence.comment),

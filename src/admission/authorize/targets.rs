@@ -12,7 +12,7 @@ use std::{
 };
 use watchkeep_egress::{
     outgoing::Guard,
-    written::{ends_in_number, is_loopback, numeric, parts},
+    target_address::{ends_in_number, is_loopback, numeric, parts},
 };
 use watchkeep_model::{Kind, cluster::DeclaredState, resource::Declared};
 use watchkeep_protocol::problem::ProblemItem;

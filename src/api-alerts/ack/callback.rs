@@ -16,13 +16,16 @@ use std::{sync::Arc, time::Duration};
 use watchkeep_access::{Origin, Policy, audit::cut};
 use watchkeep_base::clock::now;
 use watchkeep_base::redact::Secret;
-use watchkeep_channel::callback::{self, Answer, Call, Deaf, Heard, Named, Taken, tell_back};
+use watchkeep_channel::callback::{
+    self, Acknowledgement, AlertRef, Call, CallbackError, CallbackEvent, CallbackResponse,
+    tell_back,
+};
 use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language, spec};
 use watchkeep_notify::{
-    care::{Act, Person, Wish, began, holder},
-    link::portal,
-    put_back::put_back,
+    content::link::portal,
+    people::handling::{Act, ActionRequest, Person, began, holder},
     receipt::Filter,
+    sending::requeue::put_back,
 };
 use watchkeep_store::WriteError;
 use watchkeep_web::{
@@ -63,13 +66,13 @@ async fn call_back(
     let url = format!("{portal}/callback/{name}{query}");
     let call = Call { url: &url, headers: &headers, body: &body, now: now() };
     let taken = match callback::hear(&channel, secret.expose(), &call).map_err(unheard)? {
-        Heard::Other => return Ok(StatusCode::OK.into_response()),
-        Heard::Asked(answer) => return Ok(answered(answer)),
-        Heard::Lost { number, why, answer } => {
+        CallbackEvent::Other => return Ok(StatusCode::OK.into_response()),
+        CallbackEvent::Asked(answer) => return Ok(answered(answer)),
+        CallbackEvent::Lost { number, why, answer } => {
             lose(&deps, &name, &number, &why).await?;
             return Ok(answered(answer));
         }
-        Heard::Taken(taken) => taken,
+        CallbackEvent::Taken(taken) => taken,
     };
     let came = take(&deps, &origin, &name, &channel, &taken).await;
     let (answer, later) = taken.back.tell(&said(came, callback::language(&channel)));
@@ -113,14 +116,14 @@ fn listening(
     Ok((channel, value))
 }
 
-fn unheard(why: Deaf) -> Problem {
+fn unheard(why: CallbackError) -> Problem {
     match why {
-        Deaf::Forged => Problem::sign_in(why.to_string()),
+        CallbackError::Forged => Problem::sign_in(why.to_string()),
         _ => Problem::malformed(why.to_string()),
     }
 }
 
-fn answered(Answer { kind, body }: Answer) -> Response {
+fn answered(CallbackResponse { kind, body }: CallbackResponse) -> Response {
     ([(header::CONTENT_TYPE, kind)], body).into_response()
 }
 
@@ -146,12 +149,12 @@ async fn take(
     origin: &Origin,
     name: &str,
     channel: &spec::Channel,
-    taken: &Taken,
+    taken: &Acknowledgement,
 ) -> Result<(Person, bool), Nothing> {
     let Looked { episode, told, .. } = match &taken.what {
-        Named::Ticket(text) => look(deps, text)?,
+        AlertRef::Ticket(text) => look(deps, text)?,
         // Whoever may speak for a service speaks for what that was told, and for nothing else.
-        Named::Item(item) => {
+        AlertRef::Item(item) => {
             let filter = Filter {
                 fingerprint: Some(item.fingerprint),
                 channel: Some(name.to_owned()),
@@ -166,7 +169,7 @@ async fn take(
         let called = if called.is_empty() { id.clone() } else { called };
         Person { id: format!("{}/{id}", channel.kind().as_str()), name: called }
     });
-    let wish = Wish::Take { over: false };
+    let wish = ActionRequest::Take { over: false };
     let act = Act { by: by.clone(), at: now(), wish, text: String::new() };
     let mut note = origin.note(&by.id, Verb::AlertAcknowledge);
     note.via = Some("chat".to_owned());

@@ -26,9 +26,9 @@ use watchkeep_model::{
     Kind, Resource, UnixMs, audit::Verb, cluster::DeclaredState, language::Language, spec,
 };
 use watchkeep_notify::{
-    book::Episode,
-    care::{Act, Holder, Person, Wish, began, holder, is_open},
-    link::{PURPOSE, Signer},
+    content::link::{PURPOSE, Signer},
+    episodes::table::Episode,
+    people::handling::{Act, ActionRequest, Holder, Person, began, holder, is_open},
     receipt::Receipt,
 };
 use watchkeep_web::{
@@ -114,7 +114,7 @@ async fn ack(
 
 async fn take(deps: &Deps, origin: &Origin, query: &AckQuery) -> Result<(), Nothing> {
     let Looked { episode, told, .. } = look(deps, &query.t)?;
-    let wish = Wish::Take { over: query.over.is_some() };
+    let wish = ActionRequest::Take { over: query.over.is_some() };
     let act = Act { by: told, at: now(), wish, text: String::new() };
     let mut note = origin.note(&act.by.id, Verb::AlertAcknowledge);
     note.via = Some("link".to_owned());

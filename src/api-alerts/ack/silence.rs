@@ -13,7 +13,7 @@ use watchkeep_access::Origin;
 use watchkeep_admission::{Expect, Put, Request};
 use watchkeep_base::clock::now;
 use watchkeep_base::{error_chain::ErrorChain, unguessable};
-use watchkeep_channel::time_said;
+use watchkeep_channel::format_time;
 use watchkeep_model::{
     Kind, UnixMs,
     audit::Verb,
@@ -25,10 +25,10 @@ use watchkeep_model::{
     wall_clock,
 };
 use watchkeep_notify::{
-    care::{Act, Wish, began},
-    link::zone,
+    content::link::zone,
+    people::handling::{Act, ActionRequest, began},
 };
-use watchkeep_silence::wanted::{Phase, Wanted, all_hold, prepare};
+use watchkeep_silence::declared::{DeclaredSilence, Phase, all_hold, prepare};
 use watchkeep_web::deps::{Deps, WRITE_DEADLINE};
 
 const HOUR_MS: u64 = 3_600_000;
@@ -118,8 +118,8 @@ pub(super) async fn put(
         }
     }
     // Others who were told see it as what was last said of the alert.
-    let text = silenced(language, &time_said(end, language, Some(&zone)));
-    let act = Act { by: told, at: now, wish: Wish::Comment, text };
+    let text = silenced(language, &format_time(end, language, Some(&zone)));
+    let act = Act { by: told, at: now, wish: ActionRequest::Comment, text };
     let mut note = origin.note(&act.by.id, Verb::AlertComment);
     note.via = Some("link".to_owned());
     if let Err(problem) =
@@ -150,11 +150,11 @@ fn declared(silence: &spec::Silence, now: UnixMs) -> Result<Put, Nothing> {
 
 /// When the last silence ends that holds an alert back now; `None` = there is none.
 fn ends(state: &DeclaredState, labels: &Labels, now: UnixMs) -> Option<UnixMs> {
-    let holds = |silence: &Wanted| {
+    let holds = |silence: &DeclaredSilence| {
         silence.phase(now) == Phase::Active
             && prepare(&silence.matchers).is_some_and(|matchers| all_hold(&matchers, labels))
     };
-    Wanted::all(state).into_iter().filter(holds).map(|silence| silence.ends).max()
+    DeclaredSilence::all(state).into_iter().filter(holds).map(|silence| silence.ends).max()
 }
 
 /// The same for people.
@@ -165,7 +165,7 @@ pub(super) fn until(
     language: Language,
 ) -> Option<String> {
     let end = ends(state, labels, now)?;
-    Some(time_said(end, language, Some(&place(state, language))))
+    Some(format_time(end, language, Some(&place(state, language))))
 }
 
 /// Where the site is; without a word of it, where most are who read the language.

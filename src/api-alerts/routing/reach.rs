@@ -10,7 +10,7 @@ use watchkeep_model::{
         channel::{Endpoint, People},
     },
 };
-use watchkeep_notify::{on_call, way::Way};
+use watchkeep_notify::{people::on_call, sending::destination::Destination};
 
 /// One channel of a receiver.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
@@ -130,7 +130,7 @@ fn person(state: &DeclaredState, name: &str) -> Option<Person> {
 }
 
 /// The channel of one person, with their address alone.
-fn reached_by(state: &DeclaredState, way: Way) -> Option<ReachedChannel> {
+fn reached_by(state: &DeclaredState, way: Destination) -> Option<ReachedChannel> {
     let channel: Channel = state.get(Kind::Channel, &way.channel)?.spec_as().ok()?;
     let to = if way.to.is_empty() { Vec::new() } else { vec![masked(&way.to)] };
     let reached = reached(state, way.channel, &channel);

@@ -15,7 +15,7 @@ use watchkeep_base::{
     error_chain::{ErrorChain, find},
     http_client,
 };
-use watchkeep_egress::outgoing::{Guard, Lookup, Refused, Unresolved};
+use watchkeep_egress::outgoing::{BlockedAddress, Guard, Lookup, ResolveError};
 use watchkeep_health::remote::Meaning;
 use watchkeep_model::{cluster::DeclaredState, spec::RemoteStorage};
 use watchkeep_web::deps::Deps;
@@ -53,11 +53,11 @@ pub(super) async fn attempt(deps: &Deps, state: &DeclaredState, it: &RemoteStora
 
 /// Why there is no answer.
 fn judge(error: &reqwest::Error) -> (Meaning, String) {
-    if let Some(refused) = find::<Refused>(error) {
+    if let Some(refused) = find::<BlockedAddress>(error) {
         return (Meaning::Inside, refused.to_string());
     }
     let said = ErrorChain(error).to_string();
-    let meaning = match find::<Unresolved>(error) {
+    let meaning = match find::<ResolveError>(error) {
         Some(_) => Meaning::Name,
         None if error.is_timeout() => Meaning::Late,
         None => Meaning::of_words(&said),

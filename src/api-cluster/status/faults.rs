@@ -9,7 +9,9 @@ use watchkeep_model::{
     cluster::DeclaredState,
     observed::{Fault, StateHash},
 };
-use watchkeep_notify::{failing_template, on_call, way::Way};
+use watchkeep_notify::{
+    content::failing_template, people::on_call, sending::destination::Destination,
+};
 use watchkeep_web::deps::{Deps, ObservedNode};
 
 /// All of it. Corrects the state of `nodes` where it is this one that does not hear of them.
@@ -71,7 +73,7 @@ fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine
     let (name, at) = (rotation.name.as_str(), now());
     let contact = on_call::unreachable(state, name, at)?;
     let way = on_call::way(state, name, at);
-    let instead = match way.as_ref().and_then(Way::on_call) {
+    let instead = match way.as_ref().and_then(Destination::on_call) {
         Some(other) => format!("{other} is notified instead"),
         None => "nobody is notified".to_owned(),
     };

@@ -6,7 +6,7 @@ use watchkeep_health::{
     count, counts, declared,
     judge::{Finding, Reason, State},
 };
-use watchkeep_notify::tally;
+use watchkeep_notify::receipt::tally;
 use watchkeep_web::list::Page;
 
 /// How everything in sight is doing.

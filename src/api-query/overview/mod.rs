@@ -29,7 +29,7 @@ use watchkeep_health::{
     targets::SeenTargets,
 };
 use watchkeep_model::{UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, spec::RoleName};
-use watchkeep_notify::{Lacking, lacking, tally::Tally};
+use watchkeep_notify::{Lacking, lacking, receipt::tally::Tally};
 use watchkeep_observe::rules::AlertLog;
 use watchkeep_web::{
     AppState,

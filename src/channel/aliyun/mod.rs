@@ -1,9 +1,9 @@
 //! What Aliyun's text messages and calls share: signed requests, and what their answers mean.
 
+mod response;
 mod sign;
-mod verdict;
 
-pub(super) use verdict::judge;
+pub(super) use response::classify;
 
 use super::{caller::Call, http::read_url};
 use watchkeep_base::clock::now_unix_ms;

@@ -55,7 +55,7 @@ pub(super) fn read(reply: &Reply) -> Option<Outcome> {
     let Detail { status, code } = serde_json::from_value(detail.clone()).ok()?;
     let cause = if code.contains("CONTENT") { Cause::Content } else { Cause::Recipient };
     match status {
-        2 => Some(Outcome::told(Class::Rejected, cause, format!("Aliyun {code}"))),
+        2 => Some(Outcome::with_cause(Class::Rejected, cause, format!("Aliyun {code}"))),
         3 => Some(outcome(Class::Delivered, format!("delivered: {code}"))),
         _ => None,
     }

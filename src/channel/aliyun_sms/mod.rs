@@ -6,20 +6,20 @@ mod arrived;
 
 use super::{
     aliyun::{self, Key},
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     template::{ALERTS_AT_ONCE, fill},
 };
-use crate::{message::Message, outcome::Outcome, pace::Pace};
+use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
 use serde_json::{Map, Value};
 use std::time::Duration;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{UnixMs, spec::channel::AliyunSms};
 
 /// A telephone is not called upon more often; what had to wait is counted in the next message.
-pub(super) const PACE: Pace =
-    Pace { per_minute: 2, gap_ms: 30_000, alerts_at_once: ALERTS_AT_ONCE };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: ALERTS_AT_ONCE };
 
 /// What is known until then.
 const ON_ITS_WAY: &str = "on its way to the operator";
@@ -42,7 +42,12 @@ impl Dialect for AliyunSms {
         vec![self.key_secret.as_str()]
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
@@ -62,11 +67,11 @@ impl Dialect for AliyunSms {
         Key { url: &self.url, id: &self.key_id, secret }.call("SendSms", &query)
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        aliyun::judge(reply, ON_ITS_WAY)
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        aliyun::classify(reply, ON_ITS_WAY)
     }
 
-    fn ask_status(&self, message: &Message, queued: &Reply, secrets: &Opened) -> Option<Call> {
+    fn ask_status(&self, message: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
         let key = Key { url: &self.url, id: &self.key_id, secret: secrets.of(&self.key_secret) };
         arrived::ask(&key, &message.data.to, queued, UnixMs(now_unix_ms()))
     }

@@ -1,7 +1,7 @@
 //! Against a stand-in that is made of Aliyun's documentation.
 
 use crate::{
-    Open,
+    OpenChannel,
     cause::Cause,
     message::Message,
     outcome::Class,
@@ -16,7 +16,7 @@ use crate::{
 };
 use serde_json::{Value, json};
 
-fn channel(service: &StandIn, secret: &str, more: Value) -> Open {
+fn channel(service: &StandIn, secret: &str, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "aliyun-sms", "url": service.url(""), "key_id": KEY,
         "key_secret": "key", "sign_name": SIGN_NAME, "template": TEMPLATE, "language": "zh",
         "to": ["+8613800000000"], "params": {"host": "instance", "what": "summary"}});

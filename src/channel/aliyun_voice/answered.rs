@@ -5,7 +5,7 @@
 use super::super::{aliyun::Key, caller::Call, http::Reply, phone::unanswered, reply::outcome};
 use crate::{
     cause::Cause,
-    message::Data,
+    message::Notification,
     outcome::{Class, Outcome},
 };
 use serde_json::Value;
@@ -30,7 +30,7 @@ pub(super) fn id(queued: &Reply) -> Option<String> {
 }
 
 /// `None` while it is not over, or the key may not ask.
-pub(super) fn read(data: &Data, reply: &Reply) -> Option<Outcome> {
+pub(super) fn read(data: &Notification, reply: &Reply) -> Option<Outcome> {
     let answer: Value = serde_json::from_slice(&reply.body).ok()?;
     let detail: Value = serde_json::from_str(answer["Data"].as_str()?).ok()?;
     let state = detail["state"].as_str()?;
@@ -41,7 +41,7 @@ pub(super) fn read(data: &Data, reply: &Reply) -> Option<Outcome> {
         // Busy, not answered, out of reach, switched off.
         "200002" | "200003" | "200005" | "200007" | "200010" => Some(unanswered(data, said)),
         // No such number, or one that is suspended.
-        "200004" | "200011" => Some(Outcome::told(Class::Rejected, Cause::Recipient, said)),
+        "200004" | "200011" => Some(Outcome::with_cause(Class::Rejected, Cause::Recipient, said)),
         _ => None,
     }
 }

@@ -6,8 +6,8 @@ mod answered;
 
 use super::{
     aliyun::{self, Key},
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     phone::{local, over},
     template::fill,
@@ -40,7 +40,12 @@ impl Dialect for AliyunVoice {
         over(message, self.send_resolved)
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
@@ -60,11 +65,11 @@ impl Dialect for AliyunVoice {
         Key { url: &self.url, id: &self.key_id, secret }.call("SingleCallByTts", &query)
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        aliyun::judge(reply, "the telephone rings")
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        aliyun::classify(reply, "the telephone rings")
     }
 
-    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &Opened) -> Option<Call> {
+    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
         let key = Key { url: &self.url, id: &self.key_id, secret: secrets.of(&self.key_secret) };
         answered::ask(&key, queued, UnixMs(now_unix_ms()))
     }

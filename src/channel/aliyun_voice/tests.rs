@@ -1,7 +1,7 @@
 //! Against a stand-in that is made of Aliyun's documentation.
 
 use crate::{
-    Open,
+    OpenChannel,
     alert::Status,
     cause::Cause,
     message::Message,
@@ -18,7 +18,7 @@ use crate::{
 };
 use serde_json::{Value, json};
 
-fn channel(service: &StandIn, more: Value) -> Open {
+fn channel(service: &StandIn, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "aliyun-voice", "url": service.url(""), "key_id": KEY,
         "key_secret": "key", "template": TEMPLATE, "params": {"what": "summary"},
         "to": ["+8613800000000"]});

@@ -4,15 +4,17 @@
 //! With a key that the app has, too, the server and Apple are told no more than whom it is for.
 
 use super::{
-    caller::{Call, Opened},
+    caller::{Call, OpenSecrets},
     crypt::{BLOCK, encrypt},
-    dialect::{Dialect, Manner, Verdict},
+    dialect::{Dialect, SendOptions, SendResult},
     http::{Reply, read_url},
     markup::Markup,
     script::{Script, json_bytes, plain},
     text::{Room, say},
 };
-use crate::{alert::Severity, cause::Cause, message::Message, outcome::Class, pace::Pace};
+use crate::{
+    alert::Severity, cause::Cause, message::Message, outcome::Class, rate_limit::RateLimit,
+};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use data_encoding::HEXLOWER;
 use serde::Deserialize;
@@ -20,7 +22,8 @@ use serde_json::{Value, json};
 use watchkeep_model::spec::channel::Bark;
 
 /// Nobody limits it, but an iPhone is a small place.
-pub(super) const PACE: Pace = Pace { per_minute: 30, gap_ms: 0, alerts_at_once: ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 30, gap_ms: 0, alerts_at_once: ROOM.alerts };
 
 /// Of the 4,096 bytes that Apple takes for everything.
 const ROOM: Room = Room { all: 3_000, apart: 16, line: 3, link: 4, alerts: 25 };
@@ -31,7 +34,7 @@ const SEALED: Room = Room { all: 2_000, ..ROOM };
 const SCRIPT: Script = Script { put: plain, size: json_bytes };
 
 #[derive(Deserialize)]
-struct Answer {
+struct ApiResponse {
     code: u16,
     #[serde(default)]
     message: String,
@@ -50,7 +53,12 @@ impl Dialect for Bark {
             .collect()
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let mut url = read_url(&self.url).map_err(|error| error.to_string())?;
         if let Ok(mut way) = url.path_segments_mut() {
             way.pop_if_empty().push("push");
@@ -80,15 +88,15 @@ impl Dialect for Bark {
         Ok(Call::new(url, body))
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        let Answer { code, message } = serde_json::from_slice(&reply.body).ok()?;
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        let ApiResponse { code, message } = serde_json::from_slice(&reply.body).ok()?;
         let said = format!("Bark {code}: {message}");
         Some(match code {
-            200 => Verdict::taken(Class::Delivered, "delivered"),
-            400 => Verdict::ended(Class::Rejected, Cause::Recipient, said),
-            429 => Verdict::limited(60_000, said),
-            500.. => Verdict::ended(Class::Retry, Cause::Busy, said),
-            _ => Verdict::ended(Class::Rejected, Cause::Refused, said),
+            200 => SendResult::taken(Class::Delivered, "delivered"),
+            400 => SendResult::ended(Class::Rejected, Cause::Recipient, said),
+            429 => SendResult::limited(60_000, said),
+            500.. => SendResult::ended(Class::Retry, Cause::Busy, said),
+            _ => SendResult::ended(Class::Rejected, Cause::Refused, said),
         })
     }
 }

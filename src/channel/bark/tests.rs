@@ -1,6 +1,6 @@
 //! Against a stand-in that is made of the documentation of Bark's server.
 
-use super::PACE;
+use super::RATE_LIMIT;
 use crate::{
     crypt::{BLOCK, decrypt},
     outcome::Class,
@@ -19,7 +19,7 @@ async fn notifications_fit_an_iphone_and_name_every_alert() {
     let spec = json!({"type": "bark", "url": server.url(""), "token_secret": "key",
         "language": "zh"});
     let open = ready(spec.clone(), server.addr, &[("key", KEY)]);
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&long(n)).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = server.shown().pop().unwrap();
@@ -41,7 +41,7 @@ async fn only_the_app_reads_what_is_encrypted() {
     let spec = json!({"type": "bark", "url": server.url(""), "token_secret": "key",
         "encrypt_secret": "shared"});
     let open = ready(spec.clone(), server.addr, &[("key", KEY), ("shared", SHARED)]);
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&long(n)).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = server.shown().pop().unwrap();

@@ -29,7 +29,7 @@ fn heard(
     secret: &str,
     headers: &[(&'static str, &str)],
     body: &str,
-) -> Result<Heard, Deaf> {
+) -> Result<CallbackEvent, CallbackError> {
     called("https://wk.example/callback/chat", channel, secret, headers, body)
 }
 
@@ -39,7 +39,7 @@ fn called(
     secret: &str,
     headers: &[(&'static str, &str)],
     body: &str,
-) -> Result<Heard, Deaf> {
+) -> Result<CallbackEvent, CallbackError> {
     let headers = headers.iter().map(|(name, value)| {
         let name: reqwest::header::HeaderName = name.parse().unwrap();
         (name, value.parse().unwrap())
@@ -49,9 +49,9 @@ fn called(
 }
 
 /// Who pressed it, and what they took.
-fn taken(heard: Result<Heard, Deaf>) -> Taken {
+fn taken(heard: Result<CallbackEvent, CallbackError>) -> Acknowledgement {
     match heard {
-        Ok(Heard::Taken(taken)) => taken,
+        Ok(CallbackEvent::Taken(taken)) => taken,
         other => panic!("{other:?}"),
     }
 }
@@ -75,10 +75,10 @@ fn slack_is_known_by_its_signature_of_now() {
         let headers = [("x-slack-request-timestamp", at), ("x-slack-signature", signature)];
         heard(&slack_channel(), KEY, &headers, body)
     };
-    assert_eq!(signed("1700000000", RIGHT, BODY), Ok(Heard::Other));
-    assert_eq!(signed("1700000000", RIGHT, "payload=%7B%7D"), Err(Deaf::Forged));
-    assert_eq!(signed("1700000001", RIGHT, BODY), Err(Deaf::Forged));
-    assert_eq!(signed("", "", BODY), Err(Deaf::Forged));
+    assert_eq!(signed("1700000000", RIGHT, BODY), Ok(CallbackEvent::Other));
+    assert_eq!(signed("1700000000", RIGHT, "payload=%7B%7D"), Err(CallbackError::Forged));
+    assert_eq!(signed("1700000001", RIGHT, BODY), Err(CallbackError::Forged));
+    assert_eq!(signed("", "", BODY), Err(CallbackError::Forged));
     // Slack's own example: rightly signed, and long ago.
     let old = "token=xyzz0WbapA4vBCDEFasx0q6G&team_id=T1DC2JH3J&team_domain=testteamnow&\
                channel_id=G8PSS9T3V&channel_name=foobar&user_id=U2CERLKJA&user_name=roadrunner&\
@@ -88,7 +88,7 @@ fn slack_is_known_by_its_signature_of_now() {
     let signature = hmac_sha256(KEY, &[b"v0:1531420618:", old.as_bytes()]);
     let wanted = "a2114d57b48eac39b9ad189dd8316235a7b4a8d21a10bd27519666489c69b503";
     assert_eq!(HEXLOWER.encode(&signature), wanted);
-    assert_eq!(signed("1531420618", &format!("v0={wanted}"), old), Err(Deaf::Forged));
+    assert_eq!(signed("1531420618", &format!("v0={wanted}"), old), Err(CallbackError::Forged));
 }
 
 #[tokio::test]
@@ -113,7 +113,7 @@ async fn the_button_of_a_message_in_slack_takes_its_alert() {
     let signature = format!("v0={}", HEXLOWER.encode(&signature));
     let headers = [("x-slack-request-timestamp", "1700000000"), ("x-slack-signature", &signature)];
     let taken = taken(heard(&slack_channel(), "k", &headers, body));
-    assert_eq!(taken.what, Named::Ticket("AAAA".to_owned()));
+    assert_eq!(taken.what, AlertRef::Ticket("AAAA".to_owned()));
     assert_eq!(taken.by, Some(("U1".to_owned(), "ann".to_owned())));
     let (answer, later) = taken.back.tell("yours");
     assert_eq!((answer.body.as_str(), later.unwrap().0.as_str()), ("", back));
@@ -131,9 +131,12 @@ async fn the_button_of_a_message_in_telegram_takes_its_alert() {
         "from": {"id": 42, "first_name": "Ann", "last_name": "Li"}}});
     let shows = |secret| [("x-telegram-bot-api-secret-token", secret)];
     let channel = channel(spec);
-    assert_eq!(heard(&channel, "k", &shows("other"), &update.to_string()), Err(Deaf::Forged));
+    assert_eq!(
+        heard(&channel, "k", &shows("other"), &update.to_string()),
+        Err(CallbackError::Forged)
+    );
     let taken = taken(heard(&channel, "k", &shows("k"), &update.to_string()));
-    assert_eq!(taken.what, Named::Ticket("AAAA".to_owned()));
+    assert_eq!(taken.what, AlertRef::Ticket("AAAA".to_owned()));
     assert_eq!(taken.by, Some(("42".to_owned(), "Ann Li".to_owned())));
     let answer: Value = serde_json::from_str(&taken.back.tell("yours").0.body).unwrap();
     let wanted =
@@ -153,15 +156,15 @@ async fn the_button_of_a_card_in_feishu_takes_its_alert() {
     assert!(button["url"].is_null(), "{button}");
     let channel = channel(spec);
     let asked = json!({"challenge": "c1", "token": "k", "type": "url_verification"});
-    let answer = Answer::json(&json!({"challenge": "c1"}));
-    assert_eq!(heard(&channel, "k", &[], &asked.to_string()), Ok(Heard::Asked(answer)));
+    let answer = CallbackResponse::json(&json!({"challenge": "c1"}));
+    assert_eq!(heard(&channel, "k", &[], &asked.to_string()), Ok(CallbackEvent::Asked(answer)));
     let event = json!({"schema": "2.0",
         "header": {"event_id": "e1", "event_type": "card.action.trigger", "token": "k"},
         "event": {"operator": {"open_id": "ou_1", "user_id": "li.na"},
             "action": {"tag": "button", "value": button["value"]}}});
-    assert_eq!(heard(&channel, "other", &[], &event.to_string()), Err(Deaf::Forged));
+    assert_eq!(heard(&channel, "other", &[], &event.to_string()), Err(CallbackError::Forged));
     let taken = taken(heard(&channel, "k", &[], &event.to_string()));
-    assert_eq!(taken.what, Named::Ticket("AAAA".to_owned()));
+    assert_eq!(taken.what, AlertRef::Ticket("AAAA".to_owned()));
     assert_eq!(taken.by, Some(("ou_1".to_owned(), "li.na".to_owned())));
     assert!(taken.back.tell("yours").0.body.contains("\"content\":\"yours\""));
 }
@@ -175,15 +178,15 @@ fn who_acknowledges_an_incident_in_pagerduty_has_its_alert() {
     let signed = |signature: &str, body: &str| {
         heard(&channel, "pd-secret", &[("x-pagerduty-signature", signature)], body)
     };
-    assert_eq!(signed(&format!("v1=00,{right}"), event), Ok(Heard::Other));
-    assert_eq!(signed("v1=00", event), Err(Deaf::Forged));
+    assert_eq!(signed(&format!("v1=00,{right}"), event), Ok(CallbackEvent::Other));
+    assert_eq!(signed("v1=00", event), Err(CallbackError::Forged));
     let event = json!({"event": {"event_type": "incident.acknowledged",
         "agent": {"id": "P1", "summary": "Ann Li"},
         "data": {"incident_key": "watchkeep/the/lab/00000000000000f1/3"}}});
     let event = event.to_string();
     let signature = HEXLOWER.encode(&hmac_sha256("pd-secret", &[event.as_bytes()]));
     let taken = taken(signed(&format!("v1={signature}"), &event));
-    assert_eq!(taken.what, Named::Item(Item { fingerprint: Fingerprint(0xf1), episode: 3 }));
+    assert_eq!(taken.what, AlertRef::Item(Item { fingerprint: Fingerprint(0xf1), episode: 3 }));
     assert_eq!(taken.back.tell("").1, None);
 }
 
@@ -197,13 +200,13 @@ fn a_key_that_is_pressed_during_a_call_is_believed_of_twilio_alone() {
     };
     let url = "https://watchkeep.example/cb/twilio?x=1";
     let body = "MessageSid=SM123&MessageStatus=delivered&To=%2B15550001111";
-    assert_eq!(signed(url, "ZtfSKf6I6dLYtJK52riEYvY4WQw=", body), Ok(Heard::Other));
-    assert_eq!(signed(url, "ZtfSKf6I6dLYtJK52riEYvY4WQ0=", body), Err(Deaf::Forged));
+    assert_eq!(signed(url, "ZtfSKf6I6dLYtJK52riEYvY4WQw=", body), Ok(CallbackEvent::Other));
+    assert_eq!(signed(url, "ZtfSKf6I6dLYtJK52riEYvY4WQ0=", body), Err(CallbackError::Forged));
     // Twilio's own example.
     let url = "https://mycompany.com/myapp.php?foo=1&bar=2";
     let body = "Digits=1234&To=%2B18005551212&From=%2B14158675309&Caller=%2B14158675309&\
                 CallSid=CA1234567890ABCDE";
-    assert_eq!(signed(url, "RSOYDt4T1cUTdK1PDd93/VVr8B8=", body), Ok(Heard::Other));
+    assert_eq!(signed(url, "RSOYDt4T1cUTdK1PDd93/VVr8B8=", body), Ok(CallbackEvent::Other));
 }
 
 #[test]
@@ -211,8 +214,8 @@ fn who_has_no_secret_for_it_hears_nobody() {
     let mute = channel(json!({"type": "slack", "address_secret": "a"}));
     let hook = channel(json!({"type": "webhook", "url": "http://x/"}));
     assert_eq!((secret(&mute), secret(&hook)), (None, None));
-    assert_eq!(heard(&slack_channel(), " ", &[], ""), Err(Deaf::Closed));
-    assert_eq!(heard(&hook, "k", &[], ""), Err(Deaf::Closed));
+    assert_eq!(heard(&slack_channel(), " ", &[], ""), Err(CallbackError::Closed));
+    assert_eq!(heard(&hook, "k", &[], ""), Err(CallbackError::Closed));
     for body in ["", "{", "[]", "null", "\u{0}", "payload"] {
         for spec in [
             json!({"type": "telegram", "token_secret": "t", "chat": "1"}),
@@ -220,7 +223,7 @@ fn who_has_no_secret_for_it_hears_nobody() {
         ] {
             let shows = [("x-telegram-bot-api-secret-token", "k")];
             let heard = heard(&channel(spec), "k", &shows, body);
-            assert!(!matches!(heard, Ok(Heard::Taken(_))), "{body}");
+            assert!(!matches!(heard, Ok(CallbackEvent::Taken(_))), "{body}");
         }
     }
 }

@@ -7,8 +7,8 @@
 
 use super::{
     super::{
-        caller::{Call, Opened},
-        dialect::{Manner, Verdict},
+        caller::{Call, OpenSecrets},
+        dialect::{SendOptions, SendResult},
         dingtalk_markdown::{SCRIPT, markdown},
         http::{Reply, below},
         markup::Markup,
@@ -55,7 +55,7 @@ impl Permission {
 }
 
 #[derive(Deserialize)]
-struct Answer {
+struct ApiResponse {
     result: Card,
 }
 
@@ -78,15 +78,15 @@ struct Arrival {
 }
 
 fn read(reply: &Reply) -> Option<Card> {
-    serde_json::from_slice::<Answer>(&reply.body).ok().map(|answer| answer.result)
+    serde_json::from_slice::<ApiResponse>(&reply.body).ok().map(|answer| answer.result)
 }
 
 pub(super) fn call(
     app: &DingtalkApp,
     robot_code: &str,
     message: &Message,
-    manner: &Manner,
-    secrets: &Opened,
+    manner: &SendOptions,
+    secrets: &OpenSecrets,
 ) -> Result<Call, String> {
     let url = below(app.server(), &["v1.0", "card", "ai", "instances", "createAndDeliver"])?;
     let said = say(message, app.language, SCRIPT, chat::ROOM, manner.short);
@@ -123,8 +123,8 @@ pub(super) fn change(
     app: &DingtalkApp,
     named: &str,
     message: &Message,
-    manner: &Manner,
-    secrets: &Opened,
+    manner: &SendOptions,
+    secrets: &OpenSecrets,
 ) -> Result<Call, String> {
     let url = below(app.server(), &["v1.0", "card", "ai", "instances", "update"])?;
     let said = say(message, app.language, SCRIPT, chat::ROOM, manner.short);
@@ -165,14 +165,14 @@ pub(super) fn named(reply: &Reply) -> Option<String> {
 }
 
 /// `None` when it is no answer about a card that was taken.
-pub(super) fn judge(reply: &Reply) -> Option<Verdict> {
+pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
     let refused = read(reply)?.deliver_results.into_iter().find(|it| !it.success);
     Some(match refused {
-        None => Verdict::taken(Class::Delivered, "delivered"),
+        None => SendResult::taken(Class::Delivered, "delivered"),
         // A plain message is refused with a reason.
         Some(Arrival { error_msg, .. }) => {
             let said = format!("DingTalk: {error_msg}");
-            Verdict::Garbled(Outcome::told(Class::Rejected, Cause::Recipient, said))
+            SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Recipient, said))
         }
     })
 }

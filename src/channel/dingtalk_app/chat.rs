@@ -1,12 +1,12 @@
 //! Messages of the application's robot. The interface answers a refusal with HTTP 4xx and a name for it.
 
 use super::super::{
-    caller::{Call, Opened},
-    dialect::{Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{SendOptions, SendResult},
     dingtalk_markdown::{SCRIPT, markdown},
     http::{Reply, below},
     text::{Room, say},
-    token::Granted,
+    token::TokenGrant,
 };
 use crate::{
     cause::Cause,
@@ -25,7 +25,7 @@ const WAIT_MS: u64 = 60_000;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Answer {
+struct ApiResponse {
     /// Of a refusal, such as `invalidParameter.robotCode.empty`.
     code: Option<String>,
     #[serde(default)]
@@ -48,10 +48,10 @@ pub(super) fn sign_in(app: &DingtalkApp, secret: &str) -> Result<Call, String> {
 }
 
 /// The token; `None` when it is not an answer of DingTalk's.
-pub(super) fn granted(reply: &Reply) -> Option<Result<Granted, Outcome>> {
-    let answer: Answer = serde_json::from_slice(&reply.body).ok()?;
+pub(super) fn granted(reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
+    let answer: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
     if let Some(token) = answer.access_token {
-        return Some(Ok(Granted { token, seconds: answer.expire_in }));
+        return Some(Ok(TokenGrant { token, seconds: answer.expire_in }));
     }
     Some(Err(refused(reply, &answer.code?, &answer.message, Cause::Credentials).outcome()))
 }
@@ -60,8 +60,8 @@ pub(super) fn call(
     app: &DingtalkApp,
     robot_code: &str,
     message: &Message,
-    manner: &Manner,
-    secrets: &Opened,
+    manner: &SendOptions,
+    secrets: &OpenSecrets,
 ) -> Result<Call, String> {
     let url = below(app.server(), &["v1.0", "robot", "oToMessages", "batchSend"])?;
     let said = say(message, app.language, SCRIPT, ROOM, manner.short);
@@ -75,49 +75,49 @@ pub(super) fn call(
     Ok(Call { headers: headers(secrets), ..Call::new(url, body) })
 }
 
-pub(super) fn headers(secrets: &Opened) -> Vec<(&'static str, String)> {
+pub(super) fn headers(secrets: &OpenSecrets) -> Vec<(&'static str, String)> {
     vec![("x-acs-dingtalk-access-token", secrets.token().to_owned())]
 }
 
 /// What DingTalk calls a message that it has taken.
 pub(super) fn number_of(taken: &Reply) -> Option<String> {
-    let Answer { process_query_key, .. } = serde_json::from_slice(&taken.body).ok()?;
+    let ApiResponse { process_query_key, .. } = serde_json::from_slice(&taken.body).ok()?;
     Some(format!("processQueryKey {}", process_query_key?))
 }
 
 /// `None` when it is not an answer of DingTalk's.
-pub(super) fn judge(reply: &Reply) -> Option<Verdict> {
-    let answer: Answer = serde_json::from_slice(&reply.body).ok()?;
+pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
+    let answer: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
     if let Some(code) = &answer.code {
         return Some(refused(reply, code, &answer.message, Cause::Refused));
     }
     answer.process_query_key.as_ref()?;
     Some(if !answer.invalid_staff_id_list.is_empty() {
         let said = "DingTalk: no such user, or the application is not visible to them";
-        Verdict::ended(Class::Rejected, Cause::Recipient, said)
+        SendResult::ended(Class::Rejected, Cause::Recipient, said)
     } else if !answer.flow_controlled_staff_id_list.is_empty() {
-        Verdict::limited(WAIT_MS, "DingTalk: too many messages to this user")
+        SendResult::limited(WAIT_MS, "DingTalk: too many messages to this user")
     } else {
-        Verdict::taken(Class::Delivered, "delivered")
+        SendResult::taken(Class::Delivered, "delivered")
     })
 }
 
 /// By its name; `usual` is what one comes down to whose name says no more. What may be meant of a card alone is
 /// worth a plain message.
-fn refused(reply: &Reply, code: &str, words: &str, usual: Cause) -> Verdict {
+fn refused(reply: &Reply, code: &str, words: &str, usual: Cause) -> SendResult {
     let said = format!("DingTalk {code}: {words}");
-    let told = |cause| Outcome::told(Class::Rejected, cause, said.as_str());
+    let told = |cause| Outcome::with_cause(Class::Rejected, cause, said.as_str());
     match code {
-        _ if reply.status.is_server_error() => Verdict::ended(Class::Retry, Cause::Busy, said),
-        code if code.contains("QpsLimit") => Verdict::limited(WAIT_MS, said),
-        "InvalidAuthentication" => Verdict::Expired(told(Cause::Credentials)),
-        code if code.contains("CountLimit") => Verdict::Ended(told(Cause::Account)),
-        code if code.contains("IpNotInWhiteList") => Verdict::Ended(told(Cause::Sender)),
-        code if code.starts_with("Forbidden") => Verdict::Garbled(told(Cause::Permission)),
-        code if code.contains("robotCode") => Verdict::Ended(told(Cause::Gone)),
-        code if code.contains("userIds") => Verdict::Ended(told(Cause::Recipient)),
-        code if code.contains("msgParam") => Verdict::TooLong(told(Cause::Refused)),
-        _ => Verdict::Garbled(told(usual)),
+        _ if reply.status.is_server_error() => SendResult::ended(Class::Retry, Cause::Busy, said),
+        code if code.contains("QpsLimit") => SendResult::limited(WAIT_MS, said),
+        "InvalidAuthentication" => SendResult::Expired(told(Cause::Credentials)),
+        code if code.contains("CountLimit") => SendResult::Ended(told(Cause::Account)),
+        code if code.contains("IpNotInWhiteList") => SendResult::Ended(told(Cause::Sender)),
+        code if code.starts_with("Forbidden") => SendResult::Garbled(told(Cause::Permission)),
+        code if code.contains("robotCode") => SendResult::Ended(told(Cause::Gone)),
+        code if code.contains("userIds") => SendResult::Ended(told(Cause::Recipient)),
+        code if code.contains("msgParam") => SendResult::TooLong(told(Cause::Refused)),
+        _ => SendResult::Garbled(told(usual)),
     }
 }
 
@@ -135,10 +135,10 @@ mod tests {
     fn a_refusal_has_a_name() {
         let judged = |status, code: &str| {
             let body = format!(r#"{{"code":"{code}","message":"x","requestid":"r"}}"#);
-            judge(&reply(status, &body)).unwrap()
+            classify(&reply(status, &body)).unwrap()
         };
-        assert!(matches!(judged(400, "InvalidAuthentication"), Verdict::Expired(_)));
-        assert!(matches!(judged(400, "invalidParameter.msgParam.invalid"), Verdict::TooLong(_)));
+        assert!(matches!(judged(400, "InvalidAuthentication"), SendResult::Expired(_)));
+        assert!(matches!(judged(400, "invalidParameter.msgParam.invalid"), SendResult::TooLong(_)));
         for (status, code, class, cause) in [
             (403, "Forbidden.AccessDenied.QpsLimitForApi", Class::Limited, Cause::TooMany),
             (
@@ -156,7 +156,7 @@ mod tests {
             assert_eq!((outcome.class, outcome.cause), (class, Some(cause)), "{code}");
         }
         for foreign in ["<html>sign in</html>", "", r#"{"processQueryKey":"#, r#"{"errcode":0}"#] {
-            assert_eq!(judge(&reply(200, foreign)), None, "{foreign}");
+            assert_eq!(classify(&reply(200, foreign)), None, "{foreign}");
             assert!(granted(&reply(200, foreign)).is_none(), "{foreign}");
         }
     }

@@ -8,20 +8,20 @@ mod chat;
 mod notice;
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    reply::judge as judge_http,
-    token::Granted,
+    reply::classify as judge_http,
+    token::TokenGrant,
 };
-use crate::{message::Message, outcome::Outcome, pace::Pace};
+use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
 use reqwest::StatusCode;
 use std::time::Duration;
 use watchkeep_model::spec::channel::DingtalkApp;
 
 /// Somebody is shown 500 work notifications a day: what comes within half a minute goes out together.
-pub(super) const PACE: Pace =
-    Pace { per_minute: 2, gap_ms: 30_000, alerts_at_once: notice::ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: notice::ROOM.alerts };
 
 /// An application, with what is known of its robot.
 pub(super) struct App {
@@ -35,15 +35,15 @@ impl App {
     }
 
     /// `None` when it is not an answer of DingTalk's.
-    fn judge_robot(&self, reply: &Reply) -> Option<Verdict> {
+    fn judge_robot(&self, reply: &Reply) -> Option<SendResult> {
         // A deployment without cards has no such address.
         let is_nowhere =
             matches!(reply.status, StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED);
-        let nowhere = || Verdict::Garbled(judge_http(reply.status, &reply.headers, &reply.body));
-        let judged = card::judge(reply).or_else(|| chat::judge(reply));
+        let nowhere = || SendResult::Garbled(judge_http(reply.status, &reply.headers, &reply.body));
+        let judged = card::classify(reply).or_else(|| chat::classify(reply));
         let judged = judged.or_else(|| is_nowhere.then(nowhere));
         let may_not = is_nowhere || reply.status == StatusCode::FORBIDDEN;
-        if may_not && matches!(judged, Some(Verdict::Garbled(_))) {
+        if may_not && matches!(judged, Some(SendResult::Garbled(_))) {
             self.cards.refuse();
         }
         judged
@@ -63,7 +63,7 @@ impl Dialect for App {
         vec![self.app.app_secret.as_str()]
     }
 
-    fn sign_in(&self, secrets: &Opened, _refused: bool) -> Result<Option<Call>, String> {
+    fn sign_in(&self, secrets: &OpenSecrets, _refused: bool) -> Result<Option<Call>, String> {
         let secret = secrets.of(&self.app.app_secret);
         match self.app.agent_id {
             Some(_) => notice::sign_in(&self.app, secret).map(Some),
@@ -71,14 +71,19 @@ impl Dialect for App {
         }
     }
 
-    fn granted(&self, reply: &Reply) -> Option<Result<Granted, Outcome>> {
+    fn granted(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
         match self.app.agent_id {
             Some(_) => notice::granted(reply),
             None => chat::granted(reply),
         }
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient".to_owned());
         }
@@ -93,9 +98,9 @@ impl Dialect for App {
         }
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
         match self.app.agent_id {
-            Some(_) => notice::judge(reply),
+            Some(_) => notice::classify(reply),
             None => self.judge_robot(reply),
         }
     }
@@ -108,13 +113,13 @@ impl Dialect for App {
         &self,
         named: &str,
         message: &Message,
-        manner: &Manner,
-        secrets: &Opened,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         card::change(&self.app, named, message, manner, secrets)
     }
 
-    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &Opened) -> Option<Call> {
+    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
         notice::follow(&self.app, self.app.agent_id?, queued, secrets)
     }
 

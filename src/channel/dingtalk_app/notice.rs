@@ -5,8 +5,8 @@
 //! An attempt that may have arrived is safe to repeat for the same reason.
 
 use super::super::{
-    caller::{Call, Opened},
-    dialect::{Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{SendOptions, SendResult},
     dingtalk_markdown::{SCRIPT, markdown},
     http::{Reply, below},
     links::Link,
@@ -14,7 +14,7 @@ use super::super::{
     script::{Script, plain},
     text::{Room, say},
     times,
-    token::Granted,
+    token::TokenGrant,
 };
 use crate::{
     cause::Cause,
@@ -42,7 +42,7 @@ const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 3_600_000;
 
 #[derive(Deserialize)]
-struct Answer {
+struct ApiResponse {
     errcode: i64,
     #[serde(default)]
     errmsg: String,
@@ -59,7 +59,7 @@ struct Answer {
     task_id: Option<u64>,
 }
 
-impl Answer {
+impl ApiResponse {
     /// The code that says what is wrong, and its words.
     fn fault(&self) -> (i64, String) {
         let behind = number(&self.sub_code).filter(|_| self.errcode == 88);
@@ -83,17 +83,17 @@ pub(super) fn sign_in(app: &DingtalkApp, secret: &str) -> Result<Call, String> {
 }
 
 /// The token; `None` when it is not an answer of DingTalk's.
-pub(super) fn granted(reply: &Reply) -> Option<Result<Granted, Outcome>> {
-    let answer: Answer = serde_json::from_slice(&reply.body).ok()?;
+pub(super) fn granted(reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
+    let answer: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
     if answer.errcode == 0 {
         let seconds = answer.expires_in;
-        return answer.access_token.map(|token| Ok(Granted { token, seconds }));
+        return answer.access_token.map(|token| Ok(TokenGrant { token, seconds }));
     }
     let (code, said) = answer.fault();
     Some(Err(match code {
-        -1 => Outcome::told(Class::Retry, Cause::Busy, said),
-        60_020 => Outcome::told(Class::Rejected, Cause::Sender, said),
-        _ => Outcome::told(Class::Rejected, Cause::Credentials, said),
+        -1 => Outcome::with_cause(Class::Retry, Cause::Busy, said),
+        60_020 => Outcome::with_cause(Class::Rejected, Cause::Sender, said),
+        _ => Outcome::with_cause(Class::Rejected, Cause::Credentials, said),
     }))
 }
 
@@ -101,8 +101,8 @@ pub(super) fn call(
     app: &DingtalkApp,
     agent_id: u64,
     message: &Message,
-    manner: &Manner,
-    secrets: &Opened,
+    manner: &SendOptions,
+    secrets: &OpenSecrets,
 ) -> Result<Call, String> {
     let at = times::millisecond(message.timestamp, app.language);
     let room = ROOM.without(at.len());
@@ -125,28 +125,28 @@ pub(super) fn call(
     Ok(Call::new(url(app, "asyncsend_v2", secrets)?, body))
 }
 
-fn url(app: &DingtalkApp, what: &str, secrets: &Opened) -> Result<reqwest::Url, String> {
+fn url(app: &DingtalkApp, what: &str, secrets: &OpenSecrets) -> Result<reqwest::Url, String> {
     let mut url = below(app.server(), &["topapi", "message", "corpconversation", what])?;
     url.query_pairs_mut().append_pair("access_token", secrets.token());
     Ok(url)
 }
 
 /// `None` when it is not an answer of DingTalk's.
-pub(super) fn judge(reply: &Reply) -> Option<Verdict> {
-    let answer: Answer = serde_json::from_slice(&reply.body).ok()?;
+pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
+    let answer: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
     if answer.errcode == 0 {
         return answer
             .task_id
-            .map(|_| Verdict::taken(Class::Accepted, "on its way to the recipient"));
+            .map(|_| SendResult::taken(Class::Accepted, "on its way to the recipient"));
     }
     let (code, said) = answer.fault();
-    let told = |cause| Outcome::told(Class::Rejected, cause, said.as_str());
+    let told = |cause| Outcome::with_cause(Class::Rejected, cause, said.as_str());
     Some(match code {
-        -1 => Verdict::ended(Class::Retry, Cause::Busy, said),
-        40_014 | 41_001 | 42_001 => Verdict::Expired(told(Cause::Credentials)),
-        34_016 => Verdict::TooLong(told(Cause::TooLong)),
-        60_011 => Verdict::Ended(told(Cause::Permission)),
-        60_020 => Verdict::Ended(told(Cause::Sender)),
+        -1 => SendResult::ended(Class::Retry, Cause::Busy, said),
+        40_014 | 41_001 | 42_001 => SendResult::Expired(told(Cause::Credentials)),
+        34_016 => SendResult::TooLong(told(Cause::TooLong)),
+        60_011 => SendResult::Ended(told(Cause::Permission)),
+        60_020 => SendResult::Ended(told(Cause::Sender)),
         code => dropped(code, said),
     })
 }
@@ -156,16 +156,16 @@ pub(super) fn follow(
     app: &DingtalkApp,
     agent_id: u64,
     queued: &Reply,
-    secrets: &Opened,
+    secrets: &OpenSecrets,
 ) -> Option<Call> {
-    let Answer { task_id, .. } = serde_json::from_slice(&queued.body).ok()?;
+    let ApiResponse { task_id, .. } = serde_json::from_slice(&queued.body).ok()?;
     let body = json!({"agent_id": agent_id, "task_id": task_id?});
     Some(Call::new(url(app, "getsendresult", secrets).ok()?, body))
 }
 
 /// What DingTalk calls a notification that it has queued.
 pub(super) fn number_of(taken: &Reply) -> Option<String> {
-    let Answer { task_id, .. } = serde_json::from_slice(&taken.body).ok()?;
+    let ApiResponse { task_id, .. } = serde_json::from_slice(&taken.body).ok()?;
     Some(format!("task_id {}", task_id?))
 }
 
@@ -186,23 +186,23 @@ pub(super) fn became(to: &str, reply: &Reply) -> Option<Outcome> {
     }
     if is_in("invalid_user_id_list") {
         let said = "DingTalk: no such user, or the application is not visible to them";
-        return Some(Outcome::told(Class::Rejected, Cause::Recipient, said));
+        return Some(Outcome::with_cause(Class::Rejected, Cause::Recipient, said));
     }
-    let failed = || Outcome::told(Class::Retry, Cause::Busy, "DingTalk: sending failed");
+    let failed = || Outcome::with_cause(Class::Retry, Cause::Busy, "DingTalk: sending failed");
     is_in("failed_user_id_list").then(failed)
 }
 
 /// Why a message is not shown, whether that is said at once or later.
-fn dropped(code: i64, said: String) -> Verdict {
+fn dropped(code: i64, said: String) -> SendResult {
     match code {
-        143_103 | 143_104 => Verdict::limited(MINUTE_MS, said),
+        143_103 | 143_104 => SendResult::limited(MINUTE_MS, said),
         // Five hundred a day.
-        143_105 => Verdict::limited(HOUR_MS, said),
+        143_105 => SendResult::limited(HOUR_MS, said),
         // The same was said today: by an attempt whose answer was lost.
-        143_106 => Verdict::taken(Class::Accepted, "an earlier attempt was accepted"),
-        1_430_002 => Verdict::ended(Class::Rejected, Cause::Content, said),
-        1_430_004 => Verdict::ended(Class::Rejected, Cause::Recipient, said),
-        _ => Verdict::ended(Class::Rejected, Cause::Refused, said),
+        143_106 => SendResult::taken(Class::Accepted, "an earlier attempt was accepted"),
+        1_430_002 => SendResult::ended(Class::Rejected, Cause::Content, said),
+        1_430_004 => SendResult::ended(Class::Rejected, Cause::Recipient, said),
+        _ => SendResult::ended(Class::Rejected, Cause::Refused, said),
     }
 }
 
@@ -217,12 +217,12 @@ mod tests {
 
     #[test]
     fn a_refusal_under_http_200_is_one_also_where_the_code_stands_behind_another() {
-        let judged = |body: &str| judge(&reply(body));
+        let judged = |body: &str| classify(&reply(body));
         let behind =
             r#"{"errcode":88,"errmsg":"ding talk error","sub_code":"40014","sub_msg":"x"}"#;
-        assert!(matches!(judged(behind), Some(Verdict::Expired(_))));
+        assert!(matches!(judged(behind), Some(SendResult::Expired(_))));
         let long = r#"{"errcode":34016,"errmsg":"x"}"#;
-        assert!(matches!(judged(long), Some(Verdict::TooLong(_))));
+        assert!(matches!(judged(long), Some(SendResult::TooLong(_))));
         for (code, class, wait_ms) in [
             (-1, Class::Retry, None),
             (60_011, Class::Rejected, None),

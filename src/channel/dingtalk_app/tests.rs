@@ -1,8 +1,8 @@
 //! Against a stand-in that is made of DingTalk's documentation.
 
-use super::PACE;
+use super::RATE_LIMIT;
 use crate::{
-    Open,
+    OpenChannel,
     cause::Cause,
     message::Message,
     outcome::Class,
@@ -22,18 +22,18 @@ use watchkeep_model::UnixMs;
 const ENOUGH: usize = 100;
 
 /// `by` is a work notification's number, or the code of a robot.
-fn channel(service: &StandIn, secret: &str, by: Value) -> Open {
+fn channel(service: &StandIn, secret: &str, by: Value) -> OpenChannel {
     let mut spec = json!({"type": "dingtalk-app", "url": service.url(""), "app_id": APP,
         "app_secret": "app", "to": [PERSON], "language": "zh"});
     spec.as_object_mut().unwrap().extend(by.as_object().unwrap().clone());
     ready(spec, service.addr, &[("app", secret)])
 }
 
-fn notices(service: &StandIn) -> Open {
+fn notices(service: &StandIn) -> OpenChannel {
     channel(service, SECRET, json!({"agent_id": AGENT}))
 }
 
-fn chat(service: &StandIn) -> Open {
+fn chat(service: &StandIn) -> OpenChannel {
     channel(service, SECRET, json!({"robot_code": ROBOT}))
 }
 
@@ -50,7 +50,7 @@ fn named(name: &str) -> Message {
 async fn the_longest_messages_are_taken_and_name_every_alert() {
     let (service, tokens) = dingtalk_app::start(ENOUGH).await;
     for open in [notices(&service), chat(&service)] {
-        for n in [1, 8, PACE.alerts_at_once] {
+        for n in [1, 8, RATE_LIMIT.alerts_at_once] {
             let outcome = open.send(&to(PERSON, long(n))).await;
             assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
             let shown = service.shown().pop().unwrap().to_string();

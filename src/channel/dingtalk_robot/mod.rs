@@ -8,22 +8,23 @@
 //!
 //! Links are buttons on a card where there is one alert and nobody to mention: cards mention nobody.
 
-mod verdict;
+mod response;
 mod wire;
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     dingtalk_markdown::SCRIPT,
     http::{Reply, read_url},
     text::{Room, say},
 };
-use crate::{message::Message, pace::Pace};
+use crate::{message::Message, rate_limit::RateLimit};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::spec::channel::DingtalkRobot;
 
 /// Two fewer than are allowed a minute: our minute and theirs begin at different times.
-pub(super) const PACE: Pace = Pace { per_minute: 18, gap_ms: 0, alerts_at_once: ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 18, gap_ms: 0, alerts_at_once: ROOM.alerts };
 
 /// Of the 20,000 bytes that a body may have.
 const ROOM: Room = Room { all: 18_500, apart: 52, line: 12, link: 32, alerts: 90 };
@@ -37,7 +38,12 @@ impl Dialect for DingtalkRobot {
         [self.token_secret.as_str()].into_iter().chain(self.sign_secret.as_deref()).collect()
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let base = read_url(&self.url).map_err(|error| error.to_string())?;
         let sign = self.sign_secret.as_deref().map(|name| secrets.of(name));
         let url = wire::url(&base, secrets.of(&self.token_secret), sign, now_unix_ms());
@@ -49,8 +55,8 @@ impl Dialect for DingtalkRobot {
         Ok(Call::new(url, wire::body(self, said, &message.data)))
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        verdict::judge(&reply.body)
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        response::classify(&reply.body)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Against a stand-in that is made of DingTalk's documentation.
 
-use super::PACE;
+use super::RATE_LIMIT;
 use crate::{
     outcome::Class,
     testing::{
@@ -18,7 +18,7 @@ async fn the_longest_messages_are_taken_and_name_every_alert() {
     let spec = json!({"type": "dingtalk-robot", "url": robot.url(), "token_secret": "token",
         "sign_secret": "sign", "keyword": "监控", "mention": people, "language": "zh"});
     let open = ready(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let mut message = long(n);
         message.data.id = format!("msg_{n}");
         let outcome = open.send(&message).await;

@@ -1,7 +1,7 @@
 //! What goes over the wire: the signed address and the body.
 
-use super::super::{dingtalk_markdown::markdown, links::Link, text::Said};
-use crate::{alert::Status, message::Data};
+use super::super::{dingtalk_markdown::markdown, links::Link, text::AlertText};
+use crate::{alert::Status, message::Notification};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use reqwest::Url;
@@ -36,7 +36,7 @@ fn sign(secret: &str, now_ms: u64) -> String {
 }
 
 /// People are mentioned when something fires, not when it is over.
-pub(super) fn body(robot: &DingtalkRobot, mut said: Said, data: &Data) -> Value {
+pub(super) fn body(robot: &DingtalkRobot, mut said: AlertText, data: &Notification) -> Value {
     let mention = if data.status == Status::Firing { robot.mention.as_slice() } else { &[] };
     let is_card = mention.is_empty() && said.alerts.len() == 1;
     let most = if is_card { BUTTONS } else { 0 };

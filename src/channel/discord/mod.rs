@@ -3,11 +3,11 @@
 //!
 //! Nobody is mentioned by what alerts say: who may be is listed with each message.
 
-mod verdict;
+mod response;
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     form_data::FILE,
     http::Reply,
     links::Link,
@@ -18,7 +18,7 @@ use super::{
 use crate::{
     alert::{Severity, Status},
     message::Message,
-    pace::Pace,
+    rate_limit::RateLimit,
 };
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -26,7 +26,8 @@ use watchkeep_model::spec::channel::Discord;
 
 /// Their limits are said with each answer; these keep away from the usual ones, thirty a minute and
 /// five in two seconds.
-pub(super) const PACE: Pace = Pace { per_minute: 28, gap_ms: 500, alerts_at_once: ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 28, gap_ms: 500, alerts_at_once: ROOM.alerts };
 
 /// Of the 4,096 characters of a description. The headline is apart.
 const ROOM: Room = Room { all: 4_050, apart: 14, line: 6, link: 8, alerts: 35 };
@@ -60,7 +61,12 @@ impl Dialect for Discord {
         vec![self.address_secret.as_str()]
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let mut url = secrets.address(&self.address_secret)?;
         url.query_pairs_mut().append_pair("wait", "true");
         let mut said = say(message, self.language, MARKUP.script, ROOM, manner.short);
@@ -96,8 +102,8 @@ impl Dialect for Discord {
         Ok(Call { picture: Some(("files[0]", png.clone())), ..Call::new(url, body) })
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        verdict::judge(reply)
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        response::classify(reply)
     }
 
     fn message_id(&self, reply: &Reply) -> Option<String> {
@@ -109,8 +115,8 @@ impl Dialect for Discord {
         &self,
         named: &str,
         message: &Message,
-        manner: &Manner,
-        secrets: &Opened,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let mut call = self.call(message, manner, secrets)?;
         if let Ok(mut way) = call.url.path_segments_mut() {

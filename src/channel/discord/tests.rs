@@ -1,8 +1,8 @@
 //! Against a stand-in that is made of Discord's documentation.
 
-use super::PACE;
+use super::RATE_LIMIT;
 use crate::{
-    Open,
+    OpenChannel,
     outcome::Class,
     testing::{
         messages::{alert, hostile, linked, long, message, pictured},
@@ -12,7 +12,7 @@ use crate::{
 };
 use serde_json::json;
 
-fn channel(webhook: &StandIn, mention: &[&str]) -> Open {
+fn channel(webhook: &StandIn, mention: &[&str]) -> OpenChannel {
     let spec = json!({"type": "discord", "address_secret": "address", "mention": mention});
     ready(spec, webhook.addr, &[("address", &discord::address(webhook))])
 }
@@ -21,7 +21,7 @@ fn channel(webhook: &StandIn, mention: &[&str]) -> Open {
 async fn the_longest_messages_are_taken_and_name_every_alert() {
     let webhook = discord::start().await;
     let open = channel(&webhook, &["80351110224678912"; 20]);
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&long(n)).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = webhook.shown().pop().unwrap()["embeds"].to_string();

@@ -10,7 +10,7 @@ use crate::{
 use futures_util::future::BoxFuture;
 use std::time::Duration;
 use tokio::sync::Semaphore;
-use watchkeep_egress::program::{Programs, Ran};
+use watchkeep_egress::program::{ProgramOutput, Programs};
 use watchkeep_model::{process::RunOutput, spec::channel};
 
 /// Of the same program at once.
@@ -46,27 +46,29 @@ impl Exec {
             return outcome(Class::Retry, "the channel is closed");
         };
         match self.programs.run(&self.program, stdin, self.timeout).await {
-            Ran::Ended(output) => judge(&output),
-            Ran::Lost(why) => Outcome::told(Class::Unknown, Cause::NoAnswer, why),
-            Ran::NotStarted(why) => Outcome::told(Class::Retry, Cause::Settings, why),
+            ProgramOutput::Ended(output) => classify(&output),
+            ProgramOutput::Lost(why) => Outcome::with_cause(Class::Unknown, Cause::NoAnswer, why),
+            ProgramOutput::NotStarted(why) => {
+                Outcome::with_cause(Class::Retry, Cause::Settings, why)
+            }
         }
     }
 }
 
 /// With the first words of the program itself.
-fn judge(output: &RunOutput) -> Outcome {
+fn classify(output: &RunOutput) -> Outcome {
     let lines = output.stderr.lines().chain(output.stdout.lines()).map(str::trim);
     let words = lines.filter(|line| !line.is_empty()).map(printable).next();
     let words = words.map(|line| format!(": {line}")).unwrap_or_default();
     let Some(code) = output.code else {
         let said = format!("ended by a signal{words}");
-        return Outcome::told(Class::Unknown, Cause::NoAnswer, said);
+        return Outcome::with_cause(Class::Unknown, Cause::NoAnswer, said);
     };
     let said = format!("exit code {code}{words}");
     match code {
         0 => outcome(Class::Delivered, format!("delivered ({said})")),
-        TEMPFAIL => Outcome::told(Class::Retry, Cause::Busy, said),
-        _ => Outcome::told(Class::Rejected, Cause::Refused, said),
+        TEMPFAIL => Outcome::with_cause(Class::Retry, Cause::Busy, said),
+        _ => Outcome::with_cause(Class::Rejected, Cause::Refused, said),
     }
 }
 

@@ -1,7 +1,7 @@
 //! With real programs, run as nodes run them.
 
 use crate::{
-    Channels, Open,
+    Channels, OpenChannel,
     cause::Cause,
     outcome::{Class, Outcome},
     testing::messages::{alert, hostile, message},
@@ -18,7 +18,7 @@ use watchkeep_base::{
 };
 use watchkeep_egress::{
     outgoing::{Lookup, Outside, SecretValue},
-    program::{Programs, Ran, Run},
+    program::{ProgramOutput, Programs, Run},
 };
 use watchkeep_model::{Kind, fixture::Declared, process::RunOnce};
 use watchkeep_supervise::{Runner, SuperviseError};
@@ -44,13 +44,15 @@ async fn folder(script: &str) -> TempDir {
     dir
 }
 
-fn channel(folder: &Path, program: &str) -> Open {
+fn channel(folder: &Path, program: &str) -> OpenChannel {
     let run: Run = Arc::new(|run| {
         Box::pin(async move {
             match Runner::default().run_gently(run, PATIENCE).await {
-                Ok(output) => Ran::Ended(output),
-                Err(error @ SuperviseError::TimedOut { .. }) => Ran::Lost(error.to_string()),
-                Err(error) => Ran::NotStarted(error.to_string()),
+                Ok(output) => ProgramOutput::Ended(output),
+                Err(error @ SuperviseError::TimedOut { .. }) => {
+                    ProgramOutput::Lost(error.to_string())
+                }
+                Err(error) => ProgramOutput::NotStarted(error.to_string()),
             }
         })
     });

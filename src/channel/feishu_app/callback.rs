@@ -3,7 +3,10 @@
 //! what it says is encrypted, and signed but for the question whether this is the right address.
 
 use crate::{
-    callback::{Answer, Back, Call, Deaf, Heard, Named, Taken, is_same, text},
+    callback::{
+        Acknowledgement, AlertRef, Call, CallbackError, CallbackEvent, CallbackResponse,
+        ReplyRoute, is_same, text,
+    },
     crypt::{BLOCK, decrypt},
 };
 use base64::{Engine as _, engine::general_purpose::STANDARD};
@@ -24,36 +27,38 @@ pub(crate) fn answer(said: &str) -> Value {
     json!({"toast": {"type": "info", "content": said}})
 }
 
-pub(crate) fn hear(secret: &str, call: &Call<'_>) -> Result<Heard, Deaf> {
+pub(crate) fn hear(secret: &str, call: &Call<'_>) -> Result<CallbackEvent, CallbackError> {
     let (secret, key) = secret.split_once(char::is_whitespace).unwrap_or((secret, ""));
     let mut said = call.json()?;
     if let Some(sealed) = said["encrypt"].as_str() {
-        let key = Some(key.trim()).filter(|key| !key.is_empty()).ok_or(Deaf::Closed)?;
-        let opened = open(key, sealed).ok_or(Deaf::Forged)?;
+        let key = Some(key.trim()).filter(|key| !key.is_empty()).ok_or(CallbackError::Closed)?;
+        let opened = open(key, sealed).ok_or(CallbackError::Forged)?;
         if opened["type"] != "url_verification" && !is_signed(key, call) {
-            return Err(Deaf::Forged);
+            return Err(CallbackError::Forged);
         }
         said = opened;
     }
     let shown = said["header"]["token"].as_str().or_else(|| said["token"].as_str());
     if !is_same(shown.unwrap_or_default(), secret) {
-        return Err(Deaf::Forged);
+        return Err(CallbackError::Forged);
     }
     if said["type"] == "url_verification" {
-        return Ok(Heard::Asked(Answer::json(&json!({"challenge": said["challenge"]}))));
+        return Ok(CallbackEvent::Asked(CallbackResponse::json(
+            &json!({"challenge": said["challenge"]}),
+        )));
     }
     let event = &said["event"];
     let ticket = event["action"]["value"][TICKET].as_str();
     let Some(ticket) = ticket.filter(|_| said["header"]["event_type"] == "card.action.trigger")
     else {
-        return Ok(Heard::Other);
+        return Ok(CallbackEvent::Other);
     };
     // Feishu names people by ids alone.
     let id = text(&event["operator"]["open_id"]);
-    Ok(Heard::Taken(Taken {
-        what: Named::Ticket(ticket.to_owned()),
+    Ok(CallbackEvent::Taken(Acknowledgement {
+        what: AlertRef::Ticket(ticket.to_owned()),
         by: Some((id, text(&event["operator"]["user_id"]))),
-        back: Back::Feishu,
+        back: ReplyRoute::Feishu,
     }))
 }
 
@@ -89,7 +94,7 @@ mod tests {
         headers
     }
 
-    fn heard(secret: &str, signature: &str, body: &str) -> Result<Heard, Deaf> {
+    fn heard(secret: &str, signature: &str, body: &str) -> Result<CallbackEvent, CallbackError> {
         let (url, headers) = ("https://wk.example/callback/app", headers(signature));
         hear(secret, &Call { url, headers: &headers, body: body.as_bytes(), now: UnixMs(0) })
     }
@@ -122,12 +127,12 @@ mod tests {
         let signed =
             |body: &str| HEXLOWER.encode(&Sha256::digest(format!("1700000000nonce123ekey{body}")));
         let right = signed(&press);
-        assert!(matches!(heard("v ekey", &right, &press), Ok(Heard::Taken(_))));
-        assert_eq!(heard("v ekey", "", &press), Err(Deaf::Forged));
-        assert_eq!(heard("other ekey", &right, &press), Err(Deaf::Forged));
-        assert_eq!(heard("v other", &right, &press), Err(Deaf::Forged));
-        assert_eq!(heard("v", &right, &press), Err(Deaf::Closed));
+        assert!(matches!(heard("v ekey", &right, &press), Ok(CallbackEvent::Taken(_))));
+        assert_eq!(heard("v ekey", "", &press), Err(CallbackError::Forged));
+        assert_eq!(heard("other ekey", &right, &press), Err(CallbackError::Forged));
+        assert_eq!(heard("v other", &right, &press), Err(CallbackError::Forged));
+        assert_eq!(heard("v", &right, &press), Err(CallbackError::Closed));
         let asked = sealed(json!({"type": "url_verification", "token": "v", "challenge": "c1"}));
-        assert!(matches!(heard("v ekey", "", &asked), Ok(Heard::Asked(_))));
+        assert!(matches!(heard("v ekey", "", &asked), Ok(CallbackEvent::Asked(_))));
     }
 }

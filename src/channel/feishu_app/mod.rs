@@ -3,28 +3,29 @@
 //! the same on every attempt.
 
 mod callback;
-mod verdict;
+mod response;
 
 pub(super) use callback::{answer, hear, value};
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     feishu_card::card,
     http::{Reply, below},
     script::{Script, json_bytes, plain},
     text::{Room, say},
-    token::Granted,
+    token::TokenGrant,
     words,
 };
-use crate::{message::Message, outcome::Outcome, pace::Pace};
+use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
 use bytes::Bytes;
 use reqwest::Method;
 use serde_json::{Value, json};
 use watchkeep_model::{language::Language, spec::channel::FeishuApp};
 
 /// Five a second to somebody, in a group shared with all other bots there.
-pub(super) const PACE: Pace = Pace { per_minute: 90, gap_ms: 500, alerts_at_once: ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 90, gap_ms: 500, alerts_at_once: ROOM.alerts };
 
 /// Of the 30 KB that a card may have.
 const ROOM: Room = Room { all: 20_000, apart: 130, line: 4, link: 90, alerts: 100 };
@@ -42,7 +43,7 @@ fn sort(to: &str) -> &'static str {
     }
 }
 
-fn bearer(secrets: &Opened) -> Vec<(&'static str, String)> {
+fn bearer(secrets: &OpenSecrets) -> Vec<(&'static str, String)> {
     vec![("authorization", format!("Bearer {}", secrets.token()))]
 }
 
@@ -53,7 +54,7 @@ fn image(key: &str, language: Language) -> Value {
 }
 
 /// The card, which everybody sees change.
-fn write(app: &FeishuApp, message: &Message, manner: &Manner) -> Value {
+fn write(app: &FeishuApp, message: &Message, manner: &SendOptions) -> Value {
     let said = say(message, app.language, SCRIPT, ROOM, manner.short || manner.plain);
     let said = if manner.plain { said.without_links() } else { said };
     let presses = app.callback_secret.is_some();
@@ -75,17 +76,22 @@ impl Dialect for FeishuApp {
         vec![self.app_secret.as_str()]
     }
 
-    fn sign_in(&self, secrets: &Opened, _refused: bool) -> Result<Option<Call>, String> {
+    fn sign_in(&self, secrets: &OpenSecrets, _refused: bool) -> Result<Option<Call>, String> {
         let way = ["open-apis", "auth", "v3", "tenant_access_token", "internal"];
         let body = json!({"app_id": self.app_id, "app_secret": secrets.of(&self.app_secret)});
         Ok(Some(Call::new(below(&self.url, &way)?, body)))
     }
 
-    fn granted(&self, reply: &Reply) -> Option<Result<Granted, Outcome>> {
-        verdict::granted(reply)
+    fn granted(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
+        response::granted(reply)
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let to = message.data.to.as_str();
         if to.is_empty() {
             return Err("the channel has no recipient".to_owned());
@@ -110,8 +116,8 @@ impl Dialect for FeishuApp {
         &self,
         named: &str,
         message: &Message,
-        manner: &Manner,
-        secrets: &Opened,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let url = below(&self.url, &["open-apis", "im", "v1", "messages", named])?;
         let body = json!({"content": write(self, message, manner).to_string()});
@@ -119,7 +125,7 @@ impl Dialect for FeishuApp {
         Ok(Call { method, headers, ..Call::new(url, body) })
     }
 
-    fn upload(&self, picture: &Bytes, secrets: &Opened) -> Option<Call> {
+    fn upload(&self, picture: &Bytes, secrets: &OpenSecrets) -> Option<Call> {
         let url = below(&self.url, &["open-apis", "im", "v1", "images"]).ok()?;
         let call = Call::new(url, json!({"image_type": "message"}));
         let picture = Some(("image", picture.clone()));
@@ -127,11 +133,11 @@ impl Dialect for FeishuApp {
     }
 
     fn picture_id(&self, reply: &Reply) -> Option<String> {
-        verdict::image_key(reply)
+        response::image_key(reply)
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        verdict::judge(reply)
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        response::classify(reply)
     }
 }
 

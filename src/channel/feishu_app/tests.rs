@@ -1,8 +1,8 @@
 //! Against a stand-in that is made of Feishu's documentation.
 
-use super::{PACE, sort};
+use super::{RATE_LIMIT, sort};
 use crate::{
-    Open,
+    OpenChannel,
     cause::Cause,
     message::Message,
     outcome::Class,
@@ -17,7 +17,7 @@ use crate::{
 };
 use serde_json::json;
 
-fn channel(service: &StandIn, secret: &str) -> Open {
+fn channel(service: &StandIn, secret: &str) -> OpenChannel {
     let spec = json!({"type": "feishu-app", "url": service.url(""), "app_id": APP,
         "app_secret": "app", "to": [GROUP, PERSON], "language": "zh"});
     ready(spec, service.addr, &[("app", secret)])
@@ -33,7 +33,7 @@ fn to(to: &str, id: &str, mut message: Message) -> Message {
 async fn the_longest_cards_are_taken_and_name_every_alert() {
     let (service, tokens) = feishu_app::start().await;
     let open = channel(&service, SECRET);
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&to(GROUP, &format!("msg_{n}"), long(n))).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = service.shown().pop().unwrap().to_string();

@@ -4,22 +4,23 @@
 //! the body, made the other way round than DingTalk's. Whether a message was taken is said in the body
 //! of the answer, in one of two shapes.
 
-mod verdict;
+mod response;
 mod wire;
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     script::{Script, json_bytes, plain},
     text::{Room, say},
 };
-use crate::{message::Message, pace::Pace};
+use crate::{message::Message, rate_limit::RateLimit};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::spec::channel::FeishuRobot;
 
 /// A hundred a minute and five a second are allowed.
-pub(super) const PACE: Pace = Pace { per_minute: 90, gap_ms: 250, alerts_at_once: ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 90, gap_ms: 250, alerts_at_once: ROOM.alerts };
 
 /// Of the 20 KB that a request may have.
 const ROOM: Room = Room { all: 17_500, apart: 130, line: 4, link: 90, alerts: 90 };
@@ -35,7 +36,12 @@ impl Dialect for FeishuRobot {
         [self.address_secret.as_str()].into_iter().chain(self.sign_secret.as_deref()).collect()
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let url = secrets.address(&self.address_secret)?;
         let mentioned: usize = self.mention.iter().map(|who| who.len() + 16).sum();
         let room = ROOM.without(mentioned + SCRIPT.size_of(&self.keyword));
@@ -49,8 +55,8 @@ impl Dialect for FeishuRobot {
         Ok(Call::new(url, body))
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        verdict::judge(reply)
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        response::classify(reply)
     }
 }
 

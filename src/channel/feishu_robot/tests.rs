@@ -1,8 +1,8 @@
 //! Against a stand-in that is made of Feishu's documentation.
 
-use super::PACE;
+use super::RATE_LIMIT;
 use crate::{
-    Open,
+    OpenChannel,
     alert::Status,
     outcome::Class,
     testing::{
@@ -16,7 +16,7 @@ use crate::{
 };
 use serde_json::{Value, json};
 
-fn channel(bot: &StandIn, more: Value) -> Open {
+fn channel(bot: &StandIn, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "feishu-robot", "address_secret": "address",
         "sign_secret": "sign", "language": "zh"});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
@@ -28,7 +28,7 @@ async fn the_longest_cards_are_taken_and_name_every_alert() {
     let bot = feishu::start(Some("监控")).await;
     let people = ["ou_0123456789abcdef0123456789abcdef"; 20];
     let open = channel(&bot, json!({"keyword": "监控", "mention": people}));
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&long(n)).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = bot.shown().pop().unwrap().to_string();

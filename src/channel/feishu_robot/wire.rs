@@ -1,7 +1,7 @@
 //! What goes over the wire: the body and its signature.
 
-use super::super::{feishu_card::card, text::Said};
-use crate::{alert::Status, message::Data};
+use super::super::{feishu_card::card, text::AlertText};
+use crate::{alert::Status, message::Notification};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use serde_json::{Value, json};
@@ -17,7 +17,7 @@ pub(super) fn sign(secret: &str, now_s: u64) -> String {
 }
 
 /// People are mentioned when something fires, not when it is over.
-pub(super) fn body(robot: &FeishuRobot, said: &Said, data: &Data) -> Value {
+pub(super) fn body(robot: &FeishuRobot, said: &AlertText, data: &Notification) -> Value {
     let mention = if data.status == Status::Firing { robot.mention.as_slice() } else { &[] };
     let mut headline = said.headline.clone();
     let is_there = |keyword: &str| {

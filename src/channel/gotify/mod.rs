@@ -2,11 +2,11 @@
 //! messages of any length, as fast as they come.
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::{Reply, read_url},
     markup::Markup,
-    reply::judge as judge_http,
+    reply::classify as judge_http,
     script::{Script, bytes, plain},
     text::{Room, say},
 };
@@ -25,7 +25,7 @@ const ROOM: Room = Room { all: 100_000, apart: 10, line: 2, link: 3, alerts: MAX
 const SCRIPT: Script = Script { put: plain, size: bytes };
 
 #[derive(Deserialize)]
-struct Answer {
+struct ApiResponse {
     /// Of the message.
     id: Option<u64>,
     error: Option<String>,
@@ -42,7 +42,12 @@ impl Dialect for Gotify {
         vec![self.token_secret.as_str()]
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let mut url = read_url(&self.url).map_err(|error| error.to_string())?;
         if let Ok(mut way) = url.path_segments_mut() {
             way.pop_if_empty().push("message");
@@ -63,14 +68,14 @@ impl Dialect for Gotify {
         Ok(Call { headers: vec![("x-gotify-key", token)], ..Call::new(url, body) })
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        let Answer { id, error, description } = serde_json::from_slice(&reply.body).ok()?;
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        let ApiResponse { id, error, description } = serde_json::from_slice(&reply.body).ok()?;
         if reply.status.is_success() {
-            return id.map(|_| Verdict::taken(Class::Delivered, "delivered"));
+            return id.map(|_| SendResult::taken(Class::Delivered, "delivered"));
         }
         let error = error?;
         let judged = judge_http(reply.status, &reply.headers, b"");
-        Some(Verdict::Ended(judged.in_words(format!("Gotify: {error}, {description}"))))
+        Some(SendResult::Ended(judged.in_words(format!("Gotify: {error}, {description}"))))
     }
 }
 

@@ -1,15 +1,15 @@
 //! Signing in as an application: a mail service that takes no password (Microsoft 365) gives a token for the
 //! application's secret (OAuth 2.0, client credentials), which is shown to the mail server (XOAUTH2).
 
-use super::verdict::{self, Failure};
+use super::response::{self, Failure};
 use crate::{
-    Means,
+    ChannelDeps,
     caller::{Call, Caller, unusable},
     cause::Cause,
     http::{Reply, read_url},
     outcome::{Class, Outcome},
-    reply::judge,
-    token::{Granted, Pass, Tokens},
+    reply::classify,
+    token::{AccessToken, TokenGrant, Tokens},
 };
 use data_encoding::BASE64;
 use lettre::transport::smtp::client::AsyncSmtpConnection;
@@ -27,13 +27,13 @@ pub(super) struct Application {
 }
 
 #[derive(Deserialize)]
-struct Given {
+struct TokenResponse {
     access_token: String,
     expires_in: u64,
 }
 
 #[derive(Deserialize)]
-struct Refused {
+struct TokenError {
     error: String,
     #[serde(default)]
     error_description: String,
@@ -41,7 +41,7 @@ struct Refused {
 
 impl Application {
     /// `None` where the channel signs in with a password.
-    pub(super) fn of(settings: &channel::Mail, means: Means<'_>) -> Option<Self> {
+    pub(super) fn of(settings: &channel::Mail, means: ChannelDeps<'_>) -> Option<Self> {
         Some(Self {
             url: settings.token_url.clone()?,
             client_id: settings.client_id.clone().unwrap_or_default(),
@@ -68,7 +68,7 @@ impl Application {
         }
     }
 
-    async fn token(&self, secret: &str, refused: Option<u64>) -> Result<Pass, Failure> {
+    async fn token(&self, secret: &str, refused: Option<u64>) -> Result<AccessToken, Failure> {
         let form = vec![
             ("grant_type", "client_credentials".to_owned()),
             ("client_id", self.client_id.clone()),
@@ -87,15 +87,15 @@ impl Application {
     }
 }
 
-fn granted(reply: &Reply) -> Result<Granted, Outcome> {
-    if let Ok(Given { access_token, expires_in }) = serde_json::from_slice(&reply.body) {
-        return Ok(Granted { token: access_token, seconds: expires_in });
+fn granted(reply: &Reply) -> Result<TokenGrant, Outcome> {
+    if let Ok(TokenResponse { access_token, expires_in }) = serde_json::from_slice(&reply.body) {
+        return Ok(TokenGrant { token: access_token, seconds: expires_in });
     }
-    let judged = judge(reply.status, &reply.headers, b"");
-    Err(match serde_json::from_slice::<Refused>(&reply.body) {
-        Ok(Refused { error, error_description }) if judged.class == Class::Rejected => {
+    let judged = classify(reply.status, &reply.headers, b"");
+    Err(match serde_json::from_slice::<TokenError>(&reply.body) {
+        Ok(TokenError { error, error_description }) if judged.class == Class::Rejected => {
             let said = format!("{error}: {error_description}");
-            Outcome::told(Class::Rejected, Cause::Credentials, said)
+            Outcome::with_cause(Class::Rejected, Cause::Credentials, said)
         }
         // Nothing was sent yet, whatever came in place of a token.
         _ if judged.class.is_success() => unusable("there is no token at `token_url`".to_owned()),
@@ -106,7 +106,7 @@ fn granted(reply: &Reply) -> Result<Granted, Outcome> {
 async fn show(server: &mut AsyncSmtpConnection, user: &str, token: &str) -> Result<(), Failure> {
     let shown = shown(user, token);
     let refused = |error| {
-        let told = verdict::judge(&Failure::Smtp(error), false);
+        let told = response::classify(&Failure::Smtp(error), false);
         Failure::Token(without(&told, &[token, &shown]))
     };
     let answer = server.command(format!("AUTH XOAUTH2 {shown}\r\n")).await.map_err(refused)?;

@@ -1,6 +1,6 @@
 //! A connection to a mail server, protected as declared. The caller bounds the time.
 
-use super::{MailError, own_certificate::OwnCertificate, verdict::Failure};
+use super::{MailError, own_certificate::OwnCertificate, response::Failure};
 use lettre::transport::smtp::{
     client::{
         AsyncSmtpConnection, Certificate, CertificateStore, TlsParameters, TlsParametersBuilder,
@@ -12,7 +12,7 @@ use std::{
     time::Duration,
 };
 use watchkeep_base::{error_chain::ErrorChain, http_client};
-use watchkeep_egress::outgoing::{Guard, Lookup, Unresolved};
+use watchkeep_egress::outgoing::{Guard, Lookup, ResolveError};
 use watchkeep_model::spec::MailTls;
 
 /// Longest wait for one address.
@@ -69,7 +69,7 @@ impl Server {
 
     /// Connected, greeted, and protected.
     pub(super) async fn connect(&self) -> Result<AsyncSmtpConnection, Failure> {
-        let mut last = Failure::NoWay(Unresolved("it has no address".to_owned()).into());
+        let mut last = Failure::NoWay(ResolveError("it has no address".to_owned()).into());
         let addresses = self.guard.addresses(&self.lookup, &self.host, self.port).await;
         for address in addresses.map_err(Failure::NoWay)? {
             match self.connect_to(address).await {

@@ -5,13 +5,13 @@
 //! resolved: mail programs thread by either.
 
 use super::super::{
-    links::{self, Leads, Link},
+    links::{self, Link, LinkTarget},
     measured::measured,
-    words::{self, Counted, name},
+    words::{self, Counts, name},
 };
 use crate::{
     alert::Status,
-    message::{About, Data, Message, Shown},
+    message::{AlertView, Message, Notification, NotificationKind},
 };
 use mail_builder::{
     MessageBuilder,
@@ -84,23 +84,23 @@ fn whole_breaks(text: &str) -> String {
 }
 
 /// By which the text shows the picture.
-fn content_id(data: &Data) -> String {
+fn content_id(data: &Notification) -> String {
     format!("{}.graph@watchkeep", data.id)
 }
 
 /// A message that was never sent, under which all mails of an episode hang.
-fn root(alert: &Shown, domain: &str) -> String {
+fn root(alert: &AlertView, domain: &str) -> String {
     format!("episode.{}.{}@{domain}", alert.fingerprint, alert.episode)
 }
 
 /// The same base whatever the state; `Re:` is what threading ignores.
-fn subject(data: &Data, language: Language) -> String {
+fn subject(data: &Notification, language: Language) -> String {
     let names = data.alerts.iter().map(|alert| name(alert, language));
     let names: std::collections::BTreeSet<&str> = names.collect();
     let mut subject = String::new();
     if data.test {
         subject.push_str(words::test(language));
-    } else if data.about != About::Firing {
+    } else if data.about != NotificationKind::Firing {
         subject.push_str("Re: ");
     }
     let names = names.into_iter().collect::<Vec<_>>().join(", ");
@@ -120,7 +120,7 @@ fn subject(data: &Data, language: Language) -> String {
     one_line(&subject).chars().take(SUBJECT).collect()
 }
 
-fn worst(data: &Data) -> &str {
+fn worst(data: &Notification) -> &str {
     let severities =
         || data.alerts.iter().filter_map(|alert| alert.labels.get("severity").map(String::as_str));
     ["critical", "error", "warning", "info"]
@@ -136,12 +136,12 @@ fn one_line(text: &str) -> String {
 }
 
 /// What is not shown one by one.
-fn notes(data: &Data, language: Language) -> Vec<String> {
+fn notes(data: &Notification, language: Language) -> Vec<String> {
     let hidden = data.alerts.len().saturating_sub(SHOWN) as u64;
     let counted = [
-        (hidden + data.omitted, Counted::Hidden),
-        (u64::from(data.merged), Counted::Merged),
-        (data.truncated_alerts, Counted::LeftOut),
+        (hidden + data.omitted, Counts::Hidden),
+        (u64::from(data.merged), Counts::Merged),
+        (data.truncated_alerts, Counts::LeftOut),
     ];
     let counted = counted.iter().filter(|(n, _)| *n > 0);
     let mut notes: Vec<String> =
@@ -154,7 +154,7 @@ fn notes(data: &Data, language: Language) -> Vec<String> {
 
 /// `FIRING DiskFull, critical, since 2026-11-21 12:00:00 UTC`; of a message its title, unless that is the
 /// headline, who sent it and when.
-fn first_line(alert: &Shown, headline: &str, language: Language) -> String {
+fn first_line(alert: &AlertView, headline: &str, language: Language) -> String {
     let name = name(alert, language);
     if alert.ours.is_message {
         return words::line(language, &[if name == headline { "" } else { name }], alert);
@@ -164,7 +164,7 @@ fn first_line(alert: &Shown, headline: &str, language: Language) -> String {
 }
 
 /// What the rule says of it, each with what it is called; of a message its text.
-fn texts(alert: &Shown, language: Language) -> Vec<String> {
+fn texts(alert: &AlertView, language: Language) -> Vec<String> {
     let comment = alert.ours.comment.clone();
     if let Some(text) = &alert.ours.text {
         return [text.clone()].into_iter().chain(comment).collect();
@@ -180,16 +180,16 @@ fn texts(alert: &Shown, language: Language) -> Vec<String> {
 }
 
 /// Somebody else's text says what it wants of them.
-const fn has_labels(alert: &Shown) -> bool {
+const fn has_labels(alert: &AlertView) -> bool {
     !alert.ours.is_message && alert.ours.text.is_none()
 }
 
-fn labels(alert: &Shown) -> String {
+fn labels(alert: &AlertView) -> String {
     let shown = alert.labels.iter().filter(|(name, _)| !matches!(name.as_str(), "alertname"));
     shown.map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(" ")
 }
 
-pub(super) fn text(data: &Data, language: Language) -> String {
+pub(super) fn text(data: &Notification, language: Language) -> String {
     let headline = words::headline(language, data);
     let mut text = format!("{}\r\n", one_line(&headline));
     for alert in data.alerts.iter().take(SHOWN) {
@@ -214,7 +214,7 @@ pub(super) fn text(data: &Data, language: Language) -> String {
     text
 }
 
-pub(super) fn html(data: &Data, language: Language) -> String {
+pub(super) fn html(data: &Notification, language: Language) -> String {
     let headline = words::headline(language, data);
     let mut html = format!(
         "<!doctype html><html lang=\"{}\"><body style=\"font-family:sans-serif;font-size:14px\">\
@@ -265,7 +265,7 @@ pub(super) fn html(data: &Data, language: Language) -> String {
 fn anchors(links: &[Link]) -> String {
     let anchor = |link: &Link| {
         let style = match link.leads {
-            Leads::Acknowledge => {
+            LinkTarget::Acknowledge => {
                 " style=\"display:inline-block;padding:6px 14px;border-radius:4px;\
                  background:#1864ab;color:#fff;text-decoration:none\""
             }

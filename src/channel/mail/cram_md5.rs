@@ -1,7 +1,7 @@
 //! Signing in by CRAM-MD5 (RFC 2195), for old servers that offer neither PLAIN nor LOGIN. The password itself does
 //! not cross the network.
 
-use super::verdict::Failure;
+use super::response::Failure;
 use data_encoding::{BASE64, HEXLOWER};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use lettre::transport::smtp::client::AsyncSmtpConnection;

@@ -11,9 +11,9 @@ mod connect;
 mod content;
 mod cram_md5;
 mod own_certificate;
-mod verdict;
+mod response;
 
-use super::{Channel, Means, reply::outcome};
+use super::{Channel, ChannelDeps, reply::outcome};
 use crate::{
     cause::Cause,
     message::Message,
@@ -32,12 +32,12 @@ use lettre::{
         extension::{Extension, MailBodyParameter, MailParameter},
     },
 };
+use response::Failure;
 use std::{
     sync::atomic::{AtomicBool, Ordering},
     time::Duration,
 };
 use tokio::sync::Semaphore;
-use verdict::Failure;
 use watchkeep_base::{
     mailbox::Mailbox,
     redact::{Secret, scrub},
@@ -86,9 +86,9 @@ pub(super) struct Mail {
 impl Mail {
     /// # Errors
     /// The sender, the CA or the TLS settings cannot be used.
-    pub(super) fn new(settings: channel::Mail, means: Means<'_>) -> Result<Self, MailError> {
+    pub(super) fn new(settings: channel::Mail, means: ChannelDeps<'_>) -> Result<Self, MailError> {
         let application = Application::of(&settings, means);
-        let Means { guard, lookup, secrets } = means;
+        let ChannelDeps { guard, lookup, secrets } = means;
         let channel::Mail {
             host,
             port,
@@ -146,8 +146,8 @@ impl Mail {
         let content_sent = AtomicBool::new(false);
         let exchange = self.exchange(to.email, &mail, &content_sent);
         let outcome = match tokio::time::timeout(self.timeout, exchange).await {
-            Ok(Ok(taken)) => verdict::taken(&taken),
-            Ok(Err(failure)) => verdict::judge(&failure, content_sent.load(Ordering::Relaxed)),
+            Ok(Ok(taken)) => response::taken(&taken),
+            Ok(Err(failure)) => response::classify(&failure, content_sent.load(Ordering::Relaxed)),
             Err(_) if content_sent.load(Ordering::Relaxed) => {
                 outcome(Class::Unknown, "no response in time; the mail may have been accepted")
                     .because(Cause::NoAnswer, "")

@@ -1,12 +1,12 @@
 //! A topic of ntfy: plain text with a priority that phones ring by, and up to three buttons.
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::{Reply, read_url},
     links::Link,
     markup::Markup,
-    reply::judge as judge_http,
+    reply::classify as judge_http,
     script::{Script, bytes, plain},
     text::{Room, say},
 };
@@ -14,14 +14,15 @@ use crate::{
     alert::Severity,
     message::Message,
     outcome::{Class, Outcome},
-    pace::Pace,
+    rate_limit::RateLimit,
 };
 use serde::Deserialize;
 use serde_json::{Value, json};
 use watchkeep_model::spec::channel::Ntfy;
 
 /// After a burst of sixty the public server takes one in five seconds.
-pub(super) const PACE: Pace = Pace { per_minute: 12, gap_ms: 0, alerts_at_once: ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 12, gap_ms: 0, alerts_at_once: ROOM.alerts };
 
 /// Of 4,096 bytes: longer messages become a file.
 const ROOM: Room = Room { all: 4_050, apart: 10, line: 2, link: 3, alerts: 35 };
@@ -33,7 +34,7 @@ const SCRIPT: Script = Script { put: plain, size: bytes };
 
 /// Of the topic, for everything that is no message.
 #[derive(Deserialize)]
-struct Answer {
+struct ApiResponse {
     event: Option<String>,
     code: Option<u64>,
     #[serde(default)]
@@ -52,7 +53,12 @@ impl Dialect for Ntfy {
         self.token_secret.as_deref().into_iter().collect()
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let url = read_url(&self.url).map_err(|error| error.to_string())?;
         let mut said = say(message, self.language, SCRIPT, ROOM, manner.short);
         let (priority, tag) = match said.severity() {
@@ -81,17 +87,17 @@ impl Dialect for Ntfy {
         Ok(call)
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        let Answer { event, code, error } = serde_json::from_slice(&reply.body).ok()?;
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        let ApiResponse { event, code, error } = serde_json::from_slice(&reply.body).ok()?;
         if reply.status.is_success() {
             let is_there = event.as_deref() == Some("message");
-            return is_there.then(|| Verdict::taken(Class::Delivered, "delivered"));
+            return is_there.then(|| SendResult::taken(Class::Delivered, "delivered"));
         }
         let code = code?;
         let judged = judge_http(reply.status, &reply.headers, b"");
         let wait_ms = if code == DAILY { Some(3_600_000) } else { judged.wait_ms };
         let told = judged.in_words(format!("ntfy {code}: {error}"));
-        Some(Verdict::Ended(Outcome { wait_ms, ..told }))
+        Some(SendResult::Ended(Outcome { wait_ms, ..told }))
     }
 }
 

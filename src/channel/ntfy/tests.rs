@@ -1,6 +1,6 @@
 //! Against a stand-in that is made of ntfy's documentation.
 
-use super::PACE;
+use super::RATE_LIMIT;
 use crate::{
     alert::Status,
     outcome::Class,
@@ -18,7 +18,7 @@ async fn messages_stay_messages_and_phones_ring_by_the_worst_alert() {
     let spec = json!({"type": "ntfy", "url": server.url(""), "topic": "ops",
         "token_secret": "token", "language": "zh"});
     let open = ready(spec.clone(), server.addr, &[("token", TOKEN)]);
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&long(n)).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = server.shown().pop().unwrap_or_else(|| panic!("{n} became a file"));

@@ -1,27 +1,34 @@
 //! Who acknowledges an incident in PagerDuty has its alert here, too.
 
 use crate::{
-    callback::{Back, Call, Deaf, Heard, Named, Taken, hmac_sha256, is_same, text},
+    callback::{
+        Acknowledgement, AlertRef, Call, CallbackError, CallbackEvent, ReplyRoute, hmac_sha256,
+        is_same, text,
+    },
     message::Item,
 };
 use data_encoding::HEXLOWER;
 
-pub(crate) fn hear(secret: &str, call: &Call<'_>) -> Result<Heard, Deaf> {
+pub(crate) fn hear(secret: &str, call: &Call<'_>) -> Result<CallbackEvent, CallbackError> {
     let right = format!("v1={}", HEXLOWER.encode(&hmac_sha256(secret, &[call.body])));
     // While a secret is exchanged there is one of each.
     let mut shown = call.header("x-pagerduty-signature").split(',');
     if !shown.any(|one| is_same(one.trim(), &right)) {
-        return Err(Deaf::Forged);
+        return Err(CallbackError::Forged);
     }
     let said = call.json()?;
     let event = &said["event"];
     let key = event["data"]["incident_key"].as_str().and_then(item);
     let Some(item) = key.filter(|_| event["event_type"] == "incident.acknowledged") else {
-        return Ok(Heard::Other);
+        return Ok(CallbackEvent::Other);
     };
     let who = &event["agent"];
     let by = Some((text(&who["id"]), text(&who["summary"])));
-    Ok(Heard::Taken(Taken { what: Named::Item(item), by, back: Back::Silent }))
+    Ok(CallbackEvent::Taken(Acknowledgement {
+        what: AlertRef::Item(item),
+        by,
+        back: ReplyRoute::Silent,
+    }))
 }
 
 /// The end of the key that an incident was opened under.

@@ -7,26 +7,27 @@ mod callback;
 pub(super) use callback::hear;
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::{Reply, read_url},
-    links::{self, Leads, Link},
-    reply::judge as judge_http,
+    links::{self, Link, LinkTarget},
+    reply::classify as judge_http,
     script::{Script, plain, utf16},
     words::name,
 };
 use crate::{
     alert::{Severity, Status},
-    message::{Message, Shown},
+    message::{AlertView, Message},
     outcome::Class,
-    pace::Pace,
+    rate_limit::RateLimit,
 };
 use serde::Deserialize;
 use serde_json::{Value, json};
 use watchkeep_model::{language::Language, spec::channel::Pagerduty};
 
 /// 120 events a minute are taken for a key.
-pub(super) const PACE: Pace = Pace { per_minute: 110, gap_ms: 0, alerts_at_once: 1 };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 110, gap_ms: 0, alerts_at_once: 1 };
 
 /// Longer summaries were refused.
 const SUMMARY: usize = 1_000;
@@ -38,7 +39,7 @@ const DETAILS: usize = 60;
 const SCRIPT: Script = Script { put: plain, size: utf16 };
 
 #[derive(Deserialize)]
-struct Answer {
+struct ApiResponse {
     status: String,
     #[serde(default)]
     message: String,
@@ -55,7 +56,12 @@ impl Dialect for Pagerduty {
         vec![self.token_secret.as_str()]
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let mut url = read_url(&self.url).map_err(|error| error.to_string())?;
         if let Ok(mut way) = url.path_segments_mut() {
             way.pop_if_empty().push("v2").push("enqueue");
@@ -78,7 +84,7 @@ impl Dialect for Pagerduty {
             body["client"] = (&*manner.product).into();
             body["payload"] = payload(alert, &cluster, manner.short);
             let links = links::of(alert, Language::En);
-            if let Some(page) = links.iter().find(|link| link.leads == Leads::Page) {
+            if let Some(page) = links.iter().find(|link| link.leads == LinkTarget::Page) {
                 body["client_url"] = page.url.as_str().into();
             }
             let link = |link: &Link| json!({"href": link.url, "text": link.label});
@@ -89,8 +95,9 @@ impl Dialect for Pagerduty {
 
     /// An incident can be acknowledged, and nothing else be said of it.
     fn reason_to_skip(&self, message: &Message) -> Option<&'static str> {
-        let is_taken =
-            |alert: &Shown| alert.status == Status::Firing && alert.ours.acknowledged_by.is_some();
+        let is_taken = |alert: &AlertView| {
+            alert.status == Status::Firing && alert.ours.acknowledged_by.is_some()
+        };
         let is_news = message.data.alerts.iter().all(is_taken);
         (message.data.changes.is_some() && !is_news).then_some("the incident stays as it is")
     }
@@ -105,30 +112,30 @@ impl Dialect for Pagerduty {
         &self,
         _named: &str,
         message: &Message,
-        manner: &Manner,
-        secrets: &Opened,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         self.call(message, manner, secrets)
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        let Answer { status, message, errors } = serde_json::from_slice(&reply.body).ok()?;
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        let ApiResponse { status, message, errors } = serde_json::from_slice(&reply.body).ok()?;
         if reply.status.is_success() {
             let is_taken = status == "success";
-            return is_taken.then(|| Verdict::taken(Class::Accepted, "the event was accepted"));
+            return is_taken.then(|| SendResult::taken(Class::Accepted, "the event was accepted"));
         }
         let judged = judge_http(reply.status, &reply.headers, b"");
         let words = errors.join(", ");
         let told = judged.in_words(format!("PagerDuty: {message} {words}"));
         Some(if reply.status.as_u16() == 400 {
-            Verdict::TooLong(told)
+            SendResult::TooLong(told)
         } else {
-            Verdict::Ended(told)
+            SendResult::Ended(told)
         })
     }
 }
 
-fn payload(alert: &Shown, cluster: &str, short: bool) -> Value {
+fn payload(alert: &AlertView, cluster: &str, short: bool) -> Value {
     let severity = match Severity::of(&alert.labels) {
         Severity::Critical => "critical",
         Severity::Warning => "warning",

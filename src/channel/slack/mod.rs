@@ -7,23 +7,23 @@
 
 mod callback;
 mod picture;
-mod verdict;
+mod response;
 
 pub(super) use callback::{answer, hear};
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::{Reply, below},
-    links::{Leads, Link},
+    links::{Link, LinkTarget},
     markup::Markup,
     script::{Script, begins_word, utf16},
-    text::{Room, Said, Told, say},
+    text::{AlertText, MessageText, Room, say},
 };
 use crate::{
     alert::{Severity, Status},
     message::Message,
-    pace::Pace,
+    rate_limit::RateLimit,
 };
 use bytes::Bytes;
 use reqwest::Url;
@@ -32,7 +32,8 @@ use watchkeep_base::html;
 use watchkeep_model::spec::channel::Slack;
 
 /// One a second, in short bursts more.
-pub(super) const PACE: Pace = Pace { per_minute: 50, gap_ms: 1_000, alerts_at_once: ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 50, gap_ms: 1_000, alerts_at_once: ROOM.alerts };
 
 /// Well below the 13,000 characters at which Slack begins to refuse messages.
 const ROOM: Room = Room { all: 11_000, apart: 10, line: 2, link: 6, alerts: 80 };
@@ -70,7 +71,12 @@ impl Dialect for Slack {
         vec![self.token_secret.as_ref().unwrap_or(&self.address_secret).as_str()]
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         if self.token_secret.is_some() {
             return by_bot(self, "chat.postMessage", message, manner, secrets);
         }
@@ -88,8 +94,8 @@ impl Dialect for Slack {
         &self,
         named: &str,
         message: &Message,
-        manner: &Manner,
-        secrets: &Opened,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let mut call = by_bot(self, "chat.update", message, manner, secrets)?;
         let (chat, at) = named.split_once('/').ok_or("the message has no name in Slack")?;
@@ -102,13 +108,13 @@ impl Dialect for Slack {
         picture: &Bytes,
         named: &str,
         so_far: &[Reply],
-        secrets: &Opened,
+        secrets: &OpenSecrets,
     ) -> Option<Call> {
         picture::next(self, picture, named, so_far, secrets)
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        verdict::judge(reply)
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        response::classify(reply)
     }
 }
 
@@ -117,8 +123,8 @@ fn by_bot(
     slack: &Slack,
     method: &str,
     message: &Message,
-    manner: &Manner,
-    secrets: &Opened,
+    manner: &SendOptions,
+    secrets: &OpenSecrets,
 ) -> Result<Call, String> {
     let token = slack.token_secret.as_deref().unwrap_or_default();
     let headers = vec![("authorization", format!("Bearer {}", secrets.of(token)))];
@@ -128,7 +134,7 @@ fn by_bot(
 }
 
 /// What is said; only Slack itself `has_buttons`.
-fn write(slack: &Slack, message: &Message, manner: &Manner, has_buttons: bool) -> Value {
+fn write(slack: &Slack, message: &Message, manner: &SendOptions, has_buttons: bool) -> Value {
     let said = say(message, slack.language, SCRIPT, ROOM, manner.short);
     let mention =
         if message.data.status == Status::Firing { slack.mention.as_slice() } else { &[] };
@@ -164,7 +170,7 @@ fn with_buttons(attachment: &mut Value, links: &[Link]) {
     let (buttons, rest): (Vec<&Link>, Vec<&Link>) =
         links.iter().partition(|link| link.url.len() <= BUTTON);
     let button = |link: &&Link| {
-        let style = if link.leads == Leads::Acknowledge { "primary" } else { "default" };
+        let style = if link.leads == LinkTarget::Acknowledge { "primary" } else { "default" };
         json!({"type": "button", "text": link.label, "url": link.url, "style": style})
     };
     if !buttons.is_empty() {
@@ -182,7 +188,7 @@ fn with_links(attachment: &mut Value, links: &[Link]) {
 }
 
 /// With buttons that take an alert there where it `presses`.
-fn attachments(said: &Said, draw: Draw, presses: bool) -> Vec<Value> {
+fn attachments(said: &AlertText, draw: Draw, presses: bool) -> Vec<Value> {
     let mut attachments: Vec<Value> = if said.apart {
         said.alerts.iter().flat_map(|alert| apart(alert, draw, presses)).collect()
     } else {
@@ -197,7 +203,7 @@ fn attachments(said: &Said, draw: Draw, presses: bool) -> Vec<Value> {
     attachments
 }
 
-fn apart(alert: &Told, draw: Draw, presses: bool) -> Vec<Value> {
+fn apart(alert: &MessageText, draw: Draw, presses: bool) -> Vec<Value> {
     let lines: Vec<String> = [&alert.about].into_iter().chain(&alert.texts).cloned().collect();
     let mut attachment = attachment(alert.severity, &alert.name, &lines);
     let is_pressed = |link: &&Link| presses && link.ticket().is_some();

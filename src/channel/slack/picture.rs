@@ -2,7 +2,7 @@
 //! there, and is told where it belongs.
 
 use super::super::{
-    caller::{Call, Opened},
+    caller::{Call, OpenSecrets},
     form_data::FILE,
     http::{Reply, below, read_url},
 };
@@ -17,7 +17,7 @@ pub(super) fn next(
     picture: &Bytes,
     named: &str,
     so_far: &[Reply],
-    secrets: &Opened,
+    secrets: &OpenSecrets,
 ) -> Option<Call> {
     let (chat, at) = named.split_once('/')?;
     let token = slack.token_secret.as_deref()?;

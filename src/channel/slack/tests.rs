@@ -1,8 +1,8 @@
 //! Against a stand-in that is made of Slack's documentation.
 
-use super::{PACE, ROOM, SCRIPT, attachments, is_slack, with_buttons, with_links};
+use super::{RATE_LIMIT, ROOM, SCRIPT, attachments, is_slack, with_buttons, with_links};
 use crate::{
-    Open,
+    OpenChannel,
     cause::Cause,
     outcome::Class,
     testing::{
@@ -15,7 +15,7 @@ use crate::{
 use serde_json::json;
 use watchkeep_model::language::Language;
 
-fn channel(webhook: &StandIn, mention: &[&str]) -> Open {
+fn channel(webhook: &StandIn, mention: &[&str]) -> OpenChannel {
     let spec = json!({"type": "slack", "address_secret": "address", "mention": mention});
     ready(spec, webhook.addr, &[("address", &slack::address(webhook))])
 }
@@ -24,7 +24,7 @@ fn channel(webhook: &StandIn, mention: &[&str]) -> Open {
 async fn the_longest_messages_are_taken_and_name_every_alert() {
     let webhook = slack::start().await;
     let open = channel(&webhook, &["U012AB3CD"; 20]);
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&long(n)).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = webhook.shown().pop().unwrap()["attachments"].to_string();

@@ -8,14 +8,14 @@
 mod record;
 
 use super::{
-    Channel, Means,
+    Channel, ChannelDeps,
     reply::{no_connection, no_way, outcome},
-    words::{self, Counted},
+    words::{self, Counts},
 };
 use crate::{
     alert::{Severity, Status},
     cause::Cause,
-    message::{Message, Shown},
+    message::{AlertView, Message},
     outcome::{Class, Outcome},
 };
 use futures_util::future::BoxFuture;
@@ -77,7 +77,7 @@ pub(super) struct Syslog {
 impl Syslog {
     /// # Errors
     /// The host or the CA cannot be used; in words.
-    pub(super) fn new(settings: &channel::Syslog, means: Means<'_>) -> Result<Self, String> {
+    pub(super) fn new(settings: &channel::Syslog, means: ChannelDeps<'_>) -> Result<Self, String> {
         let tls = match settings.transport {
             SyslogTransport::Tls => Some(protection(&settings.host, settings.ca.as_deref())?),
             SyslogTransport::Tcp | SyslogTransport::Udp => None,
@@ -101,7 +101,7 @@ impl Syslog {
             Ok(Ok(())) => outcome(Class::Accepted, "sent; a syslog server confirms nothing"),
             Ok(Err(broken)) => broken,
             Err(_) if begun.load(Ordering::Relaxed) => {
-                Outcome::told(Class::Unknown, Cause::NoAnswer, "")
+                Outcome::with_cause(Class::Unknown, Cause::NoAnswer, "")
             }
             Err(_) => no_connection("no answer in time"),
         }
@@ -133,7 +133,9 @@ impl Syslog {
                 say(stream, frames.as_bytes()).await
             }
         };
-        said.map_err(|error| Outcome::told(Class::Unknown, Cause::NoAnswer, error.to_string()))
+        said.map_err(|error| {
+            Outcome::with_cause(Class::Unknown, Cause::NoAnswer, error.to_string())
+        })
     }
 
     /// One for each alert, and one that counts those which have no room in the message.
@@ -141,7 +143,7 @@ impl Syslog {
         let data = &message.data;
         let system = rustix::system::uname();
         let host = system.nodename().to_string_lossy();
-        let write = |severity: u8, about: Option<&Shown>, text: &str| {
+        let write = |severity: u8, about: Option<&AlertView>, text: &str| {
             let mut values = vec![
                 ("id", data.id.as_str()),
                 ("receiver", data.receiver.as_str()),
@@ -175,14 +177,14 @@ impl Syslog {
             let text = self.text(alert, data.test);
             write(severity(alert), Some(alert), &text)
         });
-        let counted = [(data.omitted, Counted::Hidden), (data.truncated_alerts, Counted::LeftOut)];
+        let counted = [(data.omitted, Counts::Hidden), (data.truncated_alerts, Counts::LeftOut)];
         let counted = counted.into_iter().filter(|(n, _)| *n > 0);
         let counted = counted.map(|(n, what)| write(4, None, &words::note(self.language, what, n)));
         told.chain(counted).collect()
     }
 
     /// `FIRING DiskFull: db-1 is full`
-    fn text(&self, alert: &Shown, is_test: bool) -> String {
+    fn text(&self, alert: &AlertView, is_test: bool) -> String {
         let test = if is_test { words::test(self.language) } else { "" };
         let name = words::name(alert, self.language);
         let status = match alert.ours.is_message {
@@ -204,7 +206,7 @@ fn place(label: &str) -> usize {
 }
 
 /// As syslog counts it: critical, warning, informational, and notice for what is over.
-fn severity(alert: &Shown) -> u8 {
+fn severity(alert: &AlertView) -> u8 {
     match (alert.status, Severity::of(&alert.labels)) {
         (Status::Resolved, _) => 5,
         (Status::Firing, Severity::Critical) => 2,

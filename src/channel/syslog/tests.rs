@@ -1,7 +1,7 @@
 //! Against a server that is made of the standards, and over TLS.
 
 use crate::{
-    Open,
+    OpenChannel,
     cause::Cause,
     message::MAX_ITEMS,
     outcome::Class,
@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use std::{net::SocketAddr, sync::Arc};
 use tokio_rustls::TlsAcceptor;
 
-fn channel(addr: SocketAddr, more: Value) -> Open {
+fn channel(addr: SocketAddr, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "syslog", "host": addr.ip().to_string(), "port": addr.port()});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
     ready(spec, addr, &[])

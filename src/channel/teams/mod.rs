@@ -5,27 +5,28 @@
 //! workflow has begun, not that it posted: cards stay well below the size at which it fails unseen.
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     links::Link,
     markup::Markup,
-    reply::judge as judge_http,
+    reply::classify as judge_http,
     script::{Script, json_bytes, plain},
-    text::{Room, Said, Told, say},
+    text::{AlertText, MessageText, Room, say},
 };
 use crate::{
     alert::{Severity, Status},
     cause::Cause,
     message::Message,
     outcome::Class,
-    pace::Pace,
+    rate_limit::RateLimit,
 };
 use serde_json::{Value, json};
 use watchkeep_model::spec::channel::Teams;
 
 /// Four a second are allowed.
-pub(super) const PACE: Pace = Pace { per_minute: 120, gap_ms: 300, alerts_at_once: ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 120, gap_ms: 300, alerts_at_once: ROOM.alerts };
 
 /// Of 28 KB; some senders saw failures from 21 KB on.
 const ROOM: Room = Room { all: 17_000, apart: 370, line: 4, link: 60, alerts: 80 };
@@ -44,7 +45,12 @@ impl Dialect for Teams {
         vec![self.address_secret.as_str()]
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let url = secrets.address(&self.address_secret)?;
         let mentioned: usize = self.mention.iter().map(|who| 4 * who.len() + 80).sum();
         let said = say(message, self.language, SCRIPT, ROOM.without(mentioned), manner.short);
@@ -70,21 +76,21 @@ impl Dialect for Teams {
 
     /// The workflow answers 202. What it may be told to answer, and what connectors of before did, is
     /// 200 with a text, which can speak of a failure all the same.
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
         let judged = judge_http(reply.status, &reply.headers, &reply.body);
         if !judged.class.is_success() {
-            return Some(Verdict::Ended(judged));
+            return Some(SendResult::Ended(judged));
         }
         let text = String::from_utf8_lossy(&reply.body);
         if !text.contains("delivery failed") {
             let taken =
                 "the workflow has started; its run history shows whether the message was posted";
-            return Some(Verdict::taken(Class::Accepted, taken));
+            return Some(SendResult::taken(Class::Accepted, taken));
         }
         if text.contains("429") {
-            return Some(Verdict::limited(60_000, "HTTP 429"));
+            return Some(SendResult::limited(60_000, "HTTP 429"));
         }
-        Some(Verdict::ended(Class::Rejected, Cause::Refused, format!("Teams: {text}")))
+        Some(SendResult::ended(Class::Rejected, Cause::Refused, format!("Teams: {text}")))
     }
 }
 
@@ -96,7 +102,7 @@ fn entities(mention: &[String]) -> Vec<Value> {
     mention.iter().map(entity).collect()
 }
 
-fn blocks(said: &Said, mention: &[String]) -> Vec<Value> {
+fn blocks(said: &AlertText, mention: &[String]) -> Vec<Value> {
     let colour = match said.severity() {
         None => "Good",
         Some(Severity::Info) => "Accent",
@@ -109,7 +115,7 @@ fn blocks(said: &Said, mention: &[String]) -> Vec<Value> {
     if said.apart {
         blocks.extend(said.alerts.iter().flat_map(apart));
     } else {
-        let line = |alert: &Told| Markup::none(SCRIPT).first_line(alert);
+        let line = |alert: &MessageText| Markup::none(SCRIPT).first_line(alert);
         blocks.push(text(&said.alerts.iter().map(line).collect::<Vec<_>>().join("\n")));
         blocks.extend(actions(&said.links));
     }
@@ -131,7 +137,7 @@ fn text(text: &str) -> Value {
     block(vec![json!({"type": "TextRun", "text": text})])
 }
 
-fn apart(alert: &Told) -> Vec<Value> {
+fn apart(alert: &MessageText) -> Vec<Value> {
     let mut runs = vec![json!({"type": "TextRun", "text": alert.about})];
     if !alert.name.is_empty() {
         let name = format!("{} ", alert.name);

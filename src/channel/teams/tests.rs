@@ -1,11 +1,11 @@
 //! Against a stand-in that is made of the documentation of Power Automate and Adaptive Cards.
 
-use super::PACE;
+use super::RATE_LIMIT;
 use crate::{
-    Open,
+    OpenChannel,
     outcome::Class,
     testing::{
-        faulty::{Answer, Faulty},
+        faulty::{FakeResponse, Faulty},
         messages::{alert, hostile, long, message},
         services::{StandIn, teams},
     },
@@ -13,7 +13,7 @@ use crate::{
 };
 use serde_json::json;
 
-fn channel(workflow: &StandIn) -> Open {
+fn channel(workflow: &StandIn) -> OpenChannel {
     let people = ["ann.lee@corp.example"; 20];
     let spec = json!({"type": "teams", "address_secret": "address", "mention": people});
     ready(spec, workflow.addr, &[("address", &teams::address(workflow))])
@@ -22,7 +22,7 @@ fn channel(workflow: &StandIn) -> Open {
 #[tokio::test]
 async fn the_longest_cards_are_posted_and_name_every_alert() {
     let workflow = teams::start().await;
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = channel(&workflow).send(&long(n)).await;
         assert_eq!(outcome.class, Class::Accepted, "{n}: {outcome:?}");
         // What is too large is accepted, too, and never seen.
@@ -58,7 +58,7 @@ async fn a_text_that_speaks_of_a_failure_is_none_of_success() {
         ),
         ("Webhook message delivery failed with error: HTTP error 403", Class::Rejected),
     ] {
-        let server = Faulty::start(vec![Answer::status(200, text)]).await;
+        let server = Faulty::start(vec![FakeResponse::status(200, text)]).await;
         let address = format!("http://{}/webhookb2/x", server.addr);
         let spec = json!({"type": "teams", "address_secret": "address"});
         let outcome = ready(spec, server.addr, &[("address", &address)]).send(&told).await;

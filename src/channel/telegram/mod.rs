@@ -6,27 +6,28 @@
 //! another id, which the refusal tells; the message goes there, and the receipt says to set it.
 
 mod callback;
-mod verdict;
+mod response;
 
 pub(super) use callback::{answer, hear};
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::{Reply, read_url},
     links::Link,
     markup::Markup,
     script::{Script, begins_word, utf16},
     text::{Room, say},
 };
-use crate::{alert::Status, message::Message, pace::Pace};
+use crate::{alert::Status, message::Message, rate_limit::RateLimit};
 use reqwest::Url;
 use serde_json::{Value, json};
 use watchkeep_base::html;
 use watchkeep_model::spec::channel::Telegram;
 
 /// Twenty a minute into a group, one a second into any chat.
-pub(super) const PACE: Pace = Pace { per_minute: 18, gap_ms: 1_000, alerts_at_once: ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 18, gap_ms: 1_000, alerts_at_once: ROOM.alerts };
 
 /// Of 4,096 units of UTF-16. Tags do not count there, but here.
 const ROOM: Room = Room { all: 4_050, apart: 16, line: 9, link: 20, alerts: 35 };
@@ -80,7 +81,7 @@ const BELOW_PICTURE: &str = "picture/";
 fn write(
     bot: &Telegram,
     message: &Message,
-    manner: &Manner,
+    manner: &SendOptions,
     room: Room,
 ) -> (String, Option<Value>) {
     let mention = if message.data.status == Status::Firing { bot.mention.as_slice() } else { &[] };
@@ -111,12 +112,12 @@ fn write(
 }
 
 /// Where the chat is: ids are numbers, names of channels are not.
-fn place(bot: &Telegram, manner: &Manner) -> Value {
+fn place(bot: &Telegram, manner: &SendOptions) -> Value {
     let chat = manner.to.as_ref().unwrap_or(&bot.chat);
     chat.parse::<i64>().map_or_else(|_| Value::from(chat.as_str()), Value::from)
 }
 
-fn address(bot: &Telegram, method: &str, secrets: &Opened) -> Result<Url, String> {
+fn address(bot: &Telegram, method: &str, secrets: &OpenSecrets) -> Result<Url, String> {
     let mut url = read_url(&bot.url).map_err(|error| error.to_string())?;
     if let Ok(mut way) = url.path_segments_mut() {
         let token = format!("bot{}", secrets.of(&bot.token_secret));
@@ -134,7 +135,12 @@ impl Dialect for Telegram {
         vec![self.token_secret.as_str()]
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let (text, buttons) = write(self, message, manner, ROOM);
         let photo = message.picture().filter(|_| !manner.plain && shown(&text) <= CAPTION);
         let chat = place(self, manner);
@@ -173,8 +179,8 @@ impl Dialect for Telegram {
         &self,
         named: &str,
         message: &Message,
-        manner: &Manner,
-        secrets: &Opened,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let (method, field, id, room) = match named.strip_prefix(BELOW_PICTURE) {
             Some(id) => ("editMessageCaption", "caption", id, Room { all: CAPTION, ..ROOM }),
@@ -197,8 +203,8 @@ impl Dialect for Telegram {
         Ok(Call::new(address(self, method, secrets)?, body))
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        verdict::judge(&reply.body)
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        response::classify(&reply.body)
     }
 }
 

@@ -1,8 +1,8 @@
 //! Against a stand-in that is made of the documentation of Telegram's Bot API.
 
-use super::PACE;
+use super::RATE_LIMIT;
 use crate::{
-    Open,
+    OpenChannel,
     outcome::Class,
     testing::{
         messages::{alert, hostile, linked, long, message, pictured},
@@ -15,7 +15,7 @@ use crate::{
 };
 use serde_json::{Value, json};
 
-fn channel(bot: &StandIn, more: Value) -> Open {
+fn channel(bot: &StandIn, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "telegram", "token_secret": "token", "chat": CHAT.to_string(),
         "url": bot.url("")});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
@@ -27,7 +27,7 @@ async fn the_longest_messages_are_taken_and_name_every_alert() {
     let bot = telegram::start().await;
     let people = ["ann_lee"; 20];
     let open = channel(&bot, json!({"mention": people, "language": "zh"}));
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&long(n)).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = bot.shown().pop().unwrap();

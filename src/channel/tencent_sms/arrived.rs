@@ -62,7 +62,7 @@ pub(super) fn read(queued: &Reply, reply: &Reply) -> Option<Outcome> {
     let told = response["PullSmsSendStatusSet"].as_array()?.iter();
     let mut told = told.filter_map(|status| Status::deserialize(status).ok());
     let Status { report_status, description: code, .. } = told.find(|it| it.serial_no == id)?;
-    let failed = |class, cause| Outcome::told(class, cause, format!("Tencent Cloud {code}"));
+    let failed = |class, cause| Outcome::with_cause(class, cause, format!("Tencent Cloud {code}"));
     match (report_status.as_str(), code.as_str()) {
         ("SUCCESS", _) => Some(outcome(Class::Delivered, format!("delivered: {code}"))),
         ("FAIL", "COMFAIL" | "WTNFAIL") => Some(failed(Class::Retry, Cause::Busy)),

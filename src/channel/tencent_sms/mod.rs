@@ -5,22 +5,22 @@
 mod arrived;
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     phone::whole,
     template::{ALERTS_AT_ONCE, fill},
     tencent::{self, Key, Service},
 };
-use crate::{message::Message, outcome::Outcome, pace::Pace};
+use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
 use serde_json::json;
 use std::time::Duration;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{UnixMs, spec::channel::TencentSms};
 
 /// A telephone is called upon twice a minute; what had to wait is counted in the next message.
-pub(super) const PACE: Pace =
-    Pace { per_minute: 2, gap_ms: 30_000, alerts_at_once: ALERTS_AT_ONCE };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: ALERTS_AT_ONCE };
 
 /// What is known until then.
 const ON_ITS_WAY: &str = "on its way to the operator";
@@ -32,7 +32,7 @@ const ROOM: usize = 35;
 /// Some accounts have no more.
 const LEAST_ROOM: usize = 12;
 
-fn key<'a>(sms: &'a TencentSms, secrets: &'a Opened) -> Key<'a> {
+fn key<'a>(sms: &'a TencentSms, secrets: &'a OpenSecrets) -> Key<'a> {
     let secret = secrets.of(&sms.key_secret);
     Key { url: &sms.url, region: &sms.region, id: &sms.key_id, secret }
 }
@@ -50,7 +50,12 @@ impl Dialect for TencentSms {
         vec![self.key_secret.as_str()]
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
@@ -67,11 +72,11 @@ impl Dialect for TencentSms {
         key(self, secrets).call(&SMS, "SendSms", body)
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        tencent::judge(&reply.body, ON_ITS_WAY)
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        tencent::classify(&reply.body, ON_ITS_WAY)
     }
 
-    fn ask_status(&self, message: &Message, _: &Reply, secrets: &Opened) -> Option<Call> {
+    fn ask_status(&self, message: &Message, _: &Reply, secrets: &OpenSecrets) -> Option<Call> {
         let body = arrived::question(&self.app_id, &message.data.to, UnixMs(now_unix_ms()));
         key(self, secrets).call(&SMS, arrived::ACTION, body).ok()
     }

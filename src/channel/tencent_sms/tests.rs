@@ -1,7 +1,7 @@
 //! Against a stand-in that is made of Tencent Cloud's documentation.
 
 use crate::{
-    Open,
+    OpenChannel,
     cause::Cause,
     message::Message,
     outcome::Class,
@@ -16,7 +16,7 @@ use crate::{
 };
 use serde_json::{Value, json};
 
-fn channel(service: &StandIn, secret: &str, more: Value) -> Open {
+fn channel(service: &StandIn, secret: &str, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "tencent-sms", "url": service.url(""), "key_id": KEY,
         "key_secret": "key", "app_id": APP, "sign_name": SIGN_NAME, "template": TEMPLATE,
         "to": ["13800000000"], "params": ["name", "summary"]});

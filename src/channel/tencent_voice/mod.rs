@@ -6,8 +6,8 @@ mod callback;
 pub(super) use callback::hear;
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     phone::{over, whole},
     template::fill,
@@ -42,7 +42,12 @@ impl Dialect for TencentVoice {
         over(message, self.send_resolved)
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
@@ -61,8 +66,8 @@ impl Dialect for TencentVoice {
         key.call(&VOICE, "SendTtsVoice", body)
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        tencent::judge(&reply.body, "the telephone rings")
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        tencent::classify(&reply.body, "the telephone rings")
     }
 
     fn number(&self, taken: &Reply) -> Option<String> {

@@ -6,7 +6,7 @@ use watchkeep_base::eventually::PATIENCE;
 
 /// What a [`Faulty`] server does with a request it has read whole.
 #[derive(Debug, Clone)]
-pub enum Answer {
+pub enum FakeResponse {
     /// These bytes, then it closes.
     Raw(Vec<u8>),
     /// These bytes, then nothing more.
@@ -19,7 +19,7 @@ pub enum Answer {
     Reset,
 }
 
-impl Answer {
+impl FakeResponse {
     pub fn status(status: u16, body: &str) -> Self {
         Self::with(status, "", body)
     }
@@ -40,7 +40,7 @@ pub struct Faulty {
 }
 
 impl Faulty {
-    pub async fn start(answers: Vec<Answer>) -> Self {
+    pub async fn start(answers: Vec<FakeResponse>) -> Self {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let addr = listener.local_addr().unwrap();
         let seen = watch::Sender::new(Vec::new());
@@ -79,7 +79,7 @@ impl Faulty {
 
 async fn serve(
     mut stream: tokio::net::TcpStream,
-    answers: Vec<Answer>,
+    answers: Vec<FakeResponse>,
     seen: watch::Sender<Vec<String>>,
 ) {
     use tokio::io::AsyncWriteExt as _;
@@ -90,23 +90,23 @@ async fn serve(
         requests.push(request);
     });
     match &answers[n.min(answers.len() - 1)] {
-        Answer::Raw(bytes) => {
+        FakeResponse::Raw(bytes) => {
             let _ = stream.write_all(bytes).await;
             let _ = stream.shutdown().await;
         }
-        Answer::RawThenHang(bytes) => {
+        FakeResponse::RawThenHang(bytes) => {
             let _ = stream.write_all(bytes).await;
             std::future::pending::<()>().await;
         }
-        Answer::RawThenDrip(bytes) => {
+        FakeResponse::RawThenDrip(bytes) => {
             let mut sent = stream.write_all(bytes).await;
             while sent.is_ok() {
                 tokio::time::sleep(Duration::from_millis(100)).await;
                 sent = stream.write_all(b" ").await;
             }
         }
-        Answer::Hang => std::future::pending::<()>().await,
-        Answer::Reset => {}
+        FakeResponse::Hang => std::future::pending::<()>().await,
+        FakeResponse::Reset => {}
     }
 }
 

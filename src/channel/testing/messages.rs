@@ -2,17 +2,17 @@
 
 use crate::{
     alert::Status,
-    message::{About, Data, Message, Ours, Shown},
+    message::{AlertExtras, AlertView, Message, Notification, NotificationKind},
 };
 use proptest::prelude::*;
 use watchkeep_model::UnixMs;
 use watchkeep_picture::{Chart, Series, Zone, draw};
 
 /// One that fires on `db-1:9100`; without a severity if that is empty.
-pub fn alert(name: &str, severity: &str) -> Shown {
+pub fn alert(name: &str, severity: &str) -> AlertView {
     let labels = [("alertname", name), ("severity", severity), ("instance", "db-1:9100")];
     let labels = labels.into_iter().filter(|(_, value)| !value.is_empty());
-    Shown {
+    AlertView {
         fingerprint: "00000000000000f1".into(),
         episode: 1,
         status: Status::Firing,
@@ -28,17 +28,17 @@ pub fn alert(name: &str, severity: &str) -> Shown {
 }
 
 /// The same where the portal can be reached, and nobody has it.
-pub fn linked(alert: Shown) -> Shown {
-    let ours = Ours {
+pub fn linked(alert: AlertView) -> AlertView {
+    let ours = AlertExtras {
         page_url: Some("https://wk.example/alerts/00000000000000f1".to_owned()),
         acknowledge_url: Some("https://wk.example/ack?t=AAAA".to_owned()),
-        ..Ours::default()
+        ..AlertExtras::default()
     };
-    Shown { ours, ..alert }
+    AlertView { ours, ..alert }
 }
 
 /// What a program has to say, with a link.
-pub fn pushed(title: &str, text: &str) -> Shown {
+pub fn pushed(title: &str, text: &str) -> AlertView {
     let mut message = alert(title, "info");
     message.labels.remove("instance");
     message.labels.insert("sender".to_owned(), "token/backup".to_owned());
@@ -53,15 +53,19 @@ pub fn pushed(title: &str, text: &str) -> Shown {
 }
 
 /// As it goes to `ops`.
-pub fn message(alerts: Vec<Shown>) -> Message {
+pub fn message(alerts: Vec<AlertView>) -> Message {
     let status = alerts.iter().map(|alert| alert.status).min().unwrap_or(Status::Firing);
-    let data = Data {
+    let data = Notification {
         id: "msg_1".into(),
         cluster: "lab".into(),
         receiver: "ops".into(),
         channel: "chat".into(),
         status,
-        about: if status == Status::Firing { About::Firing } else { About::Resolved },
+        about: if status == Status::Firing {
+            NotificationKind::Firing
+        } else {
+            NotificationKind::Resolved
+        },
         group_labels: Default::default(),
         local: false,
         merged: 0,
@@ -71,6 +75,7 @@ pub fn message(alerts: Vec<Shown>) -> Message {
         test: false,
         tries: 0,
         changes: None,
+        escalation: None,
         to: String::new(),
     };
     Message { kind: "alert.firing", timestamp: UnixMs(1), data }
@@ -112,7 +117,7 @@ pub fn any_text() -> impl Strategy<Value = String> {
 }
 
 /// With a picture of what it watches.
-pub fn pictured(mut alert: Shown) -> Shown {
+pub fn pictured(mut alert: AlertView) -> AlertView {
     let points = (0..60).map(|n| (f64::from(n) * 60.0, f64::from(n % 7))).collect();
     let series = vec![Series { points, ..Series::default() }];
     let chart = Chart { series, to_s: 3_600.0, joined_s: 90.0, ..Chart::default() };

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::{
-    links::Leads::{self, Acknowledge, Graph, Page},
+    links::LinkTarget::{self, Acknowledge, Graph, Page},
     script::{bytes, json_bytes, utf16},
     testing::messages::{self, alert, linked, message, pushed},
 };
@@ -70,7 +70,7 @@ fn links_are_whole_and_the_last_to_go() {
     let mut alert = linked(alert("DiskFull", "critical"));
     alert.annotations.insert("description".to_owned(), "x".repeat(5_000));
     let message = message(vec![alert]);
-    let links = |all, short| -> Vec<Leads> {
+    let links = |all, short| -> Vec<LinkTarget> {
         let said = say(&message, Language::En, BYTES, Room { all, ..ROOM }, short);
         let links = said.alerts[0].links.iter();
         links.inspect(|link| assert!(!link.url.contains('…'))).map(|link| link.leads).collect()
@@ -96,7 +96,7 @@ fn buttons_are_those_of_the_one_alert_or_lead_to_all_of_them() {
     assert_eq!(leads(&one.alerts[0].links), [Acknowledge, Graph]);
     let mut two = said(2);
     assert_eq!(two.first_link(), Some("https://wk.example/alerts"));
-    assert_eq!(leads(&two.take_buttons(3, |_| true)), [Leads::List]);
+    assert_eq!(leads(&two.take_buttons(3, |_| true)), [LinkTarget::List]);
     assert_eq!(leads(&two.alerts[1].links), [Acknowledge, Page, Graph]);
 }
 

@@ -2,27 +2,28 @@
 //! about one alert says the most important, and one about several names them.
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     markup::Markup,
     phone::whole,
     reply::outcome,
     script::{Script, plain, utf16},
     text::{Room, say},
-    twilio::{self, Account, Answer},
+    twilio::{self, Account, ApiResponse},
 };
 use crate::{
     cause::Cause,
     message::Message,
     outcome::{Class, Outcome},
-    pace::Pace,
+    rate_limit::RateLimit,
 };
 use std::time::Duration;
 use watchkeep_model::spec::channel::TwilioSms;
 
 /// A telephone is not called upon more often.
-pub(super) const PACE: Pace = Pace { per_minute: 2, gap_ms: 30_000, alerts_at_once: ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: ROOM.alerts };
 
 /// Of the 1,600 characters that a message may have.
 const ROOM: Room = Room { all: 1_550, apart: 6, line: 2, link: 4, alerts: 25 };
@@ -32,7 +33,7 @@ const EACH: usize = 60;
 
 const SCRIPT: Script = Script { put: plain, size: utf16 };
 
-fn account<'a>(sms: &'a TwilioSms, secrets: &'a Opened) -> Account<'a> {
+fn account<'a>(sms: &'a TwilioSms, secrets: &'a OpenSecrets) -> Account<'a> {
     Account { url: &sms.url, id: &sms.account, token: secrets.of(&sms.token_secret) }
 }
 
@@ -49,7 +50,12 @@ impl Dialect for TwilioSms {
         vec![self.token_secret.as_str()]
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
@@ -65,16 +71,16 @@ impl Dialect for TwilioSms {
         account(self, secrets).make("Messages", form)
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        twilio::judge(reply, "on its way to the operator")
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        twilio::classify(reply, "on its way to the operator")
     }
 
-    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &Opened) -> Option<Call> {
+    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
         account(self, secrets).ask("Messages", queued)
     }
 
     fn status(&self, _: &Message, _: &Reply, reply: &Reply) -> Option<Outcome> {
-        let answer = Answer::of(reply)?;
+        let answer = ApiResponse::of(reply)?;
         let (state, code) = answer.state();
         let number = code.map(|code| format!(" {code}")).unwrap_or_default();
         let said = format!("Twilio{number}: {state}");
@@ -82,20 +88,20 @@ impl Dialect for TwilioSms {
             ("delivered" | "read", _) => Some(outcome(Class::Delivered, "delivered")),
             // The telephone is off, or has no network.
             ("undelivered" | "failed", Some(30_003)) => {
-                Some(Outcome::told(Class::Retry, Cause::Recipient, said))
+                Some(Outcome::with_cause(Class::Retry, Cause::Recipient, said))
             }
             ("undelivered" | "failed", Some(30_005 | 30_006)) => {
-                Some(Outcome::told(Class::Rejected, Cause::Recipient, said))
+                Some(Outcome::with_cause(Class::Rejected, Cause::Recipient, said))
             }
             ("undelivered" | "failed", _) => {
-                Some(Outcome::told(Class::Rejected, Cause::Refused, said))
+                Some(Outcome::with_cause(Class::Rejected, Cause::Refused, said))
             }
             _ => None,
         }
     }
 
     fn number(&self, queued: &Reply) -> Option<String> {
-        Some(format!("SID {}", Answer::of(queued)?.id()?))
+        Some(format!("SID {}", ApiResponse::of(queued)?.id()?))
     }
 }
 

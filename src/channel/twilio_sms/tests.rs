@@ -1,8 +1,8 @@
 //! Against a stand-in that is made of Twilio's documentation.
 
-use super::PACE;
+use super::RATE_LIMIT;
 use crate::{
-    Open,
+    OpenChannel,
     cause::Cause,
     message::Message,
     outcome::Class,
@@ -17,7 +17,7 @@ use crate::{
 };
 use serde_json::json;
 
-fn channel(service: &StandIn, token: &str, from: &str) -> Open {
+fn channel(service: &StandIn, token: &str, from: &str) -> OpenChannel {
     let spec = json!({"type": "twilio-sms", "url": service.url(""), "account": ACCOUNT,
         "token_secret": "token", "from": from, "to": [PERSON]});
     ready(spec, service.addr, &[("token", token)])
@@ -32,7 +32,7 @@ fn to(to: &str, mut message: Message) -> Message {
 async fn a_message_is_short_names_every_alert_and_is_known_to_have_arrived() {
     let service = twilio::start().await;
     let open = channel(&service, TOKEN, OWN);
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let outcome = open.send(&to(PERSON, long(n))).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = service.shown().pop().unwrap();

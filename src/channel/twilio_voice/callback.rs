@@ -2,7 +2,9 @@
 //! given to read out, and signs the address together with what was pressed.
 
 use super::XML;
-use crate::callback::{Back, Call, Deaf, Heard, Named, Taken, is_same};
+use crate::callback::{
+    Acknowledgement, AlertRef, Call, CallbackError, CallbackEvent, ReplyRoute, is_same,
+};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use reqwest::Url;
 use ring::hmac;
@@ -19,17 +21,23 @@ pub(crate) fn answer(said: &str, language: Language) -> String {
     format!("<Response><Say language=\"{voice}\">{}</Say></Response>", XML.whole(said))
 }
 
-pub(crate) fn hear(secret: &str, call: &Call<'_>, language: Language) -> Result<Heard, Deaf> {
+pub(crate) fn hear(
+    secret: &str,
+    call: &Call<'_>,
+    language: Language,
+) -> Result<CallbackEvent, CallbackError> {
     let form = call.form()?;
     if !is_same(call.header("x-twilio-signature"), &signature(secret, call.url, &form)) {
-        return Err(Deaf::Forged);
+        return Err(CallbackError::Forged);
     }
     let pressed = form.iter().find(|(name, _)| name == "Digits").map(|(_, digits)| digits.as_str());
-    let url = Url::parse(call.url).map_err(|_| Deaf::Odd)?;
+    let url = Url::parse(call.url).map_err(|_| CallbackError::Odd)?;
     let ticket = url.query_pairs().find(|(name, _)| name == "t").map(|(_, ticket)| ticket);
-    let Some(ticket) = ticket.filter(|_| pressed == Some("1")) else { return Ok(Heard::Other) };
-    let what = Named::Ticket(ticket.into_owned());
-    Ok(Heard::Taken(Taken { what, by: None, back: Back::Spoken(language) }))
+    let Some(ticket) = ticket.filter(|_| pressed == Some("1")) else {
+        return Ok(CallbackEvent::Other);
+    };
+    let what = AlertRef::Ticket(ticket.into_owned());
+    Ok(CallbackEvent::Taken(Acknowledgement { what, by: None, back: ReplyRoute::Spoken(language) }))
 }
 
 /// Of the address and each field with its value, by name.

@@ -6,14 +6,14 @@ mod callback;
 pub(super) use callback::{answer, hear};
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     phone::{over, unanswered, whole},
     reply::outcome,
     script::{Script, utf16},
     template::{fill, worst},
-    twilio::{self, Account, Answer},
+    twilio::{self, Account, ApiResponse},
 };
 use crate::{
     cause::Cause,
@@ -69,7 +69,7 @@ fn keys(voice: &TwilioVoice, message: &Message) -> Option<String> {
     callback::address(link, &message.data.channel)
 }
 
-fn account<'a>(voice: &'a TwilioVoice, secrets: &'a Opened) -> Account<'a> {
+fn account<'a>(voice: &'a TwilioVoice, secrets: &'a OpenSecrets) -> Account<'a> {
     Account { url: &voice.url, id: &voice.account, token: secrets.of(&voice.token_secret) }
 }
 
@@ -90,7 +90,12 @@ impl Dialect for TwilioVoice {
         over(message, self.send_resolved)
     }
 
-    fn call(&self, message: &Message, _: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        _: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
@@ -103,28 +108,28 @@ impl Dialect for TwilioVoice {
         account(self, secrets).make("Calls", form)
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        twilio::judge(reply, "the telephone rings")
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        twilio::classify(reply, "the telephone rings")
     }
 
-    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &Opened) -> Option<Call> {
+    fn ask_status(&self, _: &Message, queued: &Reply, secrets: &OpenSecrets) -> Option<Call> {
         account(self, secrets).ask("Calls", queued)
     }
 
     fn status(&self, message: &Message, _: &Reply, reply: &Reply) -> Option<Outcome> {
-        let answer = Answer::of(reply)?;
+        let answer = ApiResponse::of(reply)?;
         let (state, _) = answer.state();
         let said = format!("Twilio: {state}");
         match state {
             "in-progress" | "completed" => Some(outcome(Class::Delivered, "answered")),
             "busy" | "no-answer" | "canceled" => Some(unanswered(&message.data, said)),
-            "failed" => Some(Outcome::told(Class::Rejected, Cause::Recipient, said)),
+            "failed" => Some(Outcome::with_cause(Class::Rejected, Cause::Recipient, said)),
             _ => None,
         }
     }
 
     fn number(&self, taken: &Reply) -> Option<String> {
-        Some(format!("SID {}", Answer::of(taken)?.id()?))
+        Some(format!("SID {}", ApiResponse::of(taken)?.id()?))
     }
 }
 

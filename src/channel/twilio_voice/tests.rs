@@ -1,7 +1,7 @@
 //! Against a stand-in that is made of Twilio's documentation.
 
 use crate::{
-    Open,
+    OpenChannel,
     cause::Cause,
     message::Message,
     outcome::Class,
@@ -16,7 +16,7 @@ use crate::{
 };
 use serde_json::json;
 
-fn channel(service: &StandIn, language: &str) -> Open {
+fn channel(service: &StandIn, language: &str) -> OpenChannel {
     let spec = json!({"type": "twilio-voice", "url": service.url(""), "account": ACCOUNT,
         "token_secret": "token", "from": OWN, "to": [PERSON], "language": language});
     ready(spec, service.addr, &[("token", TOKEN)])

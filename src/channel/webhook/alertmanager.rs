@@ -5,7 +5,7 @@
 
 use crate::{
     alert::Status,
-    message::{Message, Shown},
+    message::{AlertView, Message},
 };
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, fmt::Write as _};
@@ -16,7 +16,7 @@ const NEVER: &str = "0001-01-01T00:00:00Z";
 /// The body for `message`.
 pub(super) fn payload(message: &Message) -> Value {
     let data = &message.data;
-    let mut alerts: Vec<&Shown> = data.alerts.iter().collect();
+    let mut alerts: Vec<&AlertView> = data.alerts.iter().collect();
     // By job, then instance, as there.
     alerts.sort_by(|one, other| place(one).cmp(&place(other)));
     let quoted = data.receiver.replace('.', "\\.");
@@ -34,11 +34,11 @@ pub(super) fn payload(message: &Message) -> Value {
     })
 }
 
-fn place(alert: &Shown) -> [&str; 2] {
+fn place(alert: &AlertView) -> [&str; 2] {
     ["job", "instance"].map(|name| alert.labels.get(name).map_or("", String::as_str))
 }
 
-fn one(alert: &Shown) -> Value {
+fn one(alert: &AlertView) -> Value {
     json!({
         "status": alert.status,
         "labels": alert.labels,
@@ -75,7 +75,7 @@ fn common<'a>(
 }
 
 /// Where the links of the alerts lead.
-fn site(alerts: &[&Shown]) -> String {
+fn site(alerts: &[&AlertView]) -> String {
     let mut urls = alerts.iter().filter_map(|alert| reqwest::Url::parse(&alert.generator_url).ok());
     urls.next().map(|url| url.origin().ascii_serialization()).unwrap_or_default()
 }

@@ -9,10 +9,10 @@ mod sign;
 mod success;
 
 use super::{
-    Channel, Means,
-    caller::{Opened, unusable},
+    Channel, ChannelDeps,
+    caller::{OpenSecrets, unusable},
     http::{Service, ServiceError, read_url},
-    reply::{judge, outcome},
+    reply::{classify, outcome},
 };
 use crate::{
     cause::Cause,
@@ -24,7 +24,7 @@ use reqwest::{
     Method,
     header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue},
 };
-use sign::Signed;
+use sign::SignedContent;
 use std::collections::BTreeMap;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_egress::outgoing::SecretValue;
@@ -63,7 +63,10 @@ struct Body<'a> {
 impl Webhook {
     /// # Errors
     /// The URL or a header cannot be used.
-    pub(super) fn new(settings: &channel::Webhook, means: Means<'_>) -> Result<Self, WebhookError> {
+    pub(super) fn new(
+        settings: &channel::Webhook,
+        means: ChannelDeps<'_>,
+    ) -> Result<Self, WebhookError> {
         let url = read_url(&settings.url)?;
         let service = Service::new(&url, settings.timeout_seconds, means.guard, means.lookup)?;
         let headers = read_headers(&settings.headers)?;
@@ -77,7 +80,7 @@ impl Webhook {
     async fn exchange(&self, message: &Message) -> Outcome {
         let names = self.settings.secret_headers.values().chain(&self.settings.sign_secret);
         let names: Vec<&str> = names.map(String::as_str).collect();
-        match Opened::of_secrets(&self.secrets, &names) {
+        match OpenSecrets::of_secrets(&self.secrets, &names) {
             Ok(secrets) => {
                 let told = self.tell(message, &secrets).await;
                 secrets.scrub(told)
@@ -86,7 +89,7 @@ impl Webhook {
         }
     }
 
-    async fn tell(&self, message: &Message, secrets: &Opened) -> Outcome {
+    async fn tell(&self, message: &Message, secrets: &OpenSecrets) -> Outcome {
         let Ok(body) = self.body(message) else {
             return outcome(Class::Rejected, "the message cannot be written as JSON");
         };
@@ -95,7 +98,7 @@ impl Webhook {
         };
         let (id, at) = (message.data.id.as_str(), now_unix_ms() / 1000);
         let mut headers = self.headers.clone();
-        let signed = Signed { id, at, body: &body.bytes };
+        let signed = SignedContent { id, at, body: &body.bytes };
         if let Err(why) = self.add_secrets(&signed, secrets, &mut headers) {
             return unusable(why);
         }
@@ -108,8 +111,8 @@ impl Webhook {
             .header("webhook-timestamp", at)
             .body(body.bytes);
         let told = match (self.service.exchange(request).await, &self.settings.success) {
-            (Ok(reply), Some(wanted)) => success::judge(wanted, &reply),
-            (Ok(reply), None) => judge(reply.status, &reply.headers, &reply.body),
+            (Ok(reply), Some(wanted)) => success::classify(wanted, &reply),
+            (Ok(reply), None) => classify(reply.status, &reply.headers, &reply.body),
             (Err(broken), _) => broken,
         };
         match body.fault {
@@ -137,8 +140,8 @@ impl Webhook {
     /// Headers with a secret in them, or made with one. The error is for people.
     fn add_secrets(
         &self,
-        signed: &Signed<'_>,
-        secrets: &Opened,
+        signed: &SignedContent<'_>,
+        secrets: &OpenSecrets,
         headers: &mut HeaderMap,
     ) -> Result<(), String> {
         for (name, secret) in &self.settings.secret_headers {

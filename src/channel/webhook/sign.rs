@@ -9,14 +9,14 @@ use sha2::Sha256;
 const STANDARD: &str = "whsec_";
 
 /// A request as it is sent.
-pub(super) struct Signed<'a> {
+pub(super) struct SignedContent<'a> {
     pub(super) id: &'a str,
     /// In seconds.
     pub(super) at: u64,
     pub(super) body: &'a [u8],
 }
 
-impl Signed<'_> {
+impl SignedContent<'_> {
     /// The header with the signature; with two secrets, one after the other, both signatures are in it, so that
     /// a secret can be replaced there and here in turn. The error is for people.
     pub(super) fn header(&self, secret: &str) -> Result<(&'static str, String), String> {
@@ -54,7 +54,7 @@ mod tests {
     #[test]
     fn signatures_are_those_that_others_make() {
         assert_eq!(BODY.len(), 77);
-        let ours = Signed { id: "msg_2f1c9a", at: 1_700_000_000, body: BODY };
+        let ours = SignedContent { id: "msg_2f1c9a", at: 1_700_000_000, body: BODY };
         let (new, old) = (
             "v1,TdRQ1lKf5G4ZcDFAZUXgrSZyzVF7XxxVndLqYjB2CkE=",
             "v1,XMaeZirgYFnROxxPHSkdARqhMdePI6yo3TUL+KvZwCU=",
@@ -65,7 +65,7 @@ mod tests {
         let github = "sha256=e7f3b7f7ac025d4a3de5f5c41b33d3e576b15b901b81f4ab09e488abe2692225";
         assert_eq!(standard("topsecret"), ("x-hub-signature-256", github.to_owned()));
         // The example of Standard Webhooks itself.
-        let theirs = Signed {
+        let theirs = SignedContent {
             id: "msg_p5jXN8AQM9LWM0D4loKWxJek",
             at: 1_614_265_330,
             body: br#"{"test": 2432232314}"#,
@@ -78,7 +78,7 @@ mod tests {
 
     #[test]
     fn half_a_secret_signs_nothing() {
-        let ours = Signed { id: "msg_1", at: 1, body: BODY };
+        let ours = SignedContent { id: "msg_1", at: 1, body: BODY };
         for secret in ["whsec_d2F0Y2", "whsec_?", &format!("{KEY} topsecret")] {
             let error = ours.header(secret).unwrap_err();
             assert!(error.contains("whsec_") && !error.contains("d2F0"), "{error}");

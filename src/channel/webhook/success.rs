@@ -3,7 +3,7 @@
 use super::super::{
     http::Reply,
     refusal,
-    reply::{judge as judge_http, outcome},
+    reply::{classify as judge_http, outcome},
 };
 use crate::{
     cause::Cause,
@@ -14,7 +14,7 @@ use serde_json::Value;
 use watchkeep_model::spec::channel::WebhookSuccess;
 
 /// What an answer means where a good one says `wanted`.
-pub(super) fn judge(wanted: &WebhookSuccess, reply: &Reply) -> Outcome {
+pub(super) fn classify(wanted: &WebhookSuccess, reply: &Reply) -> Outcome {
     if !reply.status.is_success() {
         return judge_http(reply.status, &reply.headers, &reply.body);
     }
@@ -23,14 +23,14 @@ pub(super) fn judge(wanted: &WebhookSuccess, reply: &Reply) -> Outcome {
     let said = field.split('.').try_fold(&answer, |within, name| within.get(name)).and_then(plain);
     let equals = serde_json::to_value(equals).ok().as_ref().and_then(plain);
     let judged = match said {
-        None => Outcome::told(Class::Unknown, Cause::Foreign, format!("no `{field}` in it")),
+        None => Outcome::with_cause(Class::Unknown, Cause::Foreign, format!("no `{field}` in it")),
         said if said == equals && reply.status == StatusCode::ACCEPTED => {
             outcome(Class::Accepted, "accepted")
         }
         said if said == equals => outcome(Class::Delivered, "delivered"),
-        Some(said) => refusal::judge(&reply.body).unwrap_or_else(|| {
+        Some(said) => refusal::classify(&reply.body).unwrap_or_else(|| {
             let words = refusal::words(&answer);
-            Outcome::told(Class::Rejected, Cause::Refused, format!("{field} {said}: {words}"))
+            Outcome::with_cause(Class::Rejected, Cause::Refused, format!("{field} {said}: {words}"))
         }),
     };
     Outcome { status: Some(reply.status.as_u16()), ..judged }
@@ -54,7 +54,7 @@ mod tests {
     fn judged(wanted: Value, status: u16, body: &str) -> Outcome {
         let status = StatusCode::from_u16(status).unwrap();
         let reply = Reply { status, headers: HeaderMap::new(), body: body.into() };
-        judge(&serde_json::from_value(wanted).unwrap(), &reply)
+        classify(&serde_json::from_value(wanted).unwrap(), &reply)
     }
 
     #[test]

@@ -1,11 +1,11 @@
 use super::*;
 use crate::{
-    Open,
+    OpenChannel,
     alert::Status,
     http::MAX_REPLY_BYTES,
-    message::{About, Data},
+    message::{Notification, NotificationKind},
     testing::{
-        faulty::{Answer, Faulty},
+        faulty::{FakeResponse, Faulty},
         messages::hostile,
         services::{StandIn, push},
     },
@@ -24,13 +24,13 @@ fn message() -> Message {
     Message {
         kind: "alert.firing",
         timestamp: UnixMs(1),
-        data: Data {
+        data: Notification {
             id: "msg_1".into(),
             cluster: "lab".into(),
             receiver: "ops".into(),
             channel: "hook".into(),
             status: Status::Firing,
-            about: About::Firing,
+            about: NotificationKind::Firing,
             group_labels: BTreeMap::new(),
             local: false,
             merged: 0,
@@ -40,6 +40,7 @@ fn message() -> Message {
             test: false,
             tries: 0,
             changes: None,
+            escalation: None,
             to: String::new(),
         },
     }
@@ -68,18 +69,22 @@ fn hook(
     let settings = json!({"url": url, "headers": headers, "timeout_seconds": seconds});
     let settings: channel::Webhook = serde_json::from_value(settings).unwrap();
     let secrets: SecretValue = Arc::new(|_| Err("there are no secrets".to_owned()));
-    Webhook::new(&settings, Means { guard, lookup, secrets: &secrets })
+    Webhook::new(&settings, ChannelDeps { guard, lookup, secrets: &secrets })
 }
 
 async fn sent(url: &str, addr: SocketAddr, seconds: u32) -> Outcome {
     let headers = json!({"x-team": "ops"});
     let hook = hook(url, headers, seconds, &guard_for(addr), &lookup(&["127.0.0.1"])).unwrap();
-    let open =
-        Open { kind: ChannelKind::Webhook, channel: Arc::new(hook), pictures: None, place: None };
+    let open = OpenChannel {
+        kind: ChannelKind::Webhook,
+        channel: Arc::new(hook),
+        pictures: None,
+        place: None,
+    };
     open.send(&message()).await
 }
 
-async fn sent_to(answer: Answer, seconds: u32) -> (Outcome, Faulty) {
+async fn sent_to(answer: FakeResponse, seconds: u32) -> (Outcome, Faulty) {
     let server = Faulty::start(vec![answer]).await;
     let url = format!("http://{}/hook?token=topsecret", server.addr);
     (sent(&url, server.addr, seconds).await, server)
@@ -87,7 +92,7 @@ async fn sent_to(answer: Answer, seconds: u32) -> (Outcome, Faulty) {
 
 #[tokio::test]
 async fn message_arrives_as_json_with_the_headers_of_standard_webhooks() {
-    let (outcome, server) = sent_to(Answer::status(200, "ok"), PATIENCE_S).await;
+    let (outcome, server) = sent_to(FakeResponse::status(200, "ok"), PATIENCE_S).await;
     assert_eq!((outcome.class, outcome.status), (Class::Delivered, Some(200)));
     let request = server.requests().remove(0);
     assert!(request.starts_with("POST /hook?token=topsecret HTTP/1.1"));
@@ -100,17 +105,17 @@ async fn message_arrives_as_json_with_the_headers_of_standard_webhooks() {
 
 #[tokio::test]
 async fn redirect_is_not_followed() {
-    let target = Faulty::start(vec![Answer::status(200, "ok")]).await;
+    let target = Faulty::start(vec![FakeResponse::status(200, "ok")]).await;
     let location = format!("HTTP/1.1 307 X\r\nLocation: http://{}/\r\n", target.addr);
     let head = format!("{location}Content-Length: 0\r\n\r\n");
-    let (outcome, _server) = sent_to(Answer::Raw(head.into_bytes()), PATIENCE_S).await;
+    let (outcome, _server) = sent_to(FakeResponse::Raw(head.into_bytes()), PATIENCE_S).await;
     assert_eq!((outcome.class, outcome.status), (Class::Rejected, Some(307)));
     assert!(target.requests().is_empty());
 }
 
 #[tokio::test]
 async fn silence_ends_with_the_time_limit_and_is_uncertain() {
-    let server = Faulty::start(vec![Answer::Hang]).await;
+    let server = Faulty::start(vec![FakeResponse::Hang]).await;
     let (url, limit) = (format!("http://{}/", server.addr), 10);
     let sending = sent(&url, server.addr, limit);
     let time = Duration::from_secs(limit.into());
@@ -120,7 +125,7 @@ async fn silence_ends_with_the_time_limit_and_is_uncertain() {
 
 #[tokio::test]
 async fn reset_after_the_request_is_uncertain_and_refused_connection_is_not() {
-    let (outcome, _server) = sent_to(Answer::Reset, PATIENCE_S).await;
+    let (outcome, _server) = sent_to(FakeResponse::Reset, PATIENCE_S).await;
     assert_eq!(outcome.class, Class::Unknown, "{outcome:?}");
     let addr = "127.0.0.1:1".parse().unwrap();
     let outcome = sent(&format!("http://{addr}/?token=topsecret"), addr, PATIENCE_S).await;
@@ -133,13 +138,13 @@ async fn body_without_end_is_cut_off() {
     let mut endless = b"HTTP/1.1 200 OK\r\nContent-Length: 100000000\r\n\r\n".to_vec();
     endless.extend(vec![b'x'; MAX_REPLY_BYTES + 100_000]);
     // Who waited for the rest would not know whether it is delivered.
-    let (outcome, _server) = sent_to(Answer::RawThenHang(endless), PATIENCE_S).await;
+    let (outcome, _server) = sent_to(FakeResponse::RawThenHang(endless), PATIENCE_S).await;
     assert_eq!(outcome.class, Class::Delivered);
 }
 
 #[tokio::test]
 async fn address_that_is_not_listed_is_never_connected_to_whether_named_or_written() {
-    let server = Faulty::start(vec![Answer::status(200, "ok")]).await;
+    let server = Faulty::start(vec![FakeResponse::status(200, "ok")]).await;
     let elsewhere = "127.0.0.1:1".parse().unwrap();
     for host in ["127.0.0.1", "inside.example", "[::ffff:127.0.0.1]"] {
         let url = format!("http://{host}:{}/?token=topsecret", server.addr.port());
@@ -180,11 +185,11 @@ fn bad_settings_are_refused_without_repeating_them() {
 
 #[tokio::test]
 async fn a_receiver_of_alertmanagers_gets_its_body() {
-    let server = Faulty::start(vec![Answer::status(200, "")]).await;
+    let server = Faulty::start(vec![FakeResponse::status(200, "")]).await;
     let settings = json!({"url": format!("http://{}/", server.addr), "format": "alertmanager"});
     let secrets: SecretValue = Arc::new(|_| Err("there are no secrets".to_owned()));
     let (guard, lookup) = (guard_for(server.addr), lookup(&[]));
-    let means = Means { guard: &guard, lookup: &lookup, secrets: &secrets };
+    let means = ChannelDeps { guard: &guard, lookup: &lookup, secrets: &secrets };
     let hook = Webhook::new(&serde_json::from_value(settings).unwrap(), means).unwrap();
     assert_eq!(hook.send(&message()).await.class, Class::Delivered);
     let request = server.requests().remove(0);
@@ -193,7 +198,7 @@ async fn a_receiver_of_alertmanagers_gets_its_body() {
 }
 
 /// As somebody declares it for an interface of their own.
-fn to_push_interface(service: &StandIn, template: &str, token: &str) -> Open {
+fn to_push_interface(service: &StandIn, template: &str, token: &str) -> OpenChannel {
     let spec = json!({"type": "webhook", "url": service.url("/push"), "template": template,
         "secret_headers": {"Authorization": "push-token"}, "sign_secret": "push-sign",
         "success": {"field": "errcode", "equals": 0}, "language": "zh"});
@@ -220,7 +225,8 @@ async fn an_interface_of_an_organisation_gets_its_own_body_signed_and_says_wheth
 
 #[tokio::test]
 async fn where_the_template_fails_the_usual_body_is_sent_and_the_receipt_says_why() {
-    let server = Faulty::start(vec![Answer::status(200, "ok"), Answer::status(400, "")]).await;
+    let server =
+        Faulty::start(vec![FakeResponse::status(200, "ok"), FakeResponse::status(400, "")]).await;
     let spec = json!({"type": "webhook", "url": format!("http://{}/", server.addr),
         "template": "{\"text\": {{ title }}}"});
     let open = ready(spec, server.addr, &[]);
@@ -235,7 +241,7 @@ async fn where_the_template_fails_the_usual_body_is_sent_and_the_receipt_says_wh
 
 #[tokio::test]
 async fn a_secret_that_is_missing_or_no_header_sends_nothing() {
-    let server = Faulty::start(vec![Answer::status(200, "ok")]).await;
+    let server = Faulty::start(vec![FakeResponse::status(200, "ok")]).await;
     let spec = json!({"type": "webhook", "url": format!("http://{}/", server.addr),
         "secret_headers": {"x-key": "key"}});
     for secrets in [&[][..], &[("key", "one\r\nx-other: two")][..]] {

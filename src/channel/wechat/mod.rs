@@ -3,24 +3,25 @@
 //! shown once, by its id.
 
 mod callback;
-mod verdict;
+mod response;
 
 pub(super) use callback::hear;
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::{Reply, below},
     links,
     template::{ALERTS_AT_ONCE, fill, worst},
-    token::Granted,
+    token::TokenGrant,
 };
-use crate::{message::Message, outcome::Outcome, pace::Pace};
+use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
 use serde_json::{Map, Value, json};
 use watchkeep_model::spec::channel::Wechat;
 
 /// One follower is not written to more often.
-pub(super) const PACE: Pace = Pace { per_minute: 6, gap_ms: 0, alerts_at_once: ALERTS_AT_ONCE };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 6, gap_ms: 0, alerts_at_once: ALERTS_AT_ONCE };
 
 /// How receipts name a message: WeChat says later by this whether a follower got it.
 fn number(id: &str) -> String {
@@ -47,7 +48,7 @@ impl Dialect for Wechat {
     }
 
     /// The same token for its whole life, unless it is refused: another one can be had a few times a day.
-    fn sign_in(&self, secrets: &Opened, refused: bool) -> Result<Option<Call>, String> {
+    fn sign_in(&self, secrets: &OpenSecrets, refused: bool) -> Result<Option<Call>, String> {
         let body = json!({
             "grant_type": "client_credential",
             "appid": self.app_id,
@@ -57,11 +58,16 @@ impl Dialect for Wechat {
         Ok(Some(Call::new(below(&self.url, &["cgi-bin", "stable_token"])?, body)))
     }
 
-    fn granted(&self, reply: &Reply) -> Option<Result<Granted, Outcome>> {
-        verdict::granted(&reply.body)
+    fn granted(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
+        response::granted(&reply.body)
     }
 
-    fn call(&self, message: &Message, _: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        _: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient".to_owned());
         }
@@ -92,8 +98,8 @@ impl Dialect for Wechat {
         Ok(Call::new(url, body))
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        verdict::judge(&reply.body)
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        response::classify(&reply.body)
     }
 
     fn number(&self, taken: &Reply) -> Option<String> {

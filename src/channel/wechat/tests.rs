@@ -1,7 +1,7 @@
 //! Against a stand-in that is made of WeChat's documentation.
 
 use crate::{
-    Open,
+    OpenChannel,
     cause::Cause,
     message::Message,
     outcome::Class,
@@ -16,7 +16,7 @@ use crate::{
 };
 use serde_json::{Value, json};
 
-fn channel(service: &StandIn, more: Value) -> Open {
+fn channel(service: &StandIn, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "wechat", "url": service.url(""), "app_id": APP,
         "app_secret": "app", "template": TEMPLATE, "to": [FOLLOWER], "language": "zh",
         "params": {"thing1": "name", "time2": "time", "character_string3": "instance"}});

@@ -2,7 +2,10 @@
 //! there, and signs it with a token. Its secret here is that token and the `EncodingAESKey`, with a blank between.
 
 use crate::{
-    callback::{Answer, Back, Call, Deaf, Heard, Named, Taken, is_same, sha1_of, xml_field},
+    callback::{
+        Acknowledgement, AlertRef, Call, CallbackError, CallbackEvent, CallbackResponse,
+        ReplyRoute, is_same, sha1_of, xml_field,
+    },
     crypt::{BLOCK, decrypt},
 };
 use base64::{
@@ -26,33 +29,42 @@ const KEYS: GeneralPurpose = GeneralPurpose::new(
 );
 
 /// Reads what WeCom says to the application of `company`.
-pub(crate) fn hear(secret: &str, call: &Call<'_>, company: &str) -> Result<Heard, Deaf> {
-    let (token, key) = secret.split_once(char::is_whitespace).ok_or(Deaf::Closed)?;
-    let key = KEYS.decode(key.trim()).ok().filter(|key| key.len() == 32).ok_or(Deaf::Closed)?;
+pub(crate) fn hear(
+    secret: &str,
+    call: &Call<'_>,
+    company: &str,
+) -> Result<CallbackEvent, CallbackError> {
+    let (token, key) = secret.split_once(char::is_whitespace).ok_or(CallbackError::Closed)?;
+    let key =
+        KEYS.decode(key.trim()).ok().filter(|key| key.len() == 32).ok_or(CallbackError::Closed)?;
     let query = call.query()?;
     let said = |name: &str| {
         query.iter().find(|(field, _)| field == name).map_or("", |(_, value)| value.as_str())
     };
-    let body = str::from_utf8(call.body).map_err(|_| Deaf::Odd)?;
+    let body = str::from_utf8(call.body).map_err(|_| CallbackError::Odd)?;
     let echo = said("echostr");
     let sealed = if echo.is_empty() { xml_field(body, "Encrypt") } else { echo };
     let at = said("timestamp");
-    let at_ms = at.parse::<u64>().map_err(|_| Deaf::Forged)?.saturating_mul(1_000);
+    let at_ms = at.parse::<u64>().map_err(|_| CallbackError::Forged)?.saturating_mul(1_000);
     let is_fresh = call.now.0.abs_diff(at_ms) <= FRESH_MS;
     if !is_same(said("msg_signature"), &sha1_of([token, at, said("nonce"), sealed])) || !is_fresh {
-        return Err(Deaf::Forged);
+        return Err(CallbackError::Forged);
     }
-    let text = open(&key, sealed, company).ok_or(Deaf::Odd)?;
+    let text = open(&key, sealed, company).ok_or(CallbackError::Odd)?;
     if !echo.is_empty() {
-        return Ok(Heard::Asked(Answer { kind: "text/plain", body: text }));
+        return Ok(CallbackEvent::Asked(CallbackResponse { kind: "text/plain", body: text }));
     }
     let ticket = xml_field(&text, "EventKey");
     if xml_field(&text, "Event") != "template_card_event" || ticket.is_empty() {
-        return Ok(Heard::Other);
+        return Ok(CallbackEvent::Other);
     }
     // WeCom names people by ids alone. The card changes, which is the answer.
     let by = Some((xml_field(&text, "FromUserName").to_owned(), String::new()));
-    Ok(Heard::Taken(Taken { what: Named::Ticket(ticket.to_owned()), by, back: Back::Silent }))
+    Ok(CallbackEvent::Taken(Acknowledgement {
+        what: AlertRef::Ticket(ticket.to_owned()),
+        by,
+        back: ReplyRoute::Silent,
+    }))
 }
 
 /// The text for `company`; `None` when it is none, or for somebody else.
@@ -77,7 +89,12 @@ mod tests {
     const SIGNATURE: &str = "5182cd46ad2b366ee0c566c961bb5e8b53db1100";
     const NOW: u64 = 1_700_000_000_000;
 
-    fn heard(secret: &str, more: &str, body: &str, now: u64) -> Result<Heard, Deaf> {
+    fn heard(
+        secret: &str,
+        more: &str,
+        body: &str,
+        now: u64,
+    ) -> Result<CallbackEvent, CallbackError> {
         let url = format!(
             "https://wk.example/callback/app?msg_signature={SIGNATURE}&timestamp=1700000000&nonce=nonce123{more}"
         );
@@ -98,8 +115,13 @@ mod tests {
 
     #[test]
     fn whoever_presses_a_button_takes_the_alert_that_it_holds() {
-        let Ok(Heard::Taken(taken)) = heard(SECRET, "", &body(SEALED), NOW) else { panic!() };
-        assert_eq!((taken.what, taken.back), (Named::Ticket("ack".to_owned()), Back::Silent));
+        let Ok(CallbackEvent::Taken(taken)) = heard(SECRET, "", &body(SEALED), NOW) else {
+            panic!()
+        };
+        assert_eq!(
+            (taken.what, taken.back),
+            (AlertRef::Ticket("ack".to_owned()), ReplyRoute::Silent)
+        );
     }
 
     #[test]
@@ -107,17 +129,20 @@ mod tests {
         let mut query = reqwest::Url::parse("http://x/").unwrap();
         query.query_pairs_mut().append_pair("echostr", SEALED);
         let more = format!("&{}", query.query().unwrap());
-        let Ok(Heard::Asked(answer)) = heard(SECRET, &more, "", NOW) else { panic!() };
+        let Ok(CallbackEvent::Asked(answer)) = heard(SECRET, &more, "", NOW) else { panic!() };
         assert!(answer.body.starts_with("<xml><MsgType>event</MsgType>"), "{answer:?}");
     }
 
     #[test]
     fn what_is_forged_old_or_for_another_company_is_not_heard() {
         let good = body(SEALED);
-        assert_eq!(heard(&SECRET.replace("tok3n", "other"), "", &good, NOW), Err(Deaf::Forged));
-        assert_eq!(heard(SECRET, "", &body(&SEALED[4..]), NOW), Err(Deaf::Forged));
-        assert_eq!(heard(SECRET, "", &good, NOW + 2 * FRESH_MS), Err(Deaf::Forged));
-        assert_eq!(heard("tok3n", "", &good, NOW), Err(Deaf::Closed));
+        assert_eq!(
+            heard(&SECRET.replace("tok3n", "other"), "", &good, NOW),
+            Err(CallbackError::Forged)
+        );
+        assert_eq!(heard(SECRET, "", &body(&SEALED[4..]), NOW), Err(CallbackError::Forged));
+        assert_eq!(heard(SECRET, "", &good, NOW + 2 * FRESH_MS), Err(CallbackError::Forged));
+        assert_eq!(heard("tok3n", "", &good, NOW), Err(CallbackError::Closed));
         let key = KEYS.decode(&SECRET[6..]).unwrap();
         assert_eq!(open(&key, SEALED, "ww1"), None);
     }

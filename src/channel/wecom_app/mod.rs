@@ -10,28 +10,29 @@
 //! A card can be changed once: then it says who has taken the alert.
 
 mod callback;
-mod verdict;
+mod response;
 
 pub(super) use callback::hear;
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::{Reply, below},
-    links::Leads,
+    links::LinkTarget,
     markup::Markup,
     script::{Script, bytes, plain, utf16},
-    text::{Room, Said, say},
+    text::{AlertText, Room, say},
     times,
-    token::Granted,
+    token::TokenGrant,
     words,
 };
-use crate::{message::Message, outcome::Outcome, pace::Pace};
+use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
 use serde_json::{Value, json};
 use watchkeep_model::spec::channel::WecomApp;
 
 /// A member is shown thirty a minute.
-pub(super) const PACE: Pace = Pace { per_minute: 28, gap_ms: 0, alerts_at_once: ROOM.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 28, gap_ms: 0, alerts_at_once: ROOM.alerts };
 
 /// Of 2,048 bytes, with a line for the time.
 const ROOM: Room = Room { all: 2_010, apart: 10, line: 2, link: 20, alerts: 30 };
@@ -62,7 +63,7 @@ const TEXT: usize = 300;
 const ADDRESS: usize = 1_024;
 
 /// A card about one alert, with a button that takes it; `None` where nobody can.
-fn card(said: &Said, id: &str) -> Option<Value> {
+fn card(said: &AlertText, id: &str) -> Option<Value> {
     let [alert] = said.alerts.as_slice() else { return None };
     let take = alert.links.iter().find(|link| link.ticket().is_some())?;
     let plain = Script { put: plain, size: utf16 };
@@ -75,7 +76,7 @@ fn card(said: &Said, id: &str) -> Option<Value> {
         "task_id": id,
         "button_list": [{"text": take.label, "style": 1, "key": take.ticket()}],
     });
-    let page = alert.links.iter().find(|link| link.leads == Leads::Page);
+    let page = alert.links.iter().find(|link| link.leads == LinkTarget::Page);
     if let Some(page) = page.filter(|page| page.url.len() <= ADDRESS) {
         card["card_action"] = json!({"type": 1, "url": page.url});
     }
@@ -91,7 +92,7 @@ impl Dialect for WecomApp {
         vec![self.app_secret.as_str()]
     }
 
-    fn sign_in(&self, secrets: &Opened, _refused: bool) -> Result<Option<Call>, String> {
+    fn sign_in(&self, secrets: &OpenSecrets, _refused: bool) -> Result<Option<Call>, String> {
         let mut url = below(&self.url, &["cgi-bin", "gettoken"])?;
         let secret = secrets.of(&self.app_secret);
         url.query_pairs_mut()
@@ -100,11 +101,16 @@ impl Dialect for WecomApp {
         Ok(Some(Call::get(url)))
     }
 
-    fn granted(&self, reply: &Reply) -> Option<Result<Granted, Outcome>> {
-        verdict::granted(&reply.body)
+    fn granted(&self, reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
+        response::granted(&reply.body)
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let mut url = below(&self.url, &["cgi-bin", "message", "send"])?;
         url.query_pairs_mut().append_pair("access_token", secrets.token());
         let at = times::millisecond(message.timestamp, self.language);
@@ -152,8 +158,8 @@ impl Dialect for WecomApp {
         &self,
         named: &str,
         message: &Message,
-        _manner: &Manner,
-        secrets: &Opened,
+        _manner: &SendOptions,
+        secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let mut url = below(&self.url, &["cgi-bin", "message", "update_template_card"])?;
         url.query_pairs_mut().append_pair("access_token", secrets.token());
@@ -167,8 +173,8 @@ impl Dialect for WecomApp {
         Ok(Call::new(url, body))
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        verdict::judge(&reply.body)
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        response::classify(&reply.body)
     }
 }
 

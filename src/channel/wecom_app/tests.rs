@@ -1,8 +1,8 @@
 //! Against a stand-in that is made of WeCom's documentation.
 
-use super::PACE;
+use super::RATE_LIMIT;
 use crate::{
-    Open,
+    OpenChannel,
     cause::Cause,
     message::Message,
     outcome::Class,
@@ -20,7 +20,7 @@ use futures_util::future::join_all;
 use serde_json::{Value, json};
 use watchkeep_model::{UnixMs, language::Language};
 
-fn channel(service: &StandIn, secret: &str, more: Value) -> Open {
+fn channel(service: &StandIn, secret: &str, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "wecom-app", "url": service.url(""), "corp_id": CORP,
         "agent_id": AGENT, "app_secret": "app", "users": MEMBERS, "language": "zh"});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
@@ -40,7 +40,7 @@ fn texts(service: &StandIn) -> Vec<String> {
 async fn the_longest_messages_are_shown_whole_and_name_every_alert() {
     let (service, _) = wecom_app::start().await;
     let open = channel(&service, SECRET, json!({}));
-    for n in [1, 8, PACE.alerts_at_once] {
+    for n in [1, 8, RATE_LIMIT.alerts_at_once] {
         let message = long(n);
         let outcome = open.send(&message).await;
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");

@@ -5,20 +5,20 @@
 //! in the body of the answer, under HTTP 200 either way. Twenty messages a minute are heard, pictures among
 //! them: those are messages of their own.
 
-mod verdict;
+mod response;
 
 use super::{
-    caller::{Call, Opened},
-    dialect::{Dialect, Manner, Verdict},
+    caller::{Call, OpenSecrets},
+    dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     markup::Markup,
     script::{Script, bytes},
-    text::{Room, Said, say},
+    text::{AlertText, Room, say},
 };
 use crate::{
     alert::{Severity, Status},
     message::Message,
-    pace::Pace,
+    rate_limit::RateLimit,
 };
 use bytes::Bytes;
 use data_encoding::BASE64;
@@ -28,7 +28,8 @@ use serde_json::json;
 use watchkeep_model::spec::channel::WecomRobot;
 
 /// Two fewer than are allowed a minute: our minute and theirs begin at different times.
-pub(super) const PACE: Pace = Pace { per_minute: 18, gap_ms: 0, alerts_at_once: MARKDOWN.alerts };
+pub(super) const RATE_LIMIT: RateLimit =
+    RateLimit { per_minute: 18, gap_ms: 0, alerts_at_once: MARKDOWN.alerts };
 
 /// Of 4,096 bytes.
 const MARKDOWN: Room = Room { all: 4_050, apart: 24, line: 8, link: 8, alerts: 30 };
@@ -70,7 +71,12 @@ impl Dialect for WecomRobot {
         vec![self.address_secret.as_str()]
     }
 
-    fn call(&self, message: &Message, manner: &Manner, secrets: &Opened) -> Result<Call, String> {
+    fn call(
+        &self,
+        message: &Message,
+        manner: &SendOptions,
+        secrets: &OpenSecrets,
+    ) -> Result<Call, String> {
         let url = secrets.address(&self.address_secret)?;
         let mention =
             if message.data.status == Status::Firing { self.mention.as_slice() } else { &[] };
@@ -97,7 +103,7 @@ impl Dialect for WecomRobot {
         picture: &Bytes,
         _named: &str,
         so_far: &[Reply],
-        secrets: &Opened,
+        secrets: &OpenSecrets,
     ) -> Option<Call> {
         if !so_far.is_empty() {
             return None;
@@ -107,12 +113,12 @@ impl Dialect for WecomRobot {
         Some(Call::new(url, json!({"msgtype": "image", "image": image})))
     }
 
-    fn judge(&self, reply: &Reply) -> Option<Verdict> {
-        verdict::judge(&reply.body)
+    fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        response::classify(&reply.body)
     }
 }
 
-fn markdown(said: &Said, mentioned: &str) -> String {
+fn markdown(said: &AlertText, mentioned: &str) -> String {
     let colour = match said.severity() {
         None => "info",
         Some(Severity::Info) => "comment",

@@ -1,8 +1,8 @@
 //! Against a stand-in that is made of WeCom's documentation.
 
-use super::PACE;
+use super::RATE_LIMIT;
 use crate::{
-    Open,
+    OpenChannel,
     alert::Status,
     outcome::Class,
     testing::{
@@ -13,7 +13,7 @@ use crate::{
 };
 use serde_json::{Value, json};
 
-fn channel(robot: &StandIn, mention: &[&str]) -> Open {
+fn channel(robot: &StandIn, mention: &[&str]) -> OpenChannel {
     let spec = json!({"type": "wecom-robot", "address_secret": "address", "mention": mention,
         "language": "zh"});
     ready(spec, robot.addr, &[("address", &wecom::address(robot))])
@@ -30,7 +30,7 @@ async fn the_longest_messages_are_taken_and_name_every_alert() {
     let people = ["zhang.san"; 20];
     for mention in [&people[..], &["13800000000", "all"]] {
         let open = channel(&robot, mention);
-        for n in [1, 8, PACE.alerts_at_once] {
+        for n in [1, 8, RATE_LIMIT.alerts_at_once] {
             let outcome = open.send(&long(n)).await;
             assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
             let shown = robot.shown().pop().unwrap();

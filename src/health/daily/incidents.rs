@@ -5,7 +5,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 use watchkeep_model::{UnixMs, label::Labels};
-use watchkeep_notify::care::{Deed, Done};
+use watchkeep_notify::people::handling::{ActionRecord, AlertAction};
 use watchkeep_observe::rules::Firing;
 
 /// A firing with who took it.
@@ -33,13 +33,13 @@ pub(super) struct Incident {
 }
 
 /// Who had an alert while it fired, for people; the last one, if it went from hand to hand.
-pub(super) fn taken_by(done: &[Done], firing: &Firing) -> Option<String> {
+pub(super) fn taken_by(done: &[ActionRecord], firing: &Firing) -> Option<String> {
     let meanwhile =
-        |it: &&Done| it.at >= firing.from && firing.to.is_none_or(|ended| it.at <= ended);
+        |it: &&ActionRecord| it.at >= firing.from && firing.to.is_none_or(|ended| it.at <= ended);
     done.iter().rev().filter(meanwhile).find_map(|it| match it.what {
-        Deed::Acknowledged => Some(it.by.name.clone()),
-        Deed::Assigned => it.to.as_ref().map(|to| to.name.clone()),
-        Deed::Commented | Deed::Released => None,
+        AlertAction::Acknowledged => Some(it.by.name.clone()),
+        AlertAction::Assigned => it.to.as_ref().map(|to| to.name.clone()),
+        AlertAction::Commented | AlertAction::Released => None,
     })
 }
 
@@ -80,7 +80,7 @@ fn label(labels: &Labels, name: &str) -> String {
 mod tests {
     use super::*;
     use watchkeep_model::fingerprint::Fingerprint;
-    use watchkeep_notify::care::Person;
+    use watchkeep_notify::people::handling::Person;
 
     fn firing(alert: &str, instance: &str, from: u64, to: Option<u64>) -> Firing {
         let own = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());
@@ -89,22 +89,28 @@ mod tests {
         Firing { fingerprint, labels, from: UnixMs(from), to: to.map(UnixMs) }
     }
 
-    fn done(at: u64, what: Deed, to: Option<&str>) -> Done {
+    fn done(at: u64, what: AlertAction, to: Option<&str>) -> ActionRecord {
         let person = |name: &str| Person { id: name.to_lowercase(), name: name.to_owned() };
-        Done { at: UnixMs(at), by: person("Ann"), what, to: to.map(person), text: String::new() }
+        ActionRecord {
+            at: UnixMs(at),
+            by: person("Ann"),
+            what,
+            to: to.map(person),
+            text: String::new(),
+        }
     }
 
     #[test]
     fn the_last_one_who_had_it_while_it_fired_has_taken_it() {
         let it = firing("Down", "db-1", 100, Some(200));
-        let before = done(50, Deed::Acknowledged, None);
-        let given = done(150, Deed::Assigned, Some("Bo"));
-        let after = done(250, Deed::Acknowledged, None);
+        let before = done(50, AlertAction::Acknowledged, None);
+        let given = done(150, AlertAction::Assigned, Some("Bo"));
+        let after = done(250, AlertAction::Acknowledged, None);
         assert_eq!(taken_by(&[before.clone(), after.clone()], &it), None);
-        let story = [before, done(120, Deed::Acknowledged, None), given, after];
+        let story = [before, done(120, AlertAction::Acknowledged, None), given, after];
         assert_eq!(taken_by(&story, &it).as_deref(), Some("Bo"));
         assert_eq!(taken_by(&story[..2], &it).as_deref(), Some("Ann"));
-        assert_eq!(taken_by(&[done(150, Deed::Commented, None)], &it), None);
+        assert_eq!(taken_by(&[done(150, AlertAction::Commented, None)], &it), None);
     }
 
     #[test]

@@ -26,8 +26,8 @@ use watchkeep_model::{
     spec::{DailySummary, Settings},
 };
 use watchkeep_notify::{
-    care,
-    push::{Push, PushError, Pushes},
+    people::handling,
+    sending::push::{Push, PushError, Pushes},
 };
 use watchkeep_observe::rules::AlertLog;
 use watchkeep_store::{Store, StoreError};
@@ -132,7 +132,7 @@ fn happened(store: &Store, due: Due, now: UnixMs) -> Result<Vec<Incident>, Store
     let firings = AlertLog::new(store.clone()).firings(due.since, is_critical)?.into_iter();
     let before_it = firings.filter(|firing| firing.from < due.at);
     let taken = before_it.map(|firing| -> Result<Taken, StoreError> {
-        let done = care::read(store, firing.fingerprint)?.map(|(_, care)| care.done);
+        let done = handling::read(store, firing.fingerprint)?.map(|(_, care)| care.done);
         let by = taken_by(&done.unwrap_or_default(), &firing);
         Ok((firing, by))
     });

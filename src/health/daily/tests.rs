@@ -4,7 +4,7 @@ use super::*;
 use serde_json::{Value, json};
 use std::{path::Path, sync::Arc};
 use watchkeep_model::{Name, NodeId, fingerprint::Fingerprint};
-use watchkeep_notify::{OverStore, book::Episode};
+use watchkeep_notify::{OverStore, episodes::table::Episode};
 use watchkeep_observe::rules::{State, track::TrackedAlert};
 use watchkeep_store::{
     command::{Change, Command, Space},

@@ -6,12 +6,12 @@ use states::Firing;
 use watchkeep_channel::outcome::Outcome;
 use watchkeep_model::{UnixMs, label::Labels};
 use watchkeep_notify::{
-    book::Episode,
-    care::{Deed, Done},
+    episodes::table::Episode,
+    people::handling::{ActionRecord, AlertAction},
     receipt::{Receipt, State},
 };
 use watchkeep_observe::rules::Transition;
-use watchkeep_silence::wanted::{Phase, Wanted, all_hold, prepare};
+use watchkeep_silence::declared::{DeclaredSilence, Phase, all_hold, prepare};
 
 /// One thing that happened to an alert.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -77,9 +77,9 @@ pub struct Known<'a> {
     /// Its changes of state in Prometheus, oldest first; the oldest may be missing.
     pub states: &'a [Transition],
     /// All there are, of any alerts.
-    pub silences: &'a [Wanted],
+    pub silences: &'a [DeclaredSilence],
     /// What people did about it.
-    pub done: &'a [Done],
+    pub done: &'a [ActionRecord],
 }
 
 /// Everything known of an alert, oldest first.
@@ -135,12 +135,12 @@ fn of_receipt<'a>(receipt: &'a Receipt, entries: &mut Vec<Entry<'a>>) {
     entries.push(Entry { end: Some(end), ..entry(ended, "delivered", "") });
 }
 
-fn of_people(done: &Done) -> Entry<'_> {
+fn of_people(done: &ActionRecord) -> Entry<'_> {
     let what = match done.what {
-        Deed::Acknowledged => "acknowledged",
-        Deed::Assigned => "assigned",
-        Deed::Commented => "commented",
-        Deed::Released => "released",
+        AlertAction::Acknowledged => "acknowledged",
+        AlertAction::Assigned => "assigned",
+        AlertAction::Commented => "commented",
+        AlertAction::Released => "released",
     };
     Entry {
         by: Some(&done.by.name),
@@ -151,7 +151,7 @@ fn of_people(done: &Done) -> Entry<'_> {
 
 /// When it began to hold back an alert that fired.
 fn of_silence<'a>(
-    silence: &'a Wanted,
+    silence: &'a DeclaredSilence,
     labels: &Labels,
     firings: &[Firing],
     now: UnixMs,
@@ -168,7 +168,7 @@ fn of_silence<'a>(
         None if firings.is_empty() => silence.starts,
         None => return None,
     };
-    let Wanted { name, by, comment, ends, .. } = silence;
+    let DeclaredSilence { name, by, comment, ends, .. } = silence;
     let text = format!("silence {name} by {by} until {ends}: {comment}");
     Some(Entry::plain(began, "silenced", text))
 }

@@ -9,7 +9,7 @@
 
 use super::Entry;
 use watchkeep_model::UnixMs;
-use watchkeep_notify::book::Episode;
+use watchkeep_notify::episodes::table::Episode;
 use watchkeep_observe::rules::{State, Transition};
 
 /// From when to when an alert fired.

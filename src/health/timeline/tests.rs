@@ -37,9 +37,9 @@ fn receipt(more: Value) -> Receipt {
     serde_json::from_value(receipt).unwrap()
 }
 
-fn silence(from: u64, to: u64, project: &str) -> Wanted {
+fn silence(from: u64, to: u64, project: &str) -> DeclaredSilence {
     let value = project.to_owned();
-    Wanted {
+    DeclaredSilence {
         name: "work".into(),
         by: "ann".into(),
         starts: at(from),
@@ -54,7 +54,11 @@ fn silence(from: u64, to: u64, project: &str) -> Wanted {
     }
 }
 
-fn told(episodes: &[Episode], receipts: &[Receipt], silences: &[Wanted]) -> Vec<(String, String)> {
+fn told(
+    episodes: &[Episode],
+    receipts: &[Receipt],
+    silences: &[DeclaredSilence],
+) -> Vec<(String, String)> {
     story(&[], episodes, receipts, silences)
 }
 
@@ -62,7 +66,7 @@ fn story(
     states: &[Transition],
     episodes: &[Episode],
     receipts: &[Receipt],
-    silences: &[Wanted],
+    silences: &[DeclaredSilence],
 ) -> Vec<(String, String)> {
     let labels = [("project".to_owned(), "shop".to_owned())].into();
     let known = Known { labels: &labels, episodes, receipts, states, silences, done: &[] };

@@ -40,13 +40,13 @@ struct Beat {
 #[derive(Debug)]
 pub(super) struct Arrivals {
     began: Instant,
-    heard: Mutex<Heard>,
+    heard: Mutex<LastArrival>,
     programs: OnceLock<Programs>,
     is_elsewhere: AtomicBool,
 }
 
 #[derive(Debug, Default)]
-struct Heard {
+struct LastArrival {
     /// When Alertmanager spoke last.
     last: Option<Instant>,
     /// By source: its newest evaluation, and when that was news.

@@ -1,6 +1,6 @@
 //! From what has come in to what people are told, over a cluster in memory and real HTTP servers.
 
-use super::{arrivals::Arrivals, kept::Kept, tell::Notice, trouble::Trouble, *};
+use super::{arrivals::Arrivals, state::WarningRow, trouble::Trouble, warn::Notice, *};
 use crate::{
     flow_tests::{declared, within},
     receipt::{Filter, Receipts, State},
@@ -63,10 +63,10 @@ async fn an_alertmanager_that_falls_silent_is_told_once_and_again_when_it_speaks
     let ago = |seconds| Instant::now().checked_sub(Duration::from_secs(seconds)).unwrap();
     let watch = watch(&shared, Arrivals::since(ago(200)));
     watch.heartbeat.arrivals.take(&beat("1.79800001e+09"), ago(100)).unwrap();
-    let mut memory = lead::Memory::default();
+    let mut memory = leader::Memory::default();
     // Nobody has ever heard of any: the programs may not be there yet.
     watch.lead(&mut memory).await.unwrap();
-    let (_, mut kept) = Kept::read(&*watch.cluster).unwrap();
+    let (_, mut kept) = WarningRow::read(&*watch.cluster).unwrap();
     kept.known.insert("prometheus".to_owned());
     let (unchanged, put) = kept.write(None);
     let written = watch.cluster.write("test", vec![unchanged], vec![put], PATIENCE).await;
@@ -100,7 +100,7 @@ async fn nobody_misses_alerts_that_go_to_the_alertmanager_of_the_site() {
     let an_hour_ago = Instant::now().checked_sub(Duration::from_secs(3_600)).unwrap();
     let watch = watch(&shared, Arrivals::since(an_hour_ago));
     // It ran here before, and somebody was told when it fell silent.
-    let mut kept = Kept::default();
+    let mut kept = WarningRow::default();
     kept.known.insert("prometheus".to_owned());
     kept.begin(Trouble::Alertmanager, UnixMs(1));
     kept.told.get_mut("alertmanager").unwrap().is_told = true;
@@ -108,12 +108,16 @@ async fn nobody_misses_alerts_that_go_to_the_alertmanager_of_the_site() {
     watch.cluster.write("test", vec![unchanged], vec![put], PATIENCE).await.unwrap();
 
     watch.heartbeat.leave_alerts_to_the_site();
-    let mut memory = lead::Memory::default();
+    let mut memory = leader::Memory::default();
     for _ in 0..2 {
         watch.lead(&mut memory).await.unwrap();
     }
     assert!(stages(&inbox).is_empty(), "{:?}", stages(&inbox));
-    assert_eq!(Kept::read(&*watch.cluster).unwrap().1.told.len(), 0, "it would be told for ever");
+    assert_eq!(
+        WarningRow::read(&*watch.cluster).unwrap().1.told.len(),
+        0,
+        "it would be told for ever"
+    );
 }
 
 #[tokio::test]
@@ -167,7 +171,7 @@ async fn a_queue_that_does_not_move_is_told_past_it_and_when_it_moves_again() {
     let mut declared = declared(&[("hook", format!("{}/hook/ops", inbox.url()))]);
     declared.members(1);
     let watch = watch(&Shared::new(declared), Arrivals::default());
-    let mut memory = lead::Memory::default();
+    let mut memory = leader::Memory::default();
     // Something has been due for long, and nobody has sent anything.
     watch.metrics.next_due(Some(UnixMs(1)));
     for _ in 0..2 {
@@ -181,7 +185,7 @@ async fn a_queue_that_does_not_move_is_told_past_it_and_when_it_moves_again() {
 
 /// Looks until what is out of reach has been so for more than a minute.
 async fn look_for_a_minute(watch: &Watch) {
-    let mut memory = lead::Memory::default();
+    let mut memory = leader::Memory::default();
     for _ in 0..3 {
         memory = memory.aged(Duration::from_secs(31));
         watch.lead(&mut memory).await.unwrap();
@@ -219,7 +223,7 @@ async fn a_node_that_reaches_no_other_says_so_itself() {
     let shared = Shared::new(declared);
     let watch = watch(&shared, Arrivals::default());
     *shared.lost.lock().unwrap() = Some(Instant::now());
-    let mut memory = alone::Memory::default();
+    let mut memory = without_quorum::Memory::default();
     let looks = [30, 70, 80, 90].map(Duration::from_secs);
     for lost in looks {
         watch.look_alone(&mut memory, Some(lost)).await;

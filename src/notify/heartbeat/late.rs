@@ -1,15 +1,17 @@
 //! Critical alerts that a channel has not taken for two minutes: people hear of that over the others, once for each
 //! channel. What nobody accepts a connection for is told by [`super::ends`], and sooner.
 
-use super::{judge::Verdict, trouble::Trouble};
+use super::{evaluate::Verdict, trouble::Trouble};
 use crate::{
-    book::{Episode, decode},
     cluster::Rows,
-    delivery::Delivery,
+    episodes::table::{Episode, decode},
     receipt::episodes,
+    sending::delivery::Delivery,
 };
 use std::collections::BTreeSet;
-use watchkeep_channel::{self as channel, alert::Severity, cause::Cause, message::About};
+use watchkeep_channel::{
+    self as channel, alert::Severity, cause::Cause, message::NotificationKind,
+};
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec::Channel};
 use watchkeep_store::{StoreError, command::Space};
 
@@ -55,7 +57,7 @@ pub(super) fn look(
 /// Whether people are left alone for longer than that between two messages of its kind, as between two calls:
 /// then it waits for its turn.
 fn takes_turns(delivery: &Delivery) -> bool {
-    channel::pace(&delivery.kind).is_some_and(|pace| pace.gap_ms >= PATIENCE_MS)
+    channel::rate_limit(&delivery.kind).is_some_and(|rate_limit| rate_limit.gap_ms >= PATIENCE_MS)
 }
 
 /// It says that something fires, to somebody who is not left in peace, and the network is not what keeps it.
@@ -63,7 +65,7 @@ fn is_news(delivery: &Delivery) -> bool {
     let last = delivery.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
     let is_unreached = last
         .is_some_and(|outcome| matches!(outcome.cause, Some(Cause::NoConnection | Cause::NoName)));
-    delivery.about == About::Firing
+    delivery.about == NotificationKind::Firing
         && delivery.changes.is_none()
         && !delivery.is_put_off()
         && !takes_turns(delivery)
@@ -89,10 +91,10 @@ fn title(state: &DeclaredState, name: &str) -> String {
 mod tests {
     use super::*;
     use crate::{
-        book::encode,
         cluster::Cluster as _,
+        episodes::table::encode,
         flow_tests::declared,
-        heartbeat::kept::{Kept, News},
+        heartbeat::state::{News, WarningRow},
         testing::decisions::{Decisions, at},
     };
     use serde_json::json;
@@ -122,7 +124,7 @@ mod tests {
         decisions.0.shared.put(Change::PutRow(Space::Delivery, later.id.key(), encode(&later)));
         let look = |minute| look(&*decisions.0, &decisions.0.state(), at(minute)).unwrap();
 
-        let mut kept = Kept::default();
+        let mut kept = WarningRow::default();
         for (minute, name) in [(3, "first"), (6, "second")] {
             assert_eq!(kept.news(&look(minute)), [News::Begun(hook(name))]);
             kept.begin(hook(name), at(minute));
@@ -163,7 +165,7 @@ mod tests {
         let mut delivery: Delivery = serde_json::from_slice(&row).unwrap();
         for (cause, n_late) in [(Cause::Busy, 1), (Cause::NoConnection, 0)] {
             delivery.begin(at(2), NodeId(1), 1);
-            delivery.end(Outcome::told(Class::Retry, cause, ""));
+            delivery.end(Outcome::with_cause(Class::Retry, cause, ""));
             let put = Change::PutRow(Space::Delivery, delivery.id.key(), encode(&delivery));
             decisions.0.shared.put(put);
             assert_eq!(late(3).len(), n_late, "{cause:?}");

@@ -20,22 +20,22 @@
 //! | `outside` | the address elsewhere that is called while all is well |
 //! | `reserve` | whether people can be told when one way to them is lost |
 
-mod alone;
 mod arrivals;
-mod ends;
-mod judge;
-mod kept;
+mod evaluate;
 mod late;
-mod lead;
+mod leader;
 mod outside;
+mod probe;
 mod reserve;
-mod tell;
+mod state;
 mod trouble;
+mod warn;
+mod without_quorum;
 
 pub use arrivals::Programs;
 pub use reserve::{Lacking, lacking};
 
-use super::{book::encode, cluster::Cluster, metrics::Metrics};
+use crate::{cluster::Cluster, episodes::table::encode, metrics::Metrics};
 use arrivals::Arrivals;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -44,7 +44,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use tell::{Errand, Teller};
+use warn::{WarningRequest, WarningSender};
 use watchkeep_base::{shutdown::Shutdown, timings::Timings};
 use watchkeep_channel::Channels;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
@@ -62,23 +62,23 @@ const PATIENCE: Duration = Duration::from_secs(3);
 /// What one node asks another.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Ask {
+enum HeartbeatRequest {
     /// What it has heard.
     Report,
     /// To send something, where the one who asks has no way out.
-    Tell(Errand),
+    Tell(WarningRequest),
 }
 
 /// What the rest of the notifier has of it. Cheap to clone.
 #[derive(Clone)]
 pub(super) struct Heartbeat {
     arrivals: Arc<Arrivals>,
-    teller: Teller,
+    teller: WarningSender,
 }
 
 impl Heartbeat {
     pub(super) fn new(cluster: Arc<dyn Cluster>, channels: Arc<Channels>) -> Self {
-        Self { arrivals: Arc::default(), teller: Teller { cluster, channels } }
+        Self { arrivals: Arc::default(), teller: WarningSender { cluster, channels } }
     }
 
     /// Takes Alertmanager's webhook.
@@ -109,11 +109,11 @@ impl Service for Heartbeat {
     ) -> BoxFuture<'static, Result<Bytes, Refusal>> {
         let heartbeat = self.clone();
         Box::pin(async move {
-            let ask: Ask = serde_json::from_slice(&body)
+            let ask: HeartbeatRequest = serde_json::from_slice(&body)
                 .map_err(|error| Refusal(format!("not a question: {error}")))?;
             Ok(match ask {
-                Ask::Report => encode(&heartbeat.arrivals.report(Instant::now())),
-                Ask::Tell(errand) => encode(&heartbeat.teller.run(&errand).await),
+                HeartbeatRequest::Report => encode(&heartbeat.arrivals.report(Instant::now())),
+                HeartbeatRequest::Tell(errand) => encode(&heartbeat.teller.run(&errand).await),
             })
         })
     }
@@ -139,15 +139,15 @@ impl Watch {
     }
 
     async fn look_on(&self) {
-        let mut leading = lead::Memory::default();
-        let mut alone = alone::Memory::default();
+        let mut leading = leader::Memory::default();
+        let mut alone = without_quorum::Memory::default();
         loop {
             tokio::time::sleep(Timings::get().heartbeat_check).await;
             let lost = self.cluster.quorum_lost_for();
             self.look_alone(&mut alone, lost).await;
             let leads = self.cluster.leadership().borrow().is_leader;
             if lost.is_some() || !leads {
-                leading = lead::Memory::default();
+                leading = leader::Memory::default();
             } else if let Err(error) = self.lead(&mut leading).await {
                 tracing::debug!(%error, "the heartbeats were not looked at to the end");
             }

@@ -3,7 +3,7 @@
 
 use super::Watch;
 use std::time::{Duration, Instant};
-use watchkeep_channel::{self as channel, Means};
+use watchkeep_channel::{self as channel, ChannelDeps};
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_model::{
     Kind,
@@ -43,7 +43,7 @@ impl Watch {
         };
         memory.called = Some(Instant::now());
         let guard = Guard::of(state);
-        let means = Means { guard: &guard, lookup: &self.lookup, secrets: &self.secrets };
+        let means = ChannelDeps { guard: &guard, lookup: &self.lookup, secrets: &self.secrets };
         let posts = declared.method == HeartbeatMethod::Post;
         let outcome = channel::call(means, &declared.address_secret, posts).await;
         if !outcome.class.is_success() {

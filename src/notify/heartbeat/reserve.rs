@@ -1,6 +1,6 @@
 //! Whether there is another way to people when one is lost: only then can they be told of it.
 
-use super::ends::{End, ends, used};
+use super::probe::{Endpoint, ends, used};
 use std::collections::BTreeSet;
 use watchkeep_egress::outgoing::SecretValue;
 use watchkeep_model::{Kind, cluster::DeclaredState};
@@ -41,7 +41,7 @@ pub fn lacking(state: &DeclaredState, secrets: &SecretValue) -> Option<Lacking> 
         _ if used.is_empty() => None,
         _ if shared.is_empty() => Some(Lacking::Shared),
         0 | 1 => Some(Lacking::Second),
-        _ => ends.values().all(End::is_name).then_some(Lacking::Address),
+        _ => ends.values().all(Endpoint::is_name).then_some(Lacking::Address),
     }
 }
 

@@ -48,7 +48,7 @@ pub(super) enum Trouble {
 
 /// What is said of it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Said {
+pub(super) struct WarningText {
     /// What is wrong, or that it is so no more.
     pub(super) summary: String,
     /// What follows from it, and what to do; empty once it is over.
@@ -99,16 +99,20 @@ impl Trouble {
     }
 
     /// In plain words.
-    pub(super) fn said(&self, language: Language, is_over: bool) -> Said {
+    pub(super) fn said(&self, language: Language, is_over: bool) -> WarningText {
         match (language, is_over) {
-            (Language::En, true) => Said { summary: self.over_en(), description: String::new() },
-            (Language::Zh, true) => Said { summary: self.over_zh(), description: String::new() },
+            (Language::En, true) => {
+                WarningText { summary: self.over_en(), description: String::new() }
+            }
+            (Language::Zh, true) => {
+                WarningText { summary: self.over_zh(), description: String::new() }
+            }
             (Language::En, false) => self.begun_en(),
             (Language::Zh, false) => self.begun_zh(),
         }
     }
 
-    fn begun_en(&self) -> Said {
+    fn begun_en(&self) -> WarningText {
         let (summary, description) = match self {
             Self::Prometheus { component, nodes } => (
                 "Prometheus does not evaluate rules: no alert can fire".to_owned(),
@@ -152,7 +156,7 @@ impl Trouble {
                     .to_owned(),
             ),
         };
-        Said { summary, description }
+        WarningText { summary, description }
     }
 
     fn over_en(&self) -> String {
@@ -170,7 +174,7 @@ impl Trouble {
         }
     }
 
-    fn begun_zh(&self) -> Said {
+    fn begun_zh(&self) -> WarningText {
         let (summary, description) = match self {
             Self::Prometheus { component, nodes } => (
                 "Prometheus 没有在评估规则，不会触发任何告警".to_owned(),
@@ -210,7 +214,7 @@ impl Trouble {
                     .to_owned(),
             ),
         };
-        Said { summary, description }
+        WarningText { summary, description }
     }
 
     fn over_zh(&self) -> String {

@@ -2,24 +2,22 @@
 //! Handing one over twice changes nothing, so a crash in between does no harm.
 
 use super::{
-    super::{
-        book::decode,
-        deliver::LEASE,
-        delivery::{Delivery, DeliveryId},
-        intake::Intake,
-        plan::ToldLocally,
-        receipt::{Receipt, State},
-        spool::{Entry, Spool},
-        submission::Submission,
-        timing,
-        verdict::Doubt,
-    },
     Local,
+    spool::{Entry, Spool},
+};
+use crate::{
+    episodes::{plan::NotifiedLocally, table::decode, timing, verdict::Doubt},
+    intake::{Intake, submission::Submission},
+    receipt::{Receipt, State},
+    sending::{
+        delivery::{Delivery, DeliveryId},
+        sender::LEASE,
+    },
 };
 use bytes::Bytes;
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_channel::{alert::Status, message::About};
+use watchkeep_channel::{alert::Status, message::NotificationKind};
 use watchkeep_model::UnixMs;
 use watchkeep_store::{
     StoreError,
@@ -91,10 +89,10 @@ fn told(entry: &Entry, outcomes: &BTreeMap<DeliveryId, Receipt>) -> Submission {
     for receipt in entry.deliveries.iter().filter_map(|id| outcomes.get(id)) {
         if was_told(receipt, outcomes) {
             let status = match receipt.about {
-                About::Firing | About::Repeat => Status::Firing,
-                About::Resolved => Status::Resolved,
+                NotificationKind::Firing | NotificationKind::Repeat => Status::Firing,
+                NotificationKind::Resolved => Status::Resolved,
             };
-            submission.told.insert(ToldLocally {
+            submission.told.insert(NotifiedLocally {
                 channel: receipt.channel.clone(),
                 to: receipt.to.clone(),
                 status,

@@ -2,15 +2,15 @@
 
 use super::*;
 use crate::{
-    care::{self, Act, Care, Person, Wish},
-    link::{PURPOSE, Signer},
+    content::link::{PURPOSE, Signer},
+    people::handling::{self, Act, ActionRequest, Handling, Person},
     secret::Seal as _,
     testing::PlainSeal,
 };
 use serde_json::Value;
 use watchkeep_base::redact::Secret;
 use watchkeep_channel::{
-    callback::{self, Heard, Named},
+    callback::{self, AlertRef, CallbackEvent},
     message::Item,
     testing::services::{StandIn, telegram},
 };
@@ -111,10 +111,10 @@ fn pressed(bot: &StandIn) -> (Item, Person) {
     let (body, now) = (press.to_string(), UnixMs(now_unix_ms()));
     let call = callback::Call { url: "", headers: &headers, body: body.as_bytes(), now };
     let channel: spec::Channel = serde_json::from_value(card(bot)).unwrap();
-    let Ok(Heard::Taken(taken)) = callback::hear(&channel, PRESSES, &call) else {
+    let Ok(CallbackEvent::Taken(taken)) = callback::hear(&channel, PRESSES, &call) else {
         panic!("the button is not understood: {press}")
     };
-    let Named::Ticket(ticket) = taken.what else { panic!("{taken:?}") };
+    let AlertRef::Ticket(ticket) = taken.what else { panic!("{taken:?}") };
     let ticket = Signer::new(PlainSeal.derive(PURPOSE)).read(&ticket).unwrap();
     let (id, name) = taken.by.unwrap();
     (ticket.item, Person { id, name })
@@ -132,9 +132,9 @@ async fn hurry(store: &Store) {
 async fn take(store: &Store, item: Item, by: Person) {
     let (alert, at) = (item.fingerprint, UnixMs(now_unix_ms()));
     store.barrier(PATIENCE).await.unwrap();
-    let firing = care::firing(store, alert, UnixMs(0)).unwrap();
-    let mut care = Care::of(None, firing, at);
-    let act = Act { by, at, wish: Wish::Take { over: false }, text: String::new() };
+    let firing = handling::firing(store, alert, UnixMs(0)).unwrap();
+    let mut care = Handling::of(None, firing, at);
+    let act = Act { by, at, wish: ActionRequest::Take { over: false }, text: String::new() };
     assert_eq!(care.act(&act), Ok(true));
     let (condition, change) = care.write(alert, None);
     write(store, vec![condition], vec![change]).await;
@@ -158,7 +158,7 @@ async fn nobody_answers_up_to_the_third_step_whose_card_ends_them_on_all_nodes()
     hurry(&three.stores[leader]).await;
     three.lose(leader).await;
     for n in 0..3 {
-        let holder = || care::holder(&three.stores[n], item.fingerprint, UnixMs(0)).unwrap();
+        let holder = || handling::holder(&three.stores[n], item.fingerprint, UnixMs(0)).unwrap();
         let is_put_off = || three.next_step(n).is_some_and(|next| next > planned);
         let has_ann = || holder().is_some_and(|holder| holder.person.name == "Ann");
         eventually("each node to know who has it", || has_ann() && is_put_off()).await;

@@ -2,16 +2,17 @@
 
 use super::{Memory, Shared, body};
 use crate::{
-    care::{Act, Care, Person, Wish, firing, read},
     cluster::{Cluster as _, Rows as _},
-    delivery::Delivery,
-    draft::{Asked, Draft},
-    payload::parse,
-    sight::Sight,
-    submission::split,
+    episodes::{
+        draft::{Draft, DraftInput},
+        replica_alerts::ReplicaAlerts,
+    },
+    intake::{payload::parse, submission::split},
+    people::handling::{Act, ActionRequest, Handling, Person, firing, read},
+    sending::delivery::Delivery,
 };
 use std::{sync::Arc, time::Duration};
-use watchkeep_channel::{alert::Fingerprint, message::About};
+use watchkeep_channel::{alert::Fingerprint, message::NotificationKind};
 use watchkeep_model::UnixMs;
 use watchkeep_store::command::{Change, Precondition, Space};
 
@@ -25,11 +26,11 @@ pub(crate) fn person(id: &str) -> Person {
     Person { id: id.to_owned(), name: id.to_uppercase() }
 }
 
-pub(crate) fn act(by: &str, minute: u64, wish: Wish) -> Act {
+pub(crate) fn act(by: &str, minute: u64, wish: ActionRequest) -> Act {
     Act { by: person(by), at: at(minute), wish, text: String::new() }
 }
 
-pub(crate) const TAKE: Wish = Wish::Take { over: false };
+pub(crate) const TAKE: ActionRequest = ActionRequest::Take { over: false };
 
 /// Of the alert `X`.
 pub(crate) fn x() -> Fingerprint {
@@ -48,15 +49,20 @@ impl Decisions {
     }
 
     /// What `ops` is told when Alertmanager says this of `X` at `minute`.
-    pub(crate) async fn post(&self, status: &str, began: u64, minute: u64) -> Vec<About> {
+    pub(crate) async fn post(
+        &self,
+        status: &str,
+        began: u64,
+        minute: u64,
+    ) -> Vec<NotificationKind> {
         let mut webhook = parse(&body(&[("X", status, 0)], ""), UnixMs(u64::MAX >> 1)).unwrap();
         let alert = &mut webhook.alerts[0];
         alert.starts_at = at(began);
         alert.ends_at = alert.ends_at.map(|_| at(minute));
         let part = split("ops", webhook, at(minute)).remove(0);
         let (state, mut draft) = (self.0.state(), Draft::default());
-        let sight = Sight::default();
-        let asked = Asked { submission: &part, sight: Some(&sight), kept: None };
+        let sight = ReplicaAlerts::default();
+        let asked = DraftInput { submission: &part, sight: Some(&sight), kept: None };
         assert_eq!(draft.add(&*self.0, &state, [asked]).unwrap(), [true]);
         let (conditions, changes) = draft.changes(false);
         self.write(conditions, changes).await;
@@ -68,14 +74,14 @@ impl Decisions {
         let read = read(&*self.0, x()).unwrap();
         let revision = read.as_ref().map(|(revision, _)| *revision);
         let firing = firing(&*self.0, x(), at(began)).unwrap();
-        let mut care = Care::of(read.map(|(_, care)| care), firing, act.at);
+        let mut care = Handling::of(read.map(|(_, care)| care), firing, act.at);
         assert_eq!(care.act(&act), Ok(true));
         let (condition, change) = care.write(x(), revision);
         self.write(vec![condition], vec![change]).await;
     }
 
     /// Who is to be told what, in order of name.
-    pub(crate) fn queued(&self) -> Vec<(String, About)> {
+    pub(crate) fn queued(&self) -> Vec<(String, NotificationKind)> {
         let rows = self.0.rows(Space::Delivery, &[], 100).unwrap();
         let deliveries = rows.iter().map(|(.., row)| serde_json::from_slice::<Delivery>(row));
         let mut queued: Vec<_> =

@@ -6,13 +6,13 @@ use crate::{
     testing::Shared,
 };
 use serde_json::json;
-use watchkeep_channel::testing::faulty::{Answer, Faulty};
+use watchkeep_channel::testing::faulty::{FakeResponse, Faulty};
 use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::Kind;
 
 #[tokio::test]
 async fn what_a_channel_refuses_arrives_by_the_next_and_so_does_its_end() {
-    let gone = Faulty::start(vec![Answer::status(404, "")]).await;
+    let gone = Faulty::start(vec![FakeResponse::status(404, "")]).await;
     let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
     let url = |server| format!("http://{server}/hook/ops");
     let mut declared = declared(&[
@@ -39,7 +39,7 @@ async fn what_a_channel_refuses_arrives_by_the_next_and_so_does_its_end() {
 
 #[tokio::test]
 async fn what_fails_over_two_channels_arrives_once_by_the_next() {
-    let gone = Faulty::start(vec![Answer::status(404, "")]).await;
+    let gone = Faulty::start(vec![FakeResponse::status(404, "")]).await;
     let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
     let url = |server| format!("http://{server}/hook/ops");
     let mut declared = declared(&[

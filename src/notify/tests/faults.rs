@@ -13,7 +13,7 @@ use tokio_rustls::TlsAcceptor;
 use watchkeep_base::eventually::let_pass;
 use watchkeep_channel::{
     outcome::Class,
-    testing::faulty::{Answer, Faulty},
+    testing::faulty::{FakeResponse, Faulty},
 };
 use watchkeep_model::Kind;
 
@@ -41,11 +41,11 @@ fn ids(server: &Faulty) -> Vec<String> {
 #[tokio::test]
 async fn every_fault_on_the_way_to_the_end_is_in_the_receipt_with_its_answer() {
     let server = Faulty::start(vec![
-        Answer::status(500, "boom"),
-        Answer::with(429, "Retry-After: 1\r\n", "slow down"),
-        Answer::Hang,
-        Answer::Reset,
-        Answer::status(200, "ok"),
+        FakeResponse::status(500, "boom"),
+        FakeResponse::with(429, "Retry-After: 1\r\n", "slow down"),
+        FakeResponse::Hang,
+        FakeResponse::Reset,
+        FakeResponse::status(200, "ok"),
     ])
     .await;
     let hook = format!("http://{}/hook?token=topsecret", server.addr);
@@ -83,7 +83,7 @@ async fn every_fault_on_the_way_to_the_end_is_in_the_receipt_with_its_answer() {
 #[tokio::test]
 async fn an_untrusted_certificate_is_tried_again_and_named_until_the_channel_is_put_right() {
     let untrusted = https().await;
-    let server = Faulty::start(vec![Answer::status(200, "ok")]).await;
+    let server = Faulty::start(vec![FakeResponse::status(200, "ok")]).await;
     let hook = format!("https://{untrusted}/hook");
     let mut first = declared(&[("hook", hook)]);
     let allow = json!({"outgoing": {"allow": [untrusted.to_string(), server.addr.to_string()]}});
@@ -127,7 +127,7 @@ async fn https() -> SocketAddr {
 
 #[tokio::test]
 async fn the_next_leader_goes_on_where_the_sender_stopped_and_the_receipt_names_both() {
-    let server = Faulty::start(vec![Answer::Hang, Answer::status(200, "ok")]).await;
+    let server = Faulty::start(vec![FakeResponse::Hang, FakeResponse::status(200, "ok")]).await;
     let hook = format!("http://{}/hook", server.addr);
     let shared = Shared::new(declared(&[("hook", hook)]));
     let (first, second) = (

@@ -1,9 +1,11 @@
 //! What somebody does about an alert, on its way into the message that told of it.
 
 use crate::{
-    care::{Act, Care, Person, Wish},
     cluster::Cluster as _,
-    news,
+    people::{
+        handling::{Act, ActionRequest, Handling, Person},
+        updates,
+    },
     testing::Memory,
     tests::robot::with_channel,
 };
@@ -32,15 +34,15 @@ async fn a_message_in_a_chat_says_who_has_taken_its_alert_and_leaves_one_receipt
 
     let cluster = Memory::node(&shared, 1);
     let by = Person { id: "ann".to_owned(), name: "Ann Li".to_owned() };
-    let wish = Wish::Take { over: false };
+    let wish = ActionRequest::Take { over: false };
     let act = Act { by, at: now(), wish, text: "exchanging the disk".to_owned() };
     // The alert says that it began a moment from now.
     let began = UnixMs(act.at.0 + 60_000);
-    let mut care = Care::of(None, began, act.at);
+    let mut care = Handling::of(None, began, act.at);
     care.act(&act).unwrap();
     let (condition, kept) = care.write(fingerprint, None);
     let (mut conditions, mut changes) =
-        news::of(&*cluster, &cluster.state(), fingerprint, &act).unwrap();
+        updates::of(&*cluster, &cluster.state(), fingerprint, &act).unwrap();
     conditions.push(condition);
     changes.push(kept);
     cluster.write("test", conditions, changes, Duration::from_secs(2)).await.unwrap();

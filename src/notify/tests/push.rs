@@ -2,13 +2,13 @@
 
 use crate::{
     flow_tests::{Node, declared, within},
-    push::{Push, PushError},
     receipt::State,
+    sending::push::{Push, PushError},
     testing::Shared,
 };
 use serde_json::json;
 use std::sync::Arc;
-use watchkeep_channel::message::About;
+use watchkeep_channel::message::NotificationKind;
 use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::Kind;
 
@@ -49,7 +49,7 @@ async fn a_message_is_told_once_however_often_it_is_sent_under_its_key() {
     let receipts = node.ended(4).await;
     assert_eq!(receipts.len(), 4);
     let own = receipts.iter().find(|receipt| receipt.alerts[0].fingerprint == first.id).unwrap();
-    assert_eq!((own.state, own.about), (State::Delivered, About::Firing));
+    assert_eq!((own.state, own.about), (State::Delivered, NotificationKind::Firing));
     let message = &inbox.messages(0)[0].body;
     assert_eq!(message["type"], "message");
     let said = &message["data"]["alerts"][0];

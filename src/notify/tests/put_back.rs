@@ -2,7 +2,8 @@
 
 use super::robot::with_channel;
 use crate::{
-    cluster::Cluster as _, flow_tests::within, put_back::put_back, receipt::State, testing::Memory,
+    cluster::Cluster as _, flow_tests::within, receipt::State, sending::requeue::put_back,
+    testing::Memory,
 };
 use serde_json::json;
 use std::time::Duration;

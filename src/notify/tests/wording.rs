@@ -2,7 +2,7 @@
 
 use crate::{
     cluster::Cluster as _,
-    failing_template,
+    content::failing_template,
     flow_tests::{Node, declared, within},
     receipt::State,
     testing::{Memory, Shared},

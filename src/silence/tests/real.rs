@@ -1,8 +1,8 @@
 //! Three real Alertmanagers that gossip.
 
 use super::super::{
-    Held, Wanted,
-    held::PATH,
+    DeclaredSilence, RemoteSilence,
+    remote::PATH,
     sync::{Alertmanagers, Syncer, read},
 };
 use bytes::Bytes;
@@ -169,12 +169,12 @@ impl Alertmanagers for Handle {
 }
 
 /// Waits until every Alertmanager has exactly these living silences of ours: name, comment, end.
-async fn all_have(handle: &Handle, wanted: &[(&str, &str, UnixMs)]) -> Vec<Held> {
+async fn all_have(handle: &Handle, wanted: &[(&str, &str, UnixMs)]) -> Vec<RemoteSilence> {
     let until = Instant::now() + PATIENCE;
     loop {
         let instances = read(handle).await;
-        let ours = |held: &&Held| held.is_alive() && held.object().is_some();
-        let has = |all: &[Held]| {
+        let ours = |held: &&RemoteSilence| held.is_alive() && held.object().is_some();
+        let has = |all: &[RemoteSilence]| {
             let mut living: Vec<_> = all
                 .iter()
                 .filter(ours)
@@ -235,7 +235,7 @@ async fn a_declared_silence_survives_the_loss_of_every_alertmanager_and_all_thei
 
     // Somebody ends it behind our back: it is declared, so it comes back.
     let held = all_have(&handle, &[("work", "takes longer", later)]).await;
-    let path = super::super::held::path_of(&held[0].id);
+    let path = super::super::remote::path_of(&held[0].id);
     let end = Request::delete(path).body(Bytes::new()).unwrap();
     assert!(handle.ask(NodeId(2), end).await.unwrap().status().is_success());
     // One may still show the ended one, until the others have told it.
@@ -268,7 +268,7 @@ async fn a_declared_silence_survives_the_loss_of_every_alertmanager_and_all_thei
     all_have(&handle, &[]).await;
     let alive = read(&*handle).await[0].held.iter().filter(|held| held.is_alive()).count();
     assert_eq!(alive, 1);
-    assert!(Wanted::all(&store.state()).is_empty());
+    assert!(DeclaredSilence::all(&store.state()).is_empty());
     shutdown.cancel();
     syncing.await.unwrap();
 }

@@ -12,13 +12,17 @@ use watchkeep_model::{
 };
 use watchkeep_notify::{
     Inbound,
-    book::Episode,
-    delivery::DeliveryId,
-    push::{Push, PushError, Pushed},
-    receipt::{self, Filter},
+    episodes::table::Episode,
+    receipt::{
+        self, Filter,
+        tally::{Fate, Sums, Tally},
+    },
     secret::{self, SecretError},
-    tally::{Fate, Sums, Tally},
-    trial::{TestError, TestResult, Tried},
+    sending::{
+        delivery::DeliveryId,
+        push::{Push, PushError, Pushed},
+        test_send::{TestAttempt, TestError, TestResult},
+    },
 };
 use watchkeep_store::command::{Change, Precondition, Space};
 
@@ -88,10 +92,14 @@ impl Notify for FakeNotify {
         async move { answer }.boxed()
     }
 
-    fn test(&self, tried: Tried, by: &str) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>> {
+    fn test(
+        &self,
+        tried: TestAttempt,
+        by: &str,
+    ) -> BoxFuture<'_, Result<Vec<TestResult>, TestError>> {
         let answer = match tried {
-            Tried::Receiver(name) => Err(TestError::Missing(format!("receiver `{name}`"))),
-            Tried::Channel(channel) => Ok(vec![TestResult {
+            TestAttempt::Receiver(name) => Err(TestError::Missing(format!("receiver `{name}`"))),
+            TestAttempt::Channel(channel) => Ok(vec![TestResult {
                 channel,
                 kind: "mail".into(),
                 to: "ops@example.org".into(),

@@ -7,9 +7,9 @@ use watchkeep_base::clock::now;
 use watchkeep_channel::message::Item;
 use watchkeep_model::{Kind, UnixMs, fingerprint::Fingerprint};
 use watchkeep_notify::{
-    care,
-    delivery::DeliveryId,
-    link::{PURPOSE, Signer, Ticket},
+    content::link::{PURPOSE, Signer, Ticket},
+    people::handling,
+    sending::delivery::DeliveryId,
 };
 use watchkeep_web::testing::site::*;
 
@@ -37,7 +37,7 @@ fn text(answer: &Answer) -> String {
 
 fn holder(site: &Site) -> Option<String> {
     let deps = site.front.deps().unwrap();
-    let holder = care::holder(&deps.store, Fingerprint(FIRES), UnixMs(0)).unwrap();
+    let holder = handling::holder(&deps.store, Fingerprint(FIRES), UnixMs(0)).unwrap();
     holder.map(|holder| holder.person.id)
 }
 
@@ -113,10 +113,10 @@ async fn who_was_faster_keeps_the_alert_unless_it_is_taken_over() {
     let site = site().await;
     let path = link(&site, FIRES, 1);
     let deps = site.front.deps().unwrap();
-    let ann = care::Person { id: "ann".into(), name: "Ann <Li>".into() };
-    let wish = care::Wish::Take { over: false };
-    let act = care::Act { by: ann, at: now(), wish, text: String::new() };
-    let mut care = care::Care::of(None, now(), now());
+    let ann = handling::Person { id: "ann".into(), name: "Ann <Li>".into() };
+    let wish = handling::ActionRequest::Take { over: false };
+    let act = handling::Act { by: ann, at: now(), wish, text: String::new() };
+    let mut care = handling::Handling::of(None, now(), now());
     care.act(&act).unwrap();
     let (condition, change) = care.write(Fingerprint(FIRES), None);
     deps.write("ann", "", vec![condition], vec![change]).await.unwrap();

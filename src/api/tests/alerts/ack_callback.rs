@@ -5,7 +5,7 @@ use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
 use watchkeep_model::{Kind, UnixMs, fingerprint::Fingerprint};
-use watchkeep_notify::care;
+use watchkeep_notify::people::handling;
 use watchkeep_web::testing::site::*;
 
 /// Of an alert that fires.
@@ -28,7 +28,7 @@ async fn press(site: &Site, channel: &str, known: &str, link: &str, who: &str) -
 
 fn holder(site: &Site) -> Option<String> {
     let deps = site.front.deps().unwrap();
-    let holder = care::holder(&deps.store, Fingerprint(FIRES), UnixMs(0)).unwrap();
+    let holder = handling::holder(&deps.store, Fingerprint(FIRES), UnixMs(0)).unwrap();
     holder.map(|holder| format!("{} {}", holder.person.id, holder.person.name))
 }
 

@@ -3,9 +3,9 @@
 use super::scripted::{Scripted, channel, channel_that_reaches};
 use crate::{
     cause::Cause,
-    mail::{Mail, verdict::Failure},
+    mail::{Mail, response::Failure},
     outcome::{Class, Outcome},
-    testing::faulty::{Answer, Faulty},
+    testing::faulty::{FakeResponse, Faulty},
 };
 use serde_json::json;
 
@@ -33,7 +33,8 @@ fn told(failure: Result<(), Failure>) -> Outcome {
 
 #[tokio::test]
 async fn an_application_signs_in_with_a_token_that_it_has_once() {
-    let given = Answer::status(200, r#"{"access_token": "t0ken-of-today", "expires_in": 3599}"#);
+    let given =
+        FakeResponse::status(200, r#"{"access_token": "t0ken-of-today", "expires_in": 3599}"#);
     let service = Faulty::start(vec![given]).await;
     let server = Scripted::start(&[("AUTH XOAUTH2", "235 welcome")]).await;
     let mail = with_application(&server, &service);
@@ -52,7 +53,7 @@ async fn an_application_signs_in_with_a_token_that_it_has_once() {
 #[tokio::test]
 async fn whoever_refuses_is_named_and_no_secret_is() {
     let body = format!(r#"{{"error": "invalid_client", "error_description": "not {SECRET}"}}"#);
-    let service = Faulty::start(vec![Answer::status(401, &body)]).await;
+    let service = Faulty::start(vec![FakeResponse::status(401, &body)]).await;
     let server = Scripted::start(&[]).await;
     let refused = told(sign_in(&with_application(&server, &service)).await);
     assert_eq!((refused.class, refused.cause), (Class::Rejected, Some(Cause::Credentials)));
@@ -61,7 +62,8 @@ async fn whoever_refuses_is_named_and_no_secret_is() {
     assert!(!server.said().iter().any(|line| line.starts_with("AUTH")));
 
     // The server says what is wrong, and refuses once that was heard; another token does no better.
-    let given = Answer::status(200, r#"{"access_token": "t0ken-of-today", "expires_in": 3599}"#);
+    let given =
+        FakeResponse::status(200, r#"{"access_token": "t0ken-of-today", "expires_in": 3599}"#);
     let service = Faulty::start(vec![given]).await;
     let server = Scripted::start(&[
         ("GREETING", "220 mail.test"),

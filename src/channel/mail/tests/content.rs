@@ -4,7 +4,7 @@ use super::scripted::message;
 use crate::{
     alert::Status,
     mail::content::{SHOWN, html, mail, text},
-    message::{About, Message},
+    message::{Message, NotificationKind},
     testing::messages::{linked, pictured, pushed},
 };
 use data_encoding::BASE64;
@@ -28,7 +28,7 @@ fn the_same_delivery_has_the_same_message_id_and_one_thread_with_its_end() {
     let firing = message("ops@example.org");
     let mut resolved = firing.clone();
     resolved.data.id = "msg_2".into();
-    resolved.data.about = About::Resolved;
+    resolved.data.about = NotificationKind::Resolved;
     resolved.data.status = Status::Resolved;
     resolved.data.alerts[0].status = Status::Resolved;
     resolved.data.alerts[0].ends_at = Some(UnixMs(1_800_000_000_000));

@@ -1,7 +1,7 @@
 //! A server that signs in by nothing but a challenge.
 
 use super::scripted::{Scripted, channel};
-use crate::mail::{cram_md5::sign_in, verdict::Failure};
+use crate::mail::{cram_md5::sign_in, response::Failure};
 use serde_json::json;
 
 /// `<1896.697170952@postoffice.example>`

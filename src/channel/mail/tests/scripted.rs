@@ -1,10 +1,10 @@
 //! A message, a channel, and a mail server that says what it is told to.
 
 use crate::{
-    Means,
+    ChannelDeps,
     alert::Status,
     mail::Mail,
-    message::{About, Data, Message, Shown},
+    message::{AlertView, Message, Notification, NotificationKind},
 };
 use serde_json::{Value, json};
 use std::{
@@ -25,7 +25,7 @@ use watchkeep_model::{Kind, UnixMs, fixture::Declared, spec};
 pub(super) fn message(to: &str) -> Message {
     let labels = [("alertname", "DiskFull"), ("severity", "critical"), ("project", "shop")];
     let labels = labels.map(|(name, value)| (name.to_owned(), value.to_owned()));
-    let alert = Shown {
+    let alert = AlertView {
         fingerprint: "00000000000000f1".into(),
         episode: 1,
         status: Status::Firing,
@@ -38,13 +38,13 @@ pub(super) fn message(to: &str) -> Message {
         flags: Vec::new(),
         ours: Default::default(),
     };
-    let data = Data {
+    let data = Notification {
         id: "msg_1".into(),
         cluster: "lab".into(),
         receiver: "ops".into(),
         channel: "mail".into(),
         status: Status::Firing,
-        about: About::Firing,
+        about: NotificationKind::Firing,
         group_labels: Default::default(),
         local: false,
         merged: 0,
@@ -54,6 +54,7 @@ pub(super) fn message(to: &str) -> Message {
         test: false,
         tries: 0,
         changes: None,
+        escalation: None,
         to: to.into(),
     };
     Message { kind: "alert.firing", timestamp: UnixMs(1), data }
@@ -93,7 +94,7 @@ pub(super) fn channel_that_reaches(
     });
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
     let Ok(spec::Channel::Mail(settings)) = serde_json::from_value(spec) else { panic!("mail") };
-    Mail::new(settings, Means { guard: &guard, lookup: &lookup, secrets: &secrets }).unwrap()
+    Mail::new(settings, ChannelDeps { guard: &guard, lookup: &lookup, secrets: &secrets }).unwrap()
 }
 
 /// Answers each command by the first rule whose beginning it has: `("RCPT", "550 no")`. The

@@ -1,0 +1,97 @@
+//! What an answer means: DingTalk says it in the body.
+
+use super::super::dialect::SendResult;
+use crate::{
+    cause::Cause,
+    outcome::{Class, Outcome},
+};
+use serde::Deserialize;
+
+/// Who was too fast is not heard for this long, whatever `wait` in the answer says.
+const PENALTY_MS: u64 = 600_000;
+
+#[derive(Deserialize)]
+struct ApiResponse {
+    errcode: i64,
+    #[serde(default)]
+    errmsg: String,
+}
+
+/// `None` when it is not an answer of DingTalk's.
+pub(super) fn classify(body: &[u8]) -> Option<SendResult> {
+    let ApiResponse { errcode, errmsg } = serde_json::from_slice(body).ok()?;
+    let said = format!("DingTalk {errcode}: {errmsg}");
+    let refused = |cause| SendResult::ended(Class::Rejected, cause, said.as_str());
+    Some(match errcode {
+        0 => SendResult::taken(Class::Delivered, "delivered"),
+        130_101 | 410_100 => SendResult::limited(PENALTY_MS, said),
+        -1 => SendResult::ended(Class::Retry, Cause::Busy, said),
+        310_000 => refused(unsafe_by(&errmsg)),
+        460_101 | 101_002 => {
+            SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, said))
+        }
+        300_001 | 400_101 | 400_102 | 400_106 | 400_013 => refused(Cause::Gone),
+        430_101..=430_104 => {
+            SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Content, said))
+        }
+        _ => refused(Cause::Refused),
+    })
+}
+
+/// Which of the robot's security settings a message does not meet: one code for all, in English or Chinese.
+fn unsafe_by(errmsg: &str) -> Cause {
+    let settings = [
+        (["keyword", "关键词"], Cause::Keyword),
+        (["whitelist", "白名单"], Cause::Sender),
+        (["timestamp", "过期"], Cause::Clock),
+        (["sign", "签名"], Cause::Signature),
+    ];
+    let said = |words: [&str; 2]| words.iter().any(|word| errmsg.contains(word));
+    settings.into_iter().find(|(words, _)| said(*words)).map_or(Cause::Refused, |(_, cause)| cause)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refusal_under_http_200_is_one() {
+        let class = |body: &str| {
+            classify(body.as_bytes()).map(|it| it.outcome()).map(|it| (it.class, it.wait_ms))
+        };
+        assert_eq!(class(r#"{"errcode":0,"errmsg":"ok"}"#), Some((Class::Delivered, None)));
+        let fast = r#"{"errcode":130101,"errmsg":"send too fast, exceed 20 times per minute",
+            "status":1111,"wait":5,"source":"x5","punish":"deny"}"#;
+        assert_eq!(class(fast), Some((Class::Limited, Some(600_000))));
+        for (code, wanted) in [
+            (310_000, Class::Rejected),
+            (400_102, Class::Rejected),
+            (460_101, Class::Rejected),
+            (999_999, Class::Rejected),
+            (-1, Class::Retry),
+        ] {
+            let body = format!(r#"{{"errcode":{code},"errmsg":"x"}}"#);
+            assert_eq!(class(&body), Some((wanted, None)), "{code}");
+        }
+        assert_eq!(class("<html>sign in</html>"), None);
+        assert_eq!(class(r#"{"ok":true}"#), None);
+    }
+
+    #[test]
+    fn a_refusal_names_the_setting_in_either_language() {
+        for (errmsg, cause) in [
+            ("keywords not in content", Cause::Keyword),
+            ("description:关键词不匹配;solution:请联系群管理员", Cause::Keyword),
+            ("ip 192.0.2.7 not in whitelist", Cause::Sender),
+            ("description:ip 不在白名单中;solution:设置机器人安全ip地址段", Cause::Sender),
+            ("invalid timestamp", Cause::Clock),
+            ("description:机器人发送签名过期;solution:x", Cause::Clock),
+            ("sign not match", Cause::Signature),
+            ("description:机器人发送签名不匹配;solution:请确认签名和时间戳", Cause::Signature),
+        ] {
+            let body = format!(r#"{{"errcode":310000,"errmsg":"{errmsg}"}}"#);
+            let outcome = classify(body.as_bytes()).unwrap().outcome();
+            assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(cause)), "{errmsg}");
+        }
+    }
+}

@@ -1,0 +1,118 @@
+//! What an answer means: Feishu says it in the body, whatever the HTTP status.
+
+use super::super::{dialect::SendResult, http::Reply, reply::is_other_time};
+use crate::{
+    cause::Cause,
+    outcome::{Class, Outcome},
+};
+use serde::Deserialize;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::UnixMs;
+
+/// Says how many seconds a limit of their gateway still holds.
+const RESET: &str = "x-ogw-ratelimit-reset";
+
+/// Of two shapes; old bots answer in the second alone.
+#[derive(Deserialize)]
+struct ApiResponse {
+    code: Option<i64>,
+    msg: Option<String>,
+    #[serde(rename = "StatusCode")]
+    status_code: Option<i64>,
+    #[serde(rename = "StatusMessage")]
+    status_message: Option<String>,
+}
+
+/// `None` when it is not an answer of Feishu's.
+pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
+    let answer: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
+    let code = answer.code.or(answer.status_code)?;
+    let words = answer.msg.or(answer.status_message).unwrap_or_default();
+    let said = format!("Feishu {code}: {words}");
+    let refused = |cause| SendResult::ended(Class::Rejected, cause, said.as_str());
+    Some(match code {
+        0 => SendResult::taken(Class::Delivered, "delivered"),
+        11_232 => SendResult::limited(pause_ms(), said),
+        99_991_400 => {
+            let reset = reply.headers.get(RESET).and_then(|it| it.to_str().ok()?.parse().ok());
+            let wait_ms = reset.map_or_else(pause_ms, |s: u64| s.saturating_mul(1_000));
+            SendResult::limited(wait_ms.min(3_600_000), said)
+        }
+        9_499 => SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::Refused, said)),
+        // One code for a wrong secret and a wrong clock.
+        19_021 if is_other_time(&reply.headers, UnixMs(now_unix_ms())) => refused(Cause::Clock),
+        19_021 => refused(Cause::Signature),
+        19_022 => refused(Cause::Sender),
+        19_024 => refused(Cause::Keyword),
+        19_001 => refused(Cause::Gone),
+        _ => refused(Cause::Refused),
+    })
+}
+
+/// Five seconds to a minute: many are throttled at once, at full and half hours.
+fn pause_ms() -> u64 {
+    let ms = 5_000.0 + watchkeep_base::random::fraction() * 55_000.0;
+    std::time::Duration::from_secs_f64(ms / 1_000.0).as_millis().try_into().unwrap_or(60_000)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use reqwest::{StatusCode, header::HeaderMap};
+
+    fn judged(status: u16, body: &str, reset: Option<&'static str>) -> Option<SendResult> {
+        let mut headers = HeaderMap::new();
+        if let Some(reset) = reset {
+            headers.insert(RESET, reset.parse().unwrap());
+        }
+        let status = StatusCode::from_u16(status).unwrap();
+        classify(&Reply { status, headers, body: body.into() })
+    }
+
+    #[test]
+    fn a_signature_that_is_refused_for_the_clock_is_said_to_be() {
+        let body = br#"{"code":19021,"msg":"sign match fail or timestamp is not within one hour"}"#;
+        let cause = |date: Option<&'static str>| {
+            let mut headers = HeaderMap::new();
+            if let Some(date) = date {
+                headers.insert("date", date.parse().unwrap());
+            }
+            let reply = Reply { status: StatusCode::OK, headers, body: body.to_vec() };
+            classify(&reply).unwrap().outcome().cause
+        };
+        assert_eq!(cause(Some("Tue, 14 Nov 2023 22:13:20 GMT")), Some(Cause::Clock));
+        assert_eq!(cause(None), Some(Cause::Signature));
+    }
+
+    #[test]
+    fn a_refusal_is_one_whatever_the_status() {
+        for good in [
+            r#"{"code":0,"msg":"success","data":{},"Extra":null,"StatusCode":0,"StatusMessage":"success"}"#,
+            r#"{"Extra":null,"StatusCode":0,"StatusMessage":"success"}"#,
+        ] {
+            assert_eq!(judged(200, good, None).unwrap().outcome().class, Class::Delivered);
+        }
+        for (status, code, class) in [
+            (200, 19_021, Class::Rejected),
+            (200, 19_022, Class::Rejected),
+            (200, 19_024, Class::Rejected),
+            (400, 19_001, Class::Rejected),
+            (200, 10_002, Class::Rejected),
+            (200, 11_232, Class::Limited),
+            (429, 99_991_400, Class::Limited),
+        ] {
+            let body = format!(r#"{{"code":{code},"msg":"x"}}"#);
+            let outcome = judged(status, &body, None).unwrap().outcome();
+            assert_eq!(outcome.class, class, "{code}");
+            let waits = outcome.wait_ms.is_some_and(|ms| (5_000..=60_000).contains(&ms));
+            assert_eq!(waits, class == Class::Limited, "{outcome:?}");
+        }
+        let long = r#"{"code":9499,"msg":"Bad Request","data":{}}"#;
+        assert!(matches!(judged(400, long, None), Some(SendResult::TooLong(_))));
+        let limit = r#"{"code":99991400,"msg":"request trigger frequency limit"}"#;
+        assert_eq!(judged(400, limit, Some("7")).unwrap().outcome().wait_ms, Some(7_000));
+        for foreign in ["<html>sign in</html>", "", r#"{"code":0"#, r#"{"ok":true}"#] {
+            assert_eq!(judged(200, foreign, None), None, "{foreign}");
+        }
+    }
+}

@@ -1,0 +1,250 @@
+//! Links in messages: to an alert's page, and one by which whoever is told takes the alert without
+//! signing in.
+//!
+//! The second one is signed. It names one firing of one alert and the message it stands in, so it opens
+//! nothing else, is worth nothing once that firing is over, and says who was told. Messages go through
+//! chats with little room: it has 59 characters.
+
+use crate::{
+    cluster::Rows,
+    people::handling,
+    sending::delivery::{Delivery, DeliveryId},
+};
+use data_encoding::BASE64URL_NOPAD;
+use hmac::{Hmac, KeyInit as _, Mac as _};
+use jiff::tz::TimeZone;
+use sha2::Sha256;
+use watchkeep_base::redact::Secret;
+use watchkeep_channel::{
+    alert::{Fingerprint, Status},
+    message::{Item, Message},
+};
+use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, spec::Settings, wall_clock};
+use watchkeep_store::command::Space;
+
+/// What the signing key is derived for.
+pub const PURPOSE: &str = "links in messages";
+/// Of a signature so much is kept: nobody can try 2¹²⁸.
+const TAG_BYTES: usize = 16;
+const TICKET_BYTES: usize = 28;
+
+/// What a link is good for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Ticket {
+    /// This firing of this alert alone.
+    pub item: Item,
+    /// The message it stands in: who was told.
+    pub message: DeliveryId,
+}
+
+/// Signs links and reads them. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct Signer(Secret<Vec<u8>>);
+
+impl Signer {
+    /// With a key that was derived for [`PURPOSE`].
+    #[must_use]
+    pub const fn new(key: Secret<Vec<u8>>) -> Self {
+        Self(key)
+    }
+
+    /// The text that stands for `ticket` in a link.
+    #[must_use]
+    pub fn sign(&self, ticket: Ticket) -> String {
+        let mut bytes = ticket.item.fingerprint.0.to_be_bytes().to_vec();
+        bytes.extend(ticket.item.episode.to_be_bytes());
+        bytes.extend(ticket.message.0.to_be_bytes());
+        let tag = self.mac(&bytes).finalize().into_bytes();
+        bytes.extend(&tag[..TAG_BYTES]);
+        BASE64URL_NOPAD.encode(&bytes)
+    }
+
+    /// What a text stands for; `None` if it was not signed here.
+    #[must_use]
+    pub fn read(&self, text: &str) -> Option<Ticket> {
+        let bytes = BASE64URL_NOPAD.decode(text.as_bytes()).ok()?;
+        let (said, tag) = bytes.split_at_checked(TICKET_BYTES)?;
+        if tag.len() != TAG_BYTES {
+            return None;
+        }
+        // Takes as long for a wrong one as for the right one.
+        self.mac(said).verify_truncated_left(tag).ok()?;
+        let (fingerprint, rest) = said.split_first_chunk()?;
+        let (episode, message) = rest.split_first_chunk()?;
+        let fingerprint = Fingerprint(u64::from_be_bytes(*fingerprint));
+        let item = Item { fingerprint, episode: u32::from_be_bytes(*episode) };
+        Some(Ticket { item, message: DeliveryId::from_key(message)? })
+    }
+
+    fn mac(&self, bytes: &[u8]) -> Hmac<Sha256> {
+        let mac = Hmac::<Sha256>::new_from_slice(self.0.expose());
+        mac.expect("HMAC takes keys of any length").chain_update(bytes)
+    }
+}
+
+/// Where the portal is for whoever gets a message from `node`, without a slash at the end.
+#[must_use]
+pub fn portal(state: &DeclaredState, node: NodeId) -> Option<String> {
+    let settings = state.get(Kind::Settings, "default");
+    let settings: Settings = settings.and_then(|it| it.spec_as().ok()).unwrap_or_default();
+    let declared = settings.public_url.or_else(|| settings.sign_in.oidc?.public_url);
+    let own = || Some(state.members.get(&node)?.url.clone());
+    let address = declared.or_else(own)?.trim_end_matches('/').to_owned();
+    (!address.is_empty()).then_some(address)
+}
+
+/// The site's time zone, where it has one.
+#[must_use]
+pub fn zone(state: &DeclaredState) -> Option<TimeZone> {
+    let settings: Settings = state.get(Kind::Settings, "default")?.spec_as().ok()?;
+    let name = Some(settings.time_zone).filter(|name| !name.is_empty())?;
+    wall_clock::zone(&name).ok()
+}
+
+/// Adds to each alert its links, who has it, and in whose time it is told.
+pub(crate) fn add(
+    message: &mut Message,
+    delivery: &Delivery,
+    rows: &dyn Rows,
+    state: &DeclaredState,
+    node: NodeId,
+    signer: &Signer,
+) {
+    if let Some(zone) = zone(state) {
+        message.data.alerts.iter_mut().for_each(|alert| alert.ours.place = Some(zone.clone()));
+    }
+    let Some(portal) = portal(state, node) else { return };
+    // Without quorum nobody can take anything, and its episode gets another number with the others.
+    let can_be_taken = !delivery.local && state.meta.feature_level >= Space::Care.since_level();
+    for alert in message.data.alerts.iter_mut().filter(|alert| !alert.ours.is_message) {
+        let Ok(fingerprint) = alert.fingerprint.parse() else { continue };
+        alert.ours.page_url = Some(format!("{portal}/alerts/{fingerprint}"));
+        if alert.status == Status::Resolved || !can_be_taken {
+            continue;
+        }
+        alert.ours.comment =
+            handling::comment(rows, fingerprint, alert.starts_at).unwrap_or_default();
+        match handling::holder(rows, fingerprint, alert.starts_at) {
+            Ok(Some(holder)) => alert.ours.acknowledged_by = Some(holder.person.name),
+            Ok(None) => {
+                let item = Item { fingerprint, episode: alert.episode };
+                let text = signer.sign(Ticket { item, message: delivery.id });
+                alert.ours.acknowledge_url = Some(format!("{portal}/ack?t={text}"));
+            }
+            Err(error) => tracing::error!(%error, "who has an alert cannot be read"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        people::handling::{Act, ActionRequest, Handling, Person},
+        testing::{Memory, Shared},
+    };
+    use serde_json::json;
+    use watchkeep_channel::{message::AlertView, testing::messages};
+    use watchkeep_model::{UnixMs, fixture::Declared};
+
+    fn signer(key: &str) -> Signer {
+        Signer::new(Secret::new(key.as_bytes().to_vec()))
+    }
+
+    fn ticket() -> Ticket {
+        let item = Item { fingerprint: Fingerprint(0xf1), episode: 7 };
+        Ticket { item, message: DeliveryId(9) }
+    }
+
+    #[test]
+    fn a_link_is_read_by_its_signer_alone_and_only_whole() {
+        let text = signer("a").sign(ticket());
+        assert_eq!(text.len(), 59);
+        assert_eq!(signer("a").read(&text), Some(ticket()));
+        assert_eq!(signer("b").read(&text), None);
+        for at in 0..text.len() {
+            let mut bent = text.clone().into_bytes();
+            bent[at] = if bent[at] == b'A' { b'B' } else { b'A' };
+            let bent = String::from_utf8(bent).unwrap();
+            assert_eq!(signer("a").read(&bent), None, "{bent}");
+            assert_eq!(signer("a").read(&text[..at]), None);
+        }
+        for bad in ["", "=", "é", &format!("{text}A"), &format!("{text}AAAA")] {
+            assert_eq!(signer("a").read(bad), None, "{bad}");
+        }
+    }
+
+    #[test]
+    fn links_are_signed_as_others_would_sign_them() {
+        let signed = signer("watchkeep-ack-key-0123456789abcd")
+            .mac(b"ack\n01HF7YAT00000000000000000\nuser-42\n1700003600");
+        let wanted = "sJENoePySJMsnFz8BaLozF5SpAbx0l7cbUe2pItZZHg";
+        assert_eq!(BASE64URL_NOPAD.encode(&signed.finalize().into_bytes()), wanted);
+    }
+
+    /// To its page, and to take it.
+    fn links(alert: &AlertView) -> (Option<&str>, Option<&str>) {
+        (alert.ours.page_url.as_deref(), alert.ours.acknowledge_url.as_deref())
+    }
+
+    /// The alert in a message about one alert that fires, as node 1 would send it.
+    fn sent(declared: Declared, status: Status, prepare: impl Fn(&Shared)) -> AlertView {
+        let shared = Shared::new(declared);
+        prepare(&shared);
+        let memory = Memory::node(&shared, 1);
+        let mut alert = messages::alert("DiskFull", "critical");
+        alert.status = status;
+        let mut message = messages::message(vec![alert]);
+        let delivery: Delivery = serde_json::from_value(json!({
+            "id": DeliveryId(9), "created": UnixMs(0), "receiver": "ops", "channel": "chat",
+            "about": "firing", "items": [], "expires_at": UnixMs(0), "next_at": UnixMs(0),
+        }))
+        .unwrap();
+        let state = shared.declared.lock().unwrap().state();
+        add(&mut message, &delivery, &*memory, &state, NodeId(1), &signer("a"));
+        message.data.alerts.remove(0)
+    }
+
+    fn reached_at(url: &str, level: u32) -> Declared {
+        let mut declared = Declared::new();
+        declared.put(Kind::Settings, "default", json!({"public_url": url}));
+        declared.at_level(level);
+        declared
+    }
+
+    #[test]
+    fn a_message_leads_to_the_page_and_to_taking_the_alert() {
+        let alert = sent(reached_at("https://wk.example/", 3), Status::Firing, |_| ());
+        let (page, take) = links(&alert);
+        assert_eq!(page, Some("https://wk.example/alerts/00000000000000f1"));
+        let text = take.unwrap().strip_prefix("https://wk.example/ack?t=").unwrap();
+        let item = Item { episode: 1, ..ticket().item };
+        assert_eq!(signer("a").read(text), Some(Ticket { item, ..ticket() }));
+    }
+
+    #[test]
+    fn what_is_over_or_cannot_be_taken_yet_has_its_page_alone() {
+        for (level, status) in [(3, Status::Resolved), (2, Status::Firing)] {
+            let alert = sent(reached_at("https://wk.example", level), status, |_| ());
+            assert!(matches!(links(&alert), (Some(_), None)), "{level}");
+        }
+        let nowhere = sent(Declared::new(), Status::Firing, |_| ());
+        assert_eq!(links(&nowhere), (None, None), "nobody says where the portal is");
+    }
+
+    #[test]
+    fn who_has_the_alert_is_named_in_place_of_the_link() {
+        let taken = |shared: &Shared| {
+            let now = UnixMs(1_800_000_000_000);
+            let by = Person { id: "ann".into(), name: "Ann Li".into() };
+            let take =
+                Act { by, at: now, wish: ActionRequest::Take { over: false }, text: String::new() };
+            let mut care = Handling::of(None, now, now);
+            care.act(&take).unwrap();
+            shared.put(care.write(ticket().item.fingerprint, None).1);
+        };
+        let alert = sent(reached_at("https://wk.example", 3), Status::Firing, taken);
+        assert_eq!(links(&alert).1, None);
+        assert_eq!(alert.ours.acknowledged_by.as_deref(), Some("Ann Li"));
+    }
+}

@@ -1,0 +1,7 @@
+//! What a message says and shows: its alerts, templates, links and graph.
+
+pub mod compose;
+pub mod failing_template;
+pub mod graph;
+pub mod link;
+pub(crate) mod template;

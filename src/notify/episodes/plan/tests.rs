@@ -1,0 +1,337 @@
+use super::*;
+use crate::{intake::payload::parse, testing::body};
+use proptest::prelude::*;
+use watchkeep_model::NodeId;
+
+const LIMITS: Limits = Limits { late_ms: 90_000, idle_ms: 30_000_000 };
+
+/// One receiver after another is told over the same book.
+struct Rehearsal {
+    book: EpisodeTable,
+    next: u128,
+    told: BTreeSet<NotifiedLocally>,
+    ways: Vec<Destination>,
+    doubt: Option<Doubt>,
+    /// Nodes whose replica answers, and whether it fires `X`.
+    fires: Vec<(NodeId, bool)>,
+    waiting: usize,
+}
+
+impl Rehearsal {
+    fn new(channels: &[(&str, bool)]) -> Self {
+        let way = |(channel, send_resolved): &(&str, bool)| Destination {
+            channel: (*channel).to_owned(),
+            kind: "webhook".to_owned(),
+            send_resolved: *send_resolved,
+            ..Destination::default()
+        };
+        let ways = channels.iter().map(way).collect();
+        Self {
+            book: EpisodeTable::default(),
+            next: 0,
+            told: BTreeSet::new(),
+            ways,
+            doubt: None,
+            fires: Vec::new(),
+            waiting: 0,
+        }
+    }
+
+    /// By channel `a`, while there was no quorum.
+    fn spool_told(&mut self, status: Status) {
+        let (channel, to) = ("a".to_owned(), String::new());
+        self.told = [NotifiedLocally { channel, to, status }].into();
+    }
+
+    fn post(
+        &mut self,
+        receiver: &str,
+        webhook: &Webhook,
+        at: u64,
+    ) -> Vec<(NotificationKind, String, usize)> {
+        let x = fingerprint("X");
+        let fires = |fires: bool| fires.then_some((x, UnixMs(0))).into_iter().collect();
+        let replicas = self.fires.iter().map(|(node, yes)| (*node, fires(*yes))).collect();
+        let question = PlanInput {
+            receiver,
+            webhook,
+            received: UnixMs(at),
+            ways: &self.ways,
+            told: &self.told,
+            limits: LIMITS,
+            is_repeat_due: &|_, since_ms| since_ms >= 14_400_000,
+            doubt: self.doubt,
+            memory: None,
+            sight: Some(&ReplicaAlerts { replicas, ..ReplicaAlerts::default() }),
+        };
+        let next = &mut self.next;
+        let plan = plan(question, &mut self.book, &mut || {
+            *next += 1;
+            DeliveryId(*next)
+        });
+        self.waiting = plan.waiting.len();
+        let all = plan.deliveries.into_iter().chain(plan.unreachable);
+        all.map(|delivery| (delivery.about, delivery.channel, delivery.items.len())).collect()
+    }
+}
+
+fn fingerprint(name: &str) -> watchkeep_channel::alert::Fingerprint {
+    webhook(&[(name, "firing")], "").alerts[0].fingerprint
+}
+
+fn webhook(alerts: &[(&str, &str)], reason: &str) -> Webhook {
+    let alerts: Vec<_> = alerts.iter().map(|(name, status)| (*name, *status, 1_000)).collect();
+    let mut webhook = parse(&body(&alerts, reason), UnixMs(u64::MAX >> 1)).unwrap();
+    for alert in &mut webhook.alerts {
+        alert.starts_at = UnixMs(10_000);
+        alert.ends_at = alert.ends_at.map(|_| UnixMs(60_000));
+        alert.generator_url = "http://10.0.0.3:8420/prometheus/graph?g0.expr=up".to_owned();
+    }
+    webhook
+}
+
+#[test]
+fn a_group_that_no_message_can_name_is_told_in_several() {
+    let mut rehearsal = Rehearsal::new(&[("a", true), ("b", true)]);
+    rehearsal.ways[0].kind = "wecom-robot".to_owned();
+    let names: Vec<String> = (0..70).map(|n| format!("A{n}")).collect();
+    let alerts: Vec<_> = names.iter().map(|name| (name.as_str(), "firing")).collect();
+    let told = rehearsal.post("ops", &webhook(&alerts, ""), 11_000);
+    let to = |channel: &str| -> Vec<usize> {
+        told.iter().filter(|(_, to, _)| to == channel).map(|(.., n_alerts)| *n_alerts).collect()
+    };
+    assert_eq!((to("a"), to("b")), (vec![30, 30, 10], vec![70]));
+}
+
+#[test]
+fn all_new_alerts_of_a_webhook_are_one_message_per_channel_and_doubles_are_none() {
+    let mut rehearsal = Rehearsal::new(&[("a", true), ("b", false)]);
+    let firing = webhook(&[("X", "firing"), ("Y", "firing")], "first notification");
+    let wanted =
+        vec![(NotificationKind::Firing, "a".into(), 2), (NotificationKind::Firing, "b".into(), 2)];
+    assert_eq!(rehearsal.post("ops", &firing, 11_000), wanted);
+    assert_eq!(rehearsal.post("ops", &firing, 11_001), []);
+    let more = webhook(&[("X", "firing"), ("Y", "resolved"), ("Z", "firing")], "new alerts added");
+    assert_eq!(
+        rehearsal.post("ops", &more, 61_000),
+        [
+            (NotificationKind::Firing, "a".into(), 1),
+            (NotificationKind::Firing, "b".into(), 1),
+            (NotificationKind::Resolved, "a".into(), 1)
+        ]
+    );
+}
+
+#[test]
+fn what_alertmanager_left_out_of_a_webhook_is_not_over() {
+    let mut rehearsal = Rehearsal::new(&[("a", true)]);
+    rehearsal.post("ops", &webhook(&[("X", "firing"), ("Y", "firing")], ""), 11_000);
+    // Its status is that of the alerts that it has: what still fires was cut off.
+    let mut cut = webhook(&[("Y", "resolved")], "");
+    cut.truncated_alerts = 500;
+    assert_eq!(rehearsal.post("ops", &cut, 61_000), [(NotificationKind::Resolved, "a".into(), 1)]);
+    assert_eq!(rehearsal.book.latest(fingerprint("X")).unwrap().span.ends_at, None);
+}
+
+#[test]
+fn every_receiver_is_told_of_the_same_episode_once() {
+    let mut rehearsal = Rehearsal::new(&[("a", true)]);
+    let firing = webhook(&[("X", "firing")], "");
+    let resolved = webhook(&[("X", "resolved")], "");
+    for receiver in ["ops", "boss"] {
+        assert_eq!(
+            rehearsal.post(receiver, &firing, 11_000),
+            [(NotificationKind::Firing, "a".into(), 1)]
+        );
+    }
+    for receiver in ["ops", "boss"] {
+        assert_eq!(
+            rehearsal.post(receiver, &resolved, 61_000),
+            [(NotificationKind::Resolved, "a".into(), 1)]
+        );
+        assert_eq!(rehearsal.post(receiver, &resolved, 61_001), []);
+    }
+}
+
+#[test]
+fn resolved_that_nobody_was_told_of_tells_nobody_and_its_late_firing_tells_once() {
+    let mut rehearsal = Rehearsal::new(&[("a", true)]);
+    assert_eq!(rehearsal.post("ops", &webhook(&[("X", "resolved")], ""), 61_000), []);
+    let firing = webhook(&[("X", "firing")], "");
+    assert_eq!(rehearsal.post("ops", &firing, 62_000), [(NotificationKind::Firing, "a".into(), 1)]);
+    assert_eq!(rehearsal.post("ops", &webhook(&[("X", "resolved")], ""), 63_000), []);
+}
+
+#[test]
+fn alert_is_repeated_after_its_interval_whatever_alertmanager_has_to_say_in_between() {
+    let mut rehearsal = Rehearsal::new(&[("a", true)]);
+    let firing = |others: &[&str], reason| {
+        let all: Vec<_> = ["X"].iter().chain(others).map(|name| (*name, "firing")).collect();
+        webhook(&all, reason)
+    };
+    let new = |n| vec![(NotificationKind::Firing, "a".into(), n)];
+    assert_eq!(rehearsal.post("ops", &firing(&[], "first notification"), 11_000), new(1));
+    assert_eq!(rehearsal.post("ops", &firing(&[], "repeat interval elapsed"), 7_200_000), []);
+    // The group has changed a moment ago, so its own clock begins anew.
+    assert_eq!(rehearsal.post("ops", &firing(&["Y"], "new alerts added"), 14_000_000), new(1));
+    for reason in ["", "unknown", "repeat interval elapsed", "new alerts added"] {
+        let due = (NotificationKind::Repeat, "a".into(), 1);
+        let mut again = Rehearsal::new(&[("a", true)]);
+        again.post("ops", &firing(&[], ""), 11_000);
+        assert_eq!(again.post("ops", &firing(&[], reason), 14_411_000), [due], "{reason}");
+    }
+    assert_eq!(
+        rehearsal.post("ops", &firing(&["Y"], ""), 14_411_000),
+        [(NotificationKind::Repeat, "a".into(), 1)]
+    );
+    // The other Alertmanagers say it too.
+    assert_eq!(rehearsal.post("ops", &firing(&["Y"], ""), 14_413_000), []);
+}
+
+const CUT: NodeId = NodeId(3);
+
+#[test]
+fn what_only_a_node_saw_that_was_cut_off_is_kept_and_not_told() {
+    let mut rehearsal = Rehearsal::new(&[("a", true)]);
+    rehearsal.fires = vec![(NodeId(1), false), (CUT, true)];
+    rehearsal.doubt = Some(Doubt { node: CUT, for_ms: 1, gap_ms: 0 });
+    let firing = webhook(&[("X", "firing")], "");
+    assert_eq!((rehearsal.post("ops", &firing, 11_000), rehearsal.waiting), (vec![], 1));
+    rehearsal.fires = vec![(NodeId(1), false), (CUT, false)];
+    rehearsal.doubt = Some(Doubt { node: CUT, for_ms: 0, gap_ms: 0 });
+    assert_eq!((rehearsal.post("ops", &firing, 12_000), rehearsal.waiting), (vec![], 0));
+    let episode = rehearsal.book.latest(fingerprint("X")).unwrap();
+    assert!(episode.span.ends_at.is_some() && episode.told.is_empty());
+    // The next time it is real, and everybody sees it.
+    rehearsal.doubt = None;
+    let mut again = firing.clone();
+    again.alerts[0].starts_at = UnixMs(20_000);
+    assert_eq!(rehearsal.post("ops", &again, 21_000), [(NotificationKind::Firing, "a".into(), 1)]);
+}
+
+#[test]
+fn whom_a_node_told_that_was_cut_off_learns_that_it_was_nothing_and_nobody_else() {
+    let mut rehearsal = Rehearsal::new(&[("a", true), ("b", true)]);
+    rehearsal.fires = vec![(NodeId(1), false), (CUT, false)];
+    rehearsal.doubt = Some(Doubt { node: CUT, for_ms: 0, gap_ms: 0 });
+    rehearsal.spool_told(Status::Firing);
+    let firing = webhook(&[("X", "firing")], "");
+    assert_eq!(
+        rehearsal.post("ops", &firing, 11_000),
+        [(NotificationKind::Resolved, "a".into(), 1)]
+    );
+}
+
+#[test]
+fn whom_a_node_told_of_both_ends_hears_nothing_more_however_long_the_beginning_waits() {
+    let mut rehearsal = Rehearsal::new(&[("a", true), ("b", true)]);
+    rehearsal.fires = vec![(NodeId(1), false), (CUT, false)];
+    rehearsal.doubt = Some(Doubt { node: CUT, for_ms: 0, gap_ms: 0 });
+    rehearsal.spool_told(Status::Resolved);
+    assert_eq!(rehearsal.post("ops", &webhook(&[("X", "resolved")], ""), 61_000), []);
+    rehearsal.spool_told(Status::Firing);
+    let much_later = 61_000 + 2 * LIMITS.late_ms;
+    assert_eq!(rehearsal.post("ops", &webhook(&[("X", "firing")], ""), much_later), []);
+}
+
+#[test]
+fn end_that_looks_like_an_echo_of_the_last_one_counts_if_nobody_fires_the_alert() {
+    let mut rehearsal = Rehearsal::new(&[("a", true)]);
+    let (firing, resolved) = (webhook(&[("X", "firing")], ""), webhook(&[("X", "resolved")], ""));
+    let over = [(NotificationKind::Resolved, "a".into(), 1)];
+    rehearsal.post("ops", &firing, 11_000);
+    assert_eq!(rehearsal.post("ops", &resolved, 61_000), over);
+    let mut again = firing.clone();
+    again.alerts[0].starts_at = UnixMs(65_000);
+    assert_eq!(rehearsal.post("ops", &again, 66_000), [(NotificationKind::Firing, "a".into(), 1)]);
+    // Alertmanager has joined both into one that began with the first.
+    let mut joined = resolved.clone();
+    joined.alerts[0].ends_at = Some(UnixMs(75_000));
+    rehearsal.fires = vec![(NodeId(1), true)];
+    assert_eq!(rehearsal.post("ops", &joined, 76_000), []);
+    rehearsal.fires = vec![(NodeId(1), false)];
+    assert_eq!(rehearsal.post("ops", &joined, 77_000), over);
+}
+
+#[test]
+fn end_waits_for_the_last_replica_and_whom_the_spool_told_of_it_learns_that_it_goes_on() {
+    let mut rehearsal = Rehearsal::new(&[("a", true), ("b", true)]);
+    let (firing, resolved) = (webhook(&[("X", "firing")], ""), webhook(&[("X", "resolved")], ""));
+    assert_eq!(rehearsal.post("ops", &firing, 11_000).len(), 2);
+    rehearsal.fires = vec![(NodeId(1), true), (CUT, false)];
+    assert_eq!((rehearsal.post("ops", &resolved, 61_000), rehearsal.waiting), (vec![], 1));
+    rehearsal.spool_told(Status::Resolved);
+    assert_eq!(
+        rehearsal.post("ops", &resolved, 62_000),
+        [(NotificationKind::Repeat, "a".into(), 1)]
+    );
+    rehearsal.told.clear();
+    rehearsal.fires = vec![(CUT, false)];
+    let over =
+        [(NotificationKind::Resolved, "a".into(), 1), (NotificationKind::Resolved, "b".into(), 1)];
+    assert_eq!(rehearsal.post("ops", &resolved, 63_000), over);
+}
+
+#[test]
+fn what_a_spool_told_is_not_told_again_and_what_it_did_not_is() {
+    let mut rehearsal = Rehearsal::new(&[("a", true), ("b", true)]);
+    rehearsal.told.insert(NotifiedLocally {
+        channel: "a".into(),
+        to: String::new(),
+        status: Status::Firing,
+    });
+    let firing = webhook(&[("X", "firing")], "");
+    assert_eq!(rehearsal.post("ops", &firing, 11_000), [(NotificationKind::Firing, "b".into(), 1)]);
+    rehearsal.told.clear();
+    let over =
+        [(NotificationKind::Resolved, "a".into(), 1), (NotificationKind::Resolved, "b".into(), 1)];
+    assert_eq!(rehearsal.post("ops", &webhook(&[("X", "resolved")], ""), 61_000), over);
+}
+
+#[test]
+fn spool_that_comes_back_after_the_end_still_says_that_it_is_over() {
+    let mut rehearsal = Rehearsal::new(&[("a", true)]);
+    assert_eq!(rehearsal.post("ops", &webhook(&[("X", "resolved")], ""), 61_000), []);
+    rehearsal.told.insert(NotifiedLocally {
+        channel: "a".into(),
+        to: String::new(),
+        status: Status::Firing,
+    });
+    let firing = webhook(&[("X", "firing")], "");
+    assert_eq!(
+        rehearsal.post("ops", &firing, 62_000),
+        [(NotificationKind::Resolved, "a".into(), 1)]
+    );
+}
+
+#[test]
+fn receiver_without_a_channel_is_reported_once() {
+    let mut rehearsal = Rehearsal::new(&[]);
+    let firing = webhook(&[("X", "firing")], "");
+    assert_eq!(
+        rehearsal.post("ghost", &firing, 11_000),
+        [(NotificationKind::Firing, String::new(), 1)]
+    );
+    assert_eq!(rehearsal.post("ghost", &firing, 11_001), []);
+}
+
+proptest! {
+    #[test]
+    fn whatever_the_order_a_receiver_is_told_once_that_it_fires_and_at_most_once_that_it_is_over(
+        posts in prop::collection::vec(any::<bool>(), 1..30)
+    ) {
+        let mut rehearsal = Rehearsal::new(&[("a", true)]);
+        let mut told = Vec::new();
+        for (n, fires) in posts.iter().enumerate() {
+            let status = if *fires { "firing" } else { "resolved" };
+            let webhook = webhook(&[("X", status)], "");
+            told.extend(rehearsal.post("ops", &webhook, 61_000 + n as u64));
+        }
+        let count = |about| told.iter().filter(|(have, ..)| *have == about).count();
+        prop_assert_eq!(count(NotificationKind::Firing), usize::from(posts.contains(&true)));
+        prop_assert!(count(NotificationKind::Resolved) <= 1);
+        // A firing after which a resolved came is over for the receiver, one way or the other.
+        let episode = rehearsal.book.changes();
+        prop_assert_eq!(episode.0.len(), 1);
+    }
+}

@@ -1,0 +1,198 @@
+//! Time limits that follow from the timings that are declared. Pure.
+
+use super::rules::Limits;
+use watchkeep_model::duration::duration_ms;
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    label::Labels,
+    spec::{Policy, Route, RuleGroup, ScrapeJob, Settings},
+};
+use watchkeep_render::routing::{self, Matching, Timing};
+
+/// Alertmanager tries one notification until `group_interval` and its peers' turns are over.
+const TRY_MARGIN_MS: u64 = 30_000;
+/// Used where a declared duration cannot be read; admission refuses those.
+const DEFAULT_GROUP_INTERVAL_MS: u64 = 60_000;
+const DEFAULT_REPEAT_INTERVAL_MS: u64 = 4 * 3_600_000;
+/// A repeat may come this much early.
+const EARLY_MS: u64 = 30_000;
+/// What is scraped or evaluated more seldom does not hold up the rest.
+const LONGEST_SETTLING_MS: u64 = 300_000;
+/// Until a change of state has gone from one program to the next.
+const SETTLE_MARGIN_MS: u64 = 5_000;
+
+/// How late a webhook may be, and after which silence an episode is over.
+#[must_use]
+pub fn limits(state: &DeclaredState) -> Limits {
+    let settings = settings(state).alertmanager;
+    let routes = branches(state);
+    let longest = |root: &str, of: fn(&Branch) -> Option<u64>, default| {
+        let declared = routes.iter().filter_map(of).chain(duration_ms(root));
+        declared.max().unwrap_or(default)
+    };
+    let group =
+        longest(&settings.group_interval, |branch| branch.group_ms, DEFAULT_GROUP_INTERVAL_MS);
+    let repeat =
+        longest(&settings.repeat_interval, |branch| branch.repeat_ms, DEFAULT_REPEAT_INTERVAL_MS);
+    Limits { late_ms: group + TRY_MARGIN_MS, idle_ms: 2 * (repeat + group) + TRY_MARGIN_MS }
+}
+
+/// Whether `receiver` is to be told again that an alert with `labels` fires, `since_ms` after it was
+/// last told: as the route says that leads there, the shortest if several do, and as the root says
+/// if none does any more. `matching` is of the routes of `state`.
+#[must_use]
+pub fn is_repeat_due(
+    state: &DeclaredState,
+    matching: Option<&Matching<'_>>,
+    receiver: &str,
+    labels: &Labels,
+    since_ms: u64,
+) -> bool {
+    let interval = |path: &Vec<&routing::Branch>| {
+        let own = path.last()?.receiver.as_deref() == Some(receiver);
+        let above = |above: Timing, branch: &&routing::Branch| branch.timing.or(&above);
+        let timing = own.then(|| path.iter().fold(Timing::default(), above))?;
+        duration_ms(&timing.repeat_interval?)
+    };
+    let paths = matching.map(|matching| matching.paths(labels)).unwrap_or_default();
+    let shortest = paths.iter().filter_map(interval).min();
+    let root = || duration_ms(&settings(state).alertmanager.repeat_interval);
+    since_ms >= almost(shortest.or_else(root).unwrap_or(DEFAULT_REPEAT_INTERVAL_MS))
+}
+
+/// No alert is repeated to anybody earlier than this.
+#[must_use]
+pub fn earliest_repeat_ms(state: &DeclaredState) -> u64 {
+    let root = duration_ms(&settings(state).alertmanager.repeat_interval);
+    let all = branches(state).into_iter().filter_map(|branch| branch.repeat_ms).chain(root);
+    almost(all.min().unwrap_or(DEFAULT_REPEAT_INTERVAL_MS))
+}
+
+/// Alertmanager's clock ticks in group intervals: a moment early is better than a tick late.
+fn almost(repeat_ms: u64) -> u64 {
+    repeat_ms - (repeat_ms / 10).min(EARLY_MS)
+}
+
+/// How long a Prometheus that is in reach of its targets again needs until its alerts are right:
+/// one scrape that may time out, and one evaluation.
+#[must_use]
+pub fn settle_ms(state: &DeclaredState) -> u64 {
+    let settings = settings(state).prometheus;
+    let ms = |text: &str| duration_ms(text).unwrap_or(0);
+    let job_interval = |job: ScrapeJob| ms(job.0.get("scrape_interval")?.as_str()?).into();
+    let jobs = state.of(Kind::ScrapeJob).filter_map(|it| it.spec_as().ok());
+    let scrapes = jobs.filter_map(job_interval).fold(ms(&settings.scrape_interval), u64::max);
+    let groups = state.of(Kind::RuleGroup).filter_map(|it| it.spec_as::<RuleGroup>().ok());
+    let intervals = groups.filter_map(|group| duration_ms(&group.interval?));
+    let evaluations = intervals.fold(ms(&settings.evaluation_interval), u64::max);
+    let all = scrapes + ms(&settings.scrape_timeout) + evaluations;
+    all.min(LONGEST_SETTLING_MS) + SETTLE_MARGIN_MS
+}
+
+fn settings(state: &DeclaredState) -> Settings {
+    let declared = state.get(Kind::Settings, "default");
+    declared.and_then(|resource| resource.spec_as().ok()).unwrap_or_default()
+}
+
+/// What a route, a policy or a line of one says of its timing, in milliseconds.
+struct Branch {
+    group_ms: Option<u64>,
+    repeat_ms: Option<u64>,
+}
+
+impl Branch {
+    fn new(group: Option<&String>, repeat: Option<&String>) -> Self {
+        let ms = |text: Option<&String>| text.and_then(|text| duration_ms(text));
+        Self { group_ms: ms(group), repeat_ms: ms(repeat) }
+    }
+}
+
+/// Lines have what they do not say from their policy.
+fn branches(state: &DeclaredState) -> Vec<Branch> {
+    let mut branches = Vec::new();
+    for route in state.of(Kind::Route).filter_map(|it| it.spec_as::<Route>().ok()) {
+        let (group, repeat) = (route.group_interval.as_ref(), route.repeat_interval.as_ref());
+        branches.push(Branch::new(group, repeat));
+    }
+    for policy in state.of(Kind::Policy).filter_map(|it| it.spec_as::<Policy>().ok()) {
+        let (group, repeat) = (policy.group_interval.as_ref(), policy.repeat_interval.as_ref());
+        for line in policy.lines {
+            let group = line.group_interval.as_ref().or(group);
+            let repeat = line.repeat_interval.as_ref().or(repeat);
+            branches.push(Branch::new(group, repeat));
+        }
+        branches.push(Branch::new(group, repeat));
+    }
+    branches
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use watchkeep_model::fixture::Declared;
+
+    fn due_after(declared: &Declared, receiver: &str, severity: &str) -> u64 {
+        let state = declared.state();
+        let tree = routing::tree(&state).unwrap();
+        let matching = Matching::of(&tree).unwrap();
+        let labels = Labels::from([("severity".to_owned(), severity.to_owned())]);
+        let due = |ms: &u64| is_repeat_due(&state, Some(&matching), receiver, &labels, *ms);
+        let after = (0..=1_440).map(|minutes| minutes * 60_000).find(due).unwrap();
+        assert!(earliest_repeat_ms(&state) <= after);
+        after / 60_000
+    }
+
+    #[test]
+    fn limits_follow_the_longest_intervals() {
+        let mut declared = Declared::new();
+        assert_eq!(limits(&declared.state()).late_ms, 90_000);
+        declared.put(
+            Kind::Route,
+            "r",
+            json!({"receiver": "ops", "group_interval": "10m", "repeat_interval": "2m"}),
+        );
+        let state = declared.state();
+        assert_eq!(limits(&state).late_ms, 630_000);
+        assert_eq!(limits(&state).idle_ms, 2 * (4 * 3_600_000 + 600_000) + 30_000);
+    }
+
+    #[test]
+    fn repeats_follow_the_route_that_leads_to_the_receiver() {
+        let mut declared = Declared::new();
+        for receiver in ["ops", "night", "day"] {
+            declared.put(Kind::Receiver, receiver, json!({"channels": []}));
+        }
+        assert_eq!(due_after(&declared, "ops", "critical"), 240);
+        let matchers = |severity: &str| json!([format!("severity=\"{severity}\"")]);
+        declared.put(
+            Kind::Policy,
+            "p",
+            json!({
+                "receiver": "ops", "repeat_interval": "6h", "group_interval": "2m",
+                "lines": [
+                    {"receiver": "night", "matchers": matchers("info")},
+                    {"receiver": "day", "matchers": matchers("critical"), "repeat_interval": "30m",
+                     "group_interval": "20m"},
+                ],
+            }),
+        );
+        assert_eq!(limits(&declared.state()).late_ms, 20 * 60_000 + 30_000);
+        assert_eq!(due_after(&declared, "day", "critical"), 30);
+        assert_eq!(due_after(&declared, "night", "info"), 360);
+        assert_eq!(due_after(&declared, "ops", "warning"), 360);
+        // Nothing leads there any more.
+        assert_eq!(due_after(&declared, "day", "info"), 240);
+    }
+
+    #[test]
+    fn settling_takes_a_scrape_that_times_out_and_an_evaluation() {
+        let mut declared = Declared::new();
+        assert_eq!(settle_ms(&declared.state()), 45_000);
+        declared.put(Kind::ScrapeJob, "slow", json!({"scrape_interval": "1m"}));
+        assert_eq!(settle_ms(&declared.state()), 90_000);
+        declared.put(Kind::ScrapeJob, "daily", json!({"scrape_interval": "1d"}));
+        assert_eq!(settle_ms(&declared.state()), 305_000);
+    }
+}

@@ -1,0 +1,198 @@
+//! Whether anybody takes a connection where the channels lead, seen from the node that sends. Nothing is
+//! sent, so a service that is out of reach is known before an alert has to go there.
+
+use super::{evaluate::Verdict, trouble::Trouble};
+use crate::local::reachability::{self, Reach};
+use futures_util::future::join_all;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::{Duration, Instant},
+};
+use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    spec::{Channel, Receiver},
+};
+
+/// Out of reach for so long is no hiccup.
+const PATIENCE: Duration = Duration::from_secs(55);
+
+/// Where one or more channels lead.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Endpoint {
+    host: String,
+    port: u16,
+    /// What people call the channels.
+    pub(super) channels: Vec<String>,
+}
+
+impl Endpoint {
+    /// Whether it is found by a name.
+    pub(super) fn is_name(&self) -> bool {
+        reachability::literal(&self.host).is_none()
+    }
+}
+
+/// Names of the channels of all receivers.
+pub(super) fn used(state: &DeclaredState) -> BTreeSet<String> {
+    let receivers = state.of(Kind::Receiver).filter_map(|it| it.spec_as::<Receiver>().ok());
+    let named = receivers.flat_map(|receiver| [receiver.channels, receiver.fallback].concat());
+    named.filter(|name| state.get(Kind::Channel, name).is_some()).collect()
+}
+
+/// Where `channels` lead, by `host:port`.
+pub(super) fn ends(
+    state: &DeclaredState,
+    secrets: &SecretValue,
+    channels: &BTreeSet<String>,
+) -> BTreeMap<String, Endpoint> {
+    let mut ends: BTreeMap<String, Endpoint> = BTreeMap::new();
+    for name in channels {
+        let Some((host, port)) = reachability::end(state, secrets, name) else { continue };
+        let declared = state.get(Kind::Channel, name).and_then(|it| it.spec_as::<Channel>().ok());
+        let title = declared.map(|channel| channel.common().title.to_owned());
+        let title = title.filter(|title| !title.is_empty()).unwrap_or_else(|| name.clone());
+        let end = Endpoint { host, port, channels: Vec::new() };
+        ends.entry(format!("{}:{}", end.host, end.port)).or_insert(end).channels.push(title);
+    }
+    ends
+}
+
+/// Tries all of them at once.
+pub(super) async fn look(
+    state: &DeclaredState,
+    lookup: &Lookup,
+    ends: BTreeMap<String, Endpoint>,
+) -> ProbeResult {
+    let guard = Guard::of(state);
+    let looks = ends.into_iter().map(|(key, end)| {
+        let guard = &guard;
+        async move {
+            let reach = reachability::reach(guard, lookup, &end.host, end.port).await;
+            (key, (end, reach))
+        }
+    });
+    join_all(looks).await.into_iter().collect()
+}
+
+/// How far one came.
+pub(super) type ProbeResult = BTreeMap<String, (Endpoint, Reach)>;
+
+/// Since when which of them are out of reach.
+#[derive(Debug, Default)]
+pub(super) struct ProbeFailures(BTreeMap<String, Instant>);
+
+impl ProbeFailures {
+    /// As if all of it had been so much longer ago.
+    #[cfg(test)]
+    pub(super) fn aged(mut self, by: Duration) -> Self {
+        self.0.values_mut().for_each(|since| *since = since.checked_sub(by).unwrap_or(*since));
+        self
+    }
+
+    /// What follows from a look at `now`.
+    pub(super) fn judge(&mut self, looked: &ProbeResult, now: Instant) -> Verdict {
+        self.0.retain(|key, _| looked.get(key).is_some_and(|(_, reach)| *reach != Reach::Open));
+        for (key, _) in looked.iter().filter(|(_, (_, reach))| *reach != Reach::Open) {
+            self.0.entry(key.clone()).or_insert(now);
+        }
+        let lasts = |key: &String| {
+            let since = self.0.get(key);
+            since.is_some_and(|since| now.saturating_duration_since(*since) >= PATIENCE)
+        };
+        let names: Vec<_> = looked.iter().filter(|(_, (end, _))| end.is_name()).collect();
+        // One that is not found may be misspelt, all of them are not.
+        let no_dns =
+            !names.is_empty() && names.iter().all(|(_, (_, reach))| *reach == Reach::NoName);
+        let mut verdict = Verdict::default();
+        if !no_dns {
+            verdict.well.insert(Trouble::Names { channels: Vec::new() }.key());
+        } else if names.iter().all(|(key, _)| lasts(key)) {
+            let channels = names.iter().flat_map(|(_, (end, _))| end.channels.clone()).collect();
+            verdict.stopped.push(Trouble::Names { channels });
+        }
+        for (key, (end, reach)) in looked {
+            let trouble = Trouble::Channel { end: key.clone(), channels: end.channels.clone() };
+            match reach {
+                Reach::Open => {
+                    verdict.well.insert(trouble.key());
+                }
+                Reach::NoName if no_dns => {}
+                Reach::NoName | Reach::Closed if lasts(key) => verdict.stopped.push(trouble),
+                Reach::NoName | Reach::Closed => {}
+            }
+        }
+        verdict
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use std::sync::Arc;
+    use watchkeep_base::redact::Secret;
+    use watchkeep_model::fixture::Declared;
+
+    fn looked(reaches: &[(&str, Reach)]) -> ProbeResult {
+        let one = |(host, reach): &(&str, Reach)| {
+            let end =
+                Endpoint { host: (*host).into(), port: 443, channels: vec![(*host).to_owned()] };
+            (format!("{host}:443"), (end, *reach))
+        };
+        reaches.iter().map(one).collect()
+    }
+
+    #[test]
+    fn a_service_is_missed_after_a_while_and_names_are_when_none_is_found() {
+        use Reach::{Closed, NoName, Open};
+        for (reaches, stopped, well) in [
+            (&[("a.example", Open), ("10.0.0.1", Open)][..], &[][..], 3),
+            (&[("a.example", Closed), ("10.0.0.1", Open)], &["channel/a.example:443"], 2),
+            // One of two names: that one is wrong.
+            (&[("a.example", NoName), ("b.example", Open)], &["channel/a.example:443"], 2),
+            (&[("a.example", NoName), ("b.example", NoName), ("10.0.0.1", Open)], &["dns"], 1),
+            (&[("10.0.0.1", Closed)], &["channel/10.0.0.1:443"], 1),
+        ] {
+            let (mut failing, began) = (ProbeFailures::default(), Instant::now());
+            let looked = looked(reaches);
+            assert_eq!(failing.judge(&looked, began).stopped, [], "a hiccup");
+            let verdict = failing.judge(&looked, began + PATIENCE);
+            let keys: Vec<String> = verdict.stopped.iter().map(Trouble::key).collect();
+            assert_eq!(keys, stopped, "{reaches:?}");
+            assert_eq!(verdict.well.len(), well, "{reaches:?}");
+        }
+    }
+
+    #[test]
+    fn one_that_comes_back_in_between_is_patient_anew() {
+        let (mut failing, began) = (ProbeFailures::default(), Instant::now());
+        let closed = looked(&[("a.example", Reach::Closed)]);
+        failing.judge(&closed, began);
+        failing.judge(&looked(&[("a.example", Reach::Open)]), began + PATIENCE / 2);
+        assert_eq!(failing.judge(&closed, began + PATIENCE).stopped, []);
+        assert_eq!(failing.judge(&closed, began + PATIENCE * 2).stopped.len(), 1);
+    }
+
+    #[test]
+    fn channels_of_one_service_are_one_end_and_unused_ones_none() {
+        let mut declared = Declared::new();
+        let hook = |url: &str, title: &str| json!({"type": "webhook", "url": url, "title": title});
+        declared.put(Kind::Channel, "a", hook("https://chat.example/a", "Shop chat"));
+        declared.put(Kind::Channel, "b", hook("https://chat.example/b", ""));
+        declared.put(Kind::Channel, "c", hook("https://chat.example/c", ""));
+        declared.put(
+            Kind::Channel,
+            "m",
+            json!({"type": "mail", "host": "10.0.0.9", "from": "a@b"}),
+        );
+        declared.put(Kind::Receiver, "ops", json!({"channels": ["a", "b", "m", "gone"]}));
+        let state = declared.state();
+        let secrets: SecretValue = Arc::new(|_| Ok(Secret::new(String::new())));
+        let ends = ends(&state, &secrets, &used(&state));
+        let said: Vec<_> = ends.iter().map(|(key, end)| (&**key, end.is_name())).collect();
+        assert_eq!(said, [("10.0.0.9:587", false), ("chat.example:443", true)]);
+        assert_eq!(ends["chat.example:443"].channels, ["Shop chat", "b"]);
+    }
+}

@@ -1,0 +1,281 @@
+//! Tells people that a stage has stopped: at once and past the queue, which may be what has stopped,
+//! over every channel that receivers use and no project owns. Where this node has no way out, another
+//! one sends.
+
+use super::{METHOD, probe::used, trouble::Trouble};
+use crate::{
+    cluster::Cluster,
+    content::compose::compose,
+    episodes::{
+        rules::Span,
+        table::{Episode, encode, episode_key, latest_episode},
+    },
+    receipt::{Receipt, State},
+    sending::{
+        delivery::{Delivery, DeliveryId},
+        destination::Destination,
+        recipients,
+    },
+};
+use bytes::Bytes;
+use futures_util::future::join_all;
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use tokio::time::timeout;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{
+    Channels,
+    alert::{Alert, Fingerprint, Status},
+    cause::Cause,
+    message::NotificationKind,
+    outcome::{Class, Outcome},
+};
+use watchkeep_model::{
+    Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels, language::Language, rpc::CallError,
+};
+use watchkeep_scope::Owner;
+use watchkeep_store::command::{Change, Space};
+
+/// `alertname` of what people are told.
+const ALERT: &str = "WatchkeepAlertingBroken";
+/// A channel that takes longer has not taken it.
+const PATIENCE: Duration = Duration::from_secs(30);
+/// For writing receipts.
+const DEADLINE: Duration = Duration::from_secs(5);
+
+/// One thing to tell.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Notice {
+    pub(super) trouble: Trouble,
+    /// When it was found.
+    pub(super) since: UnixMs,
+    /// When it was over.
+    pub(super) over: Option<UnixMs>,
+}
+
+/// What another node is asked to send.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(super) struct WarningRequest {
+    notice: Notice,
+    /// Of the episode.
+    number: u32,
+    id: DeliveryId,
+    channel: String,
+    to: String,
+}
+
+/// Sends notices. Cheap to clone.
+#[derive(Clone)]
+pub(super) struct WarningSender {
+    pub(super) cluster: Arc<dyn Cluster>,
+    pub(super) channels: Arc<Channels>,
+}
+
+impl Notice {
+    /// As an alert of the episode `number`.
+    fn episode(&self, number: u32, language: Language) -> Episode {
+        let said = self.trouble.said(language, self.over.is_some());
+        let texts = [("summary", said.summary), ("description", said.description)];
+        let texts = texts.into_iter().filter(|(_, text)| !text.is_empty());
+        let labels = self.labels();
+        let alert = Alert {
+            fingerprint: Fingerprint::of(&labels),
+            status: if self.over.is_some() { Status::Resolved } else { Status::Firing },
+            labels,
+            annotations: texts.map(|(name, text)| (name.to_owned(), text)).collect(),
+            starts_at: self.since,
+            ends_at: self.over,
+            generator_url: String::new(),
+            truncated: false,
+            flags: Vec::new(),
+        };
+        let span = Span {
+            number,
+            starts_at: self.since,
+            ends_at: self.over,
+            floor: None,
+            closed_at: self.over,
+            seen_at: self.over.unwrap_or(self.since),
+        };
+        let (told, people) = (BTreeMap::new(), BTreeMap::new());
+        Episode { v: 1, span, alert, told, people }
+    }
+
+    fn labels(&self) -> Labels {
+        let mut labels = Labels::from(
+            [
+                ("alertname", ALERT),
+                ("severity", self.trouble.severity()),
+                ("stage", self.trouble.stage()),
+            ]
+            .map(|(name, value)| (name.to_owned(), value.to_owned())),
+        );
+        let channel = match &self.trouble {
+            Trouble::Channel { channels, .. } => Some(channels.join(", ")),
+            Trouble::Late { channel, .. } => Some(channel.clone()),
+            _ => None,
+        };
+        labels.extend(channel.map(|channel| ("channel".to_owned(), channel)));
+        labels
+    }
+}
+
+impl WarningSender {
+    /// Returns how many have taken it, once all have answered or their time is up.
+    pub(super) async fn tell(&self, notice: &Notice) -> usize {
+        let state = self.cluster.state();
+        let number = self.number(notice);
+        let mut ways = ways(&state);
+        ways.retain(|way| notice.over.is_none() || way.send_resolved);
+        let sent = ways.into_iter().map(|way| self.over(&state, notice, number, way));
+        let deliveries = join_all(sent).await;
+        let n_told = deliveries.iter().filter(|it| is_taken(it)).count();
+        self.keep(notice, number, &deliveries).await;
+        n_told
+    }
+
+    /// Notes that it is over without telling anybody.
+    pub(super) async fn close(&self, notice: &Notice) {
+        self.keep(notice, self.number(notice), &[]).await;
+    }
+
+    /// Of the firing that it is about.
+    fn number(&self, notice: &Notice) -> u32 {
+        let known = latest_episode(&*self.cluster, Fingerprint::of(&notice.labels()));
+        let known = known.ok().flatten().map(|episode| episode.span);
+        match known {
+            Some(span) if span.starts_at == notice.since => span.number,
+            Some(span) => span.number.saturating_add(1),
+            None => 1,
+        }
+    }
+
+    async fn over(
+        &self,
+        state: &DeclaredState,
+        notice: &Notice,
+        number: u32,
+        way: Destination,
+    ) -> Delivery {
+        let (now, me) = (UnixMs(now_unix_ms()), self.cluster.node());
+        let item = notice.episode(number, Language::En).item();
+        let mut delivery = way.delivery("", vec![item], now);
+        delivery.about = if notice.over.is_some() {
+            NotificationKind::Resolved
+        } else {
+            NotificationKind::Firing
+        };
+        let term = self.cluster.leadership().borrow().term;
+        let (channel, to) = (way.channel, way.to);
+        let errand =
+            WarningRequest { notice: notice.clone(), number, id: delivery.id, channel, to };
+        delivery.begin(now, me, term);
+        delivery.end(self.run(&errand).await);
+        for node in state.members.keys().filter(|node| **node != me) {
+            if !is_out_of_reach(&delivery) {
+                break;
+            }
+            delivery.begin(UnixMs(now_unix_ms()), *node, term);
+            let sent = self.send_from(*node, &errand).await;
+            delivery.end(sent.unwrap_or_else(|error| {
+                Outcome::with_cause(Class::Retry, Cause::NoConnection, error.to_string())
+            }));
+        }
+        delivery
+    }
+
+    async fn send_from(&self, node: NodeId, errand: &WarningRequest) -> Result<Outcome, CallError> {
+        let body = encode(&super::HeartbeatRequest::Tell(errand.clone()));
+        let answer: Bytes = self.cluster.call(node, METHOD, body, PATIENCE).await?;
+        serde_json::from_slice(&answer).map_err(|error| CallError::Refused {
+            to: node,
+            method: METHOD.to_owned(),
+            message: error.to_string(),
+        })
+    }
+
+    /// Sends it from this node.
+    pub(super) async fn run(&self, errand: &WarningRequest) -> Outcome {
+        match timeout(PATIENCE, self.send(errand)).await {
+            Ok(outcome) => outcome,
+            Err(_) => Outcome::with_cause(Class::Unknown, Cause::NoAnswer, ""),
+        }
+    }
+
+    async fn send(&self, errand: &WarningRequest) -> Outcome {
+        let WarningRequest { notice, number, id, channel: name, to } = errand;
+        let state = self.cluster.state();
+        let ways = recipients::channel_ways(&state, name, UnixMs(now_unix_ms()));
+        let settings =
+            |why: String| Outcome::new(Class::Rejected, why.as_str()).because(Cause::Settings, why);
+        let Some(way) = ways.into_iter().find(|way| way.to == *to) else {
+            return settings(format!("channel `{name}` has no such recipient"));
+        };
+        let channel = match self.channels.find(&state, name) {
+            Ok(channel) => channel,
+            Err(error) => return settings(error.to_string()),
+        };
+        let episode = notice.episode(*number, language(&state, name));
+        let mut delivery = way.delivery("", vec![episode.item()], UnixMs(now_unix_ms()));
+        delivery.id = *id;
+        let said = compose(&delivery, std::slice::from_ref(&episode), &state.meta.name);
+        let Some(mut message) = said else { return settings("there is nothing to say".into()) };
+        // Whom it is for is said in the headline.
+        message.data.receiver.clone_from(name);
+        channel.send(&message).await
+    }
+
+    /// What became of it; without quorum the logs have to do.
+    async fn keep(&self, notice: &Notice, number: u32, deliveries: &[Delivery]) {
+        let episode = notice.episode(number, Language::En);
+        let mut changes =
+            vec![Change::PutRow(Space::Episode, episode_key(episode.item()), encode(&episode))];
+        for delivery in deliveries {
+            let (state, reason) = match last(delivery) {
+                Some(outcome) if outcome.class == Class::Accepted => (State::Accepted, ""),
+                Some(outcome) if outcome.class.is_success() => (State::Delivered, ""),
+                Some(outcome) => (State::Failed, outcome.reason.as_str()),
+                None => (State::Failed, ""),
+            };
+            let episodes = std::slice::from_ref(&episode);
+            let mut receipt = Receipt::of(delivery, episodes, state, reason.to_owned());
+            receipt.ended = Some(UnixMs(now_unix_ms()));
+            let key = delivery.id.receipt_key();
+            changes.push(Change::PutRow(Space::Receipt, key, encode(&receipt)));
+        }
+        let why = "a stage of alerting stopped or works again";
+        if let Err(error) = self.cluster.write(why, Vec::new(), changes, DEADLINE).await {
+            tracing::warn!(%error, "receipts of a broken heartbeat not kept");
+        }
+    }
+}
+
+/// All recipients of channels that are nobody's in particular.
+fn ways(state: &DeclaredState) -> Vec<Destination> {
+    let is_shared =
+        |name: &String| Owner::of_declared(state, Kind::Channel, name) == Some(Owner::Shared);
+    let channels = used(state).into_iter().filter(is_shared);
+    let now = UnixMs(now_unix_ms());
+    channels.flat_map(|name| recipients::channel_ways(state, &name, now)).collect()
+}
+
+/// The one that a channel speaks.
+fn language(state: &DeclaredState, channel: &str) -> Language {
+    let declared = state.get(Kind::Channel, channel);
+    let language = declared.and_then(|it| it.spec.get("language").cloned());
+    language.and_then(|it| serde_json::from_value(it).ok()).unwrap_or_default()
+}
+
+fn last(delivery: &Delivery) -> Option<&Outcome> {
+    delivery.attempts.last()?.outcome.as_ref()
+}
+
+fn is_taken(delivery: &Delivery) -> bool {
+    last(delivery).is_some_and(|outcome| outcome.class.is_success())
+}
+
+/// Nothing was sent, and another node may come further.
+fn is_out_of_reach(delivery: &Delivery) -> bool {
+    let cause = last(delivery).and_then(|outcome| outcome.cause);
+    matches!(cause, Some(Cause::NoName | Cause::NoConnection))
+}

@@ -1,0 +1,208 @@
+//! The intake of Alertmanager's webhooks, on every node. Answers 200 only once the alerts are
+//! durable: committed by the cluster or, after a time without quorum, synced to this node's
+//! spool. 503 is the only other answer to a good webhook, since Alertmanager tries nothing again
+//! but 5xx.
+
+pub(crate) mod alert_json;
+pub mod body;
+pub(crate) mod forward;
+pub mod payload;
+pub mod submission;
+
+use crate::{
+    cluster::Cluster,
+    episodes::{
+        absence::{Absence, Whereabouts},
+        draft::has_repeat,
+        timing,
+        verdict::Doubt,
+        worker::{SubmitError, Submitter},
+    },
+    heartbeat::Heartbeat,
+    intake::{
+        body::{BodyError, Budget, Inbound},
+        forward::{Forwarded, ToLeader},
+        payload::parse,
+        submission::{Submission, split},
+    },
+    local::spool::Spool,
+    metrics::{IntakeResult, Metrics},
+};
+use std::{sync::Arc, time::Duration};
+use tokio::time::Instant;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{UnixMs, rpc::Service};
+
+/// Bodies above this are refused with 413.
+pub const MAX_BODY_BYTES: usize = 64 << 20;
+/// Wait before another try while the hold lasts.
+const AGAIN: Duration = Duration::from_millis(50);
+
+/// What to answer the sender.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct IntakeResponse {
+    /// HTTP status: 200, 400, 413, 415 or 503.
+    pub status: u16,
+    /// One line for Alertmanager's log; ends with a newline.
+    pub text: String,
+}
+
+/// Takes webhooks. Cheap to clone.
+#[derive(Clone)]
+pub struct Intake {
+    pub(super) cluster: Arc<dyn Cluster>,
+    pub(super) submitter: Submitter,
+    pub(super) to_leader: ToLeader,
+    pub(super) spool: Arc<Spool>,
+    pub(super) metrics: Arc<Metrics>,
+    pub(super) whereabouts: Arc<Whereabouts>,
+    pub(super) heartbeat: Heartbeat,
+    pub(super) hold: Duration,
+    pub(super) budget: Budget,
+}
+
+impl Intake {
+    /// Reads a webhook as it comes and takes it, as [`Intake::accept`] does.
+    pub async fn receive(&self, mut inbound: Inbound) -> IntakeResponse {
+        let error = match self.budget.read(&mut inbound).await {
+            Ok(body) => return self.accept(&inbound.receiver, &body.bytes).await,
+            Err(error) => error,
+        };
+        let (status, answered) = match error {
+            BodyError::TooLarge => (413, IntakeResult::TooLarge),
+            BodyError::Encoding(_) => (415, IntakeResult::Refused),
+            BodyError::Damaged(_) => (400, IntakeResult::Refused),
+            BodyError::Busy => (503, IntakeResult::Unavailable),
+        };
+        self.metrics.answered(answered);
+        let Inbound { receiver, sender, .. } = inbound;
+        tracing::warn!(receiver, sender, status, %error, "webhook not accepted");
+        if answered == IntakeResult::TooLarge {
+            self.metrics.lost_input(receiver, sender, UnixMs(now_unix_ms()));
+        }
+        IntakeResponse { status, text: format!("{error}\n") }
+    }
+
+    /// Takes the heartbeats of the own Alertmanager, which end here.
+    pub async fn hear(&self, mut inbound: Inbound) -> IntakeResponse {
+        let heard = match self.budget.read(&mut inbound).await {
+            Ok(body) => self.heartbeat.hear(&body.bytes).map_err(|error| error.to_string()),
+            Err(error) => Err(error.to_string()),
+        };
+        match heard {
+            Ok(()) => IntakeResponse { status: 200, text: "ok\n".to_owned() },
+            Err(error) => {
+                tracing::warn!(error, "a heartbeat cannot be read");
+                IntakeResponse { status: 400, text: error + "\n" }
+            }
+        }
+    }
+
+    /// Takes one webhook for `receiver` (last part of the path). Returns within seconds. Dropping
+    /// it leaves open whether the alerts were taken; they are never taken in half.
+    pub async fn accept(&self, receiver: &str, body: &[u8]) -> IntakeResponse {
+        let (answered, text) = self.take(receiver, body).await;
+        self.metrics.answered(answered);
+        let status = match answered {
+            IntakeResult::Committed | IntakeResult::Spooled => 200,
+            IntakeResult::TooLarge => 413,
+            IntakeResult::Refused => 400,
+            IntakeResult::Unavailable => 503,
+        };
+        if status != 200 {
+            tracing::warn!(receiver, status, text, "webhook not accepted");
+        }
+        IntakeResponse { status, text: text + "\n" }
+    }
+
+    async fn take(&self, receiver: &str, body: &[u8]) -> (IntakeResult, String) {
+        if body.len() > MAX_BODY_BYTES {
+            return (IntakeResult::TooLarge, BodyError::TooLarge.to_string());
+        }
+        let received = UnixMs(now_unix_ms());
+        let webhook = match parse(body, received) {
+            Ok(webhook) => webhook,
+            Err(error) => return (IntakeResult::Refused, error.to_string()),
+        };
+        let flagged = webhook.alerts.iter().filter(|alert| !alert.flags.is_empty()).count();
+        self.metrics.flagged(flagged);
+        let until = Instant::now() + self.hold;
+        let mut answered = IntakeResult::Committed;
+        for part in split(receiver, webhook, received) {
+            match self.keep(part, until).await {
+                Ok(IntakeResult::Committed) => {}
+                Ok(other) => answered = other,
+                Err(error) => return (IntakeResult::Unavailable, error.to_string()),
+            }
+        }
+        (answered, "ok".to_owned())
+    }
+
+    /// Makes one part durable, somewhere.
+    async fn keep(&self, part: Submission, until: Instant) -> Result<IntakeResult, SubmitError> {
+        loop {
+            let lost = self.cluster.quorum_lost_for().unwrap_or_default();
+            let left = self.hold.saturating_sub(lost);
+            let left = left.min(until.saturating_duration_since(Instant::now()));
+            if left.is_zero() {
+                let spooled = self.spool.clone().accept(self.cluster.clone(), part).await;
+                return spooled
+                    .map(|()| IntakeResult::Spooled)
+                    .map_err(|error| SubmitError::Unavailable(format!("no quorum, and {error}")));
+            }
+            match tokio::time::timeout(left, self.replicate(&part)).await {
+                Ok(Ok(())) => return Ok(IntakeResult::Committed),
+                Ok(Err(SubmitError::Overloaded)) => return Err(SubmitError::Overloaded),
+                Ok(Err(error)) => {
+                    tracing::debug!(%error, "alerts not committed yet");
+                    tokio::time::sleep(AGAIN.min(left)).await;
+                }
+                Err(_) => {}
+            }
+        }
+    }
+
+    /// Has the leader commit it.
+    pub(super) async fn replicate(&self, part: &Submission) -> Result<(), SubmitError> {
+        let mut part = Submission { doubt: self.doubt().or(part.doubt), ..part.clone() };
+        let now = *self.cluster.leadership().borrow();
+        if now.is_leader {
+            return self.submitter.submit(part).await;
+        }
+        let unavailable = |reason: String| SubmitError::Unavailable(reason);
+        if part.webhook.is_repeat() {
+            let due = has_repeat(&*self.cluster, &self.cluster.state(), &part);
+            if !due.map_err(|error| unavailable(error.to_string()))? {
+                part.webhook.reason.clear();
+            }
+        }
+        if now.leader.is_none() {
+            return Err(unavailable("there is no leader".to_owned()));
+        }
+        self.to_leader.submit(&part).await
+    }
+
+    /// While there is one, this node's Prometheus says what only a machine sees that was cut off.
+    fn doubt(&self) -> Option<Doubt> {
+        let now = UnixMs(now_unix_ms());
+        let settle_ms = || timing::settle_ms(&self.cluster.state());
+        let absence = self.whereabouts.get();
+        let for_ms = (absence != Absence::Present).then(settle_ms)?;
+        let for_ms = absence.doubt_ms(now, for_ms)?;
+        Some(Doubt { node: self.cluster.node(), for_ms, gap_ms: absence.gap_ms(now) })
+    }
+
+    /// Whether the alerts of this node's Prometheus are to reach the Alertmanagers of others:
+    /// these do not know who was cut off. Its own one takes them in any case.
+    #[must_use]
+    pub fn may_spread(&self) -> bool {
+        self.doubt().is_none()
+    }
+
+    /// Takes what other nodes hand to the leader.
+    #[must_use]
+    pub fn service(&self) -> Arc<dyn Service> {
+        let (cluster, submitter) = (self.cluster.clone(), self.submitter.clone());
+        Arc::new(Forwarded { cluster, submitter })
+    }
+}

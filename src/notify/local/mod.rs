@@ -1,0 +1,276 @@
+//! A node without quorum as a cluster of its own, over its spool; and the way back.
+//!
+//! While there is no quorum the node's second [`crate::sending::sender::Sender`] leads over the spool.
+//! When quorum returns it stops, what it is sending ends, and the leader is handed what was taken here.
+
+pub(crate) mod reachability;
+pub mod spool;
+
+mod hand_over;
+
+use crate::{
+    cluster::{Cluster, Leadership, RowChange, Rows},
+    episodes::{absence::Absence, timing},
+    intake::Intake,
+    local::spool::Spool,
+    sending::delivery::ALONE,
+};
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use hand_over::hand_over;
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::{Duration, Instant},
+};
+use tokio::sync::{mpsc, watch};
+use watchkeep_base::{backoff::Backoff, clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_egress::outgoing::{Lookup, SecretValue};
+use watchkeep_model::{NodeId, Revision, UnixMs, cluster::DeclaredState, rpc::CallError};
+use watchkeep_store::{
+    StoreError, WriteError,
+    command::{Change, Precondition, Space},
+};
+
+/// How often quorum is looked at.
+const TICK: Duration = Duration::from_millis(200);
+/// A channel that was in reach is taken to be so for this long.
+const REACHED: Duration = Duration::from_secs(10);
+/// A node that sees enough of the others waits for quorum this many times as long as one that does not.
+const PATIENT: u32 = 6;
+
+/// Rows of the spool, and below them the episodes of the cluster as last applied here.
+pub(super) struct Overlay<'a> {
+    pub(super) spool: &'a Spool,
+    pub(super) main: &'a dyn Cluster,
+}
+
+impl Rows for Overlay<'_> {
+    fn row(&self, space: Space, key: &[u8]) -> Result<Option<(Revision, Bytes)>, StoreError> {
+        match self.spool.row(space, key)? {
+            None if matches!(space, Space::Episode | Space::Care) => self.main.row(space, key),
+            row => Ok(row),
+        }
+    }
+
+    fn rows(
+        &self,
+        space: Space,
+        start: &[u8],
+        limit: usize,
+    ) -> Result<Vec<(Bytes, Revision, Bytes)>, StoreError> {
+        let own = self.spool.rows(space, start, limit)?;
+        if space != Space::Episode {
+            return Ok(own);
+        }
+        let below = self.main.rows(space, start, limit)?;
+        let mut all: BTreeMap<Bytes, (Revision, Bytes)> = BTreeMap::new();
+        for (key, revision, value) in below.into_iter().chain(own) {
+            all.insert(key, (revision, value));
+        }
+        Ok(all.into_iter().take(limit).map(|(key, (rev, value))| (key, rev, value)).collect())
+    }
+}
+
+/// [`Overlay`] as a cluster of one that leads while it is told to.
+pub(super) struct Local {
+    spool: Arc<Spool>,
+    main: Arc<dyn Cluster>,
+    leadership: watch::Sender<Leadership>,
+    lookup: Lookup,
+    secrets: SecretValue,
+    /// How long a channel must be in reach without quorum.
+    hold: Duration,
+    /// When that was last seen, by channel.
+    reached: Mutex<BTreeMap<String, Instant>>,
+}
+
+impl Local {
+    pub(super) fn new(
+        spool: Arc<Spool>,
+        main: Arc<dyn Cluster>,
+        lookup: Lookup,
+        secrets: SecretValue,
+        hold: Duration,
+    ) -> Arc<Self> {
+        let (leadership, reached) = (watch::Sender::default(), Mutex::default());
+        Arc::new(Self { spool, main, leadership, lookup, secrets, hold, reached })
+    }
+
+    fn leads(&self) -> bool {
+        self.leadership.borrow().is_leader
+    }
+
+    fn reached(&self) -> MutexGuard<'_, BTreeMap<String, Instant>> {
+        self.reached.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// See [`way_out`].
+    async fn reaches(&self, channel: &str) -> bool {
+        let mut open_since = None;
+        while self.leads() {
+            let at = self.reached().get(channel).copied();
+            if at.is_some_and(|at| at.elapsed() < REACHED) {
+                return true;
+            }
+            if !reachability::is_open(&self.main.state(), &self.lookup, &self.secrets, channel)
+                .await
+            {
+                open_since = None;
+                tokio::time::sleep(TICK).await;
+                continue;
+            }
+            let open_since = *open_since.get_or_insert_with(Instant::now);
+            let mut leadership = self.leadership.subscribe();
+            let quorum = leadership.wait_for(|now| !now.is_leader);
+            if tokio::time::timeout(self.hold, quorum).await.is_err()
+                && (open_since.elapsed() >= self.hold * PATIENT
+                    || !reachability::others_are_there(&*self.main).await)
+            {
+                self.reached().insert(channel.to_owned(), Instant::now());
+            }
+        }
+        false
+    }
+
+    fn overlay(&self) -> Overlay<'_> {
+        Overlay { spool: &self.spool, main: &*self.main }
+    }
+
+    fn lead(&self, leads: bool) {
+        let node = leads.then(|| self.main.node());
+        self.leadership.send_if_modified(|now| {
+            let changed = now.is_leader != leads;
+            *now = Leadership { leader: node, is_leader: leads, term: ALONE };
+            changed
+        });
+    }
+}
+
+impl Rows for Local {
+    fn row(&self, space: Space, key: &[u8]) -> Result<Option<(Revision, Bytes)>, StoreError> {
+        self.overlay().row(space, key)
+    }
+
+    fn rows(
+        &self,
+        space: Space,
+        start: &[u8],
+        limit: usize,
+    ) -> Result<Vec<(Bytes, Revision, Bytes)>, StoreError> {
+        self.overlay().rows(space, start, limit)
+    }
+}
+
+impl Cluster for Local {
+    fn node(&self) -> NodeId {
+        self.main.node()
+    }
+
+    fn leadership(&self) -> watch::Receiver<Leadership> {
+        self.leadership.subscribe()
+    }
+
+    fn quorum_lost_for(&self) -> Option<Duration> {
+        None
+    }
+
+    fn state(&self) -> Arc<DeclaredState> {
+        self.main.state()
+    }
+
+    fn below(&self) -> Option<&dyn Rows> {
+        Some(&*self.main)
+    }
+
+    fn barrier(&self, _: Duration) -> BoxFuture<'_, Result<(), WriteError>> {
+        Box::pin(async { Ok(()) })
+    }
+
+    fn write(
+        &self,
+        _: &'static str,
+        preconditions: Vec<Precondition>,
+        changes: Vec<Change>,
+        _: Duration,
+    ) -> BoxFuture<'_, Result<Revision, WriteError>> {
+        let written = self.spool.clone().apply(preconditions, changes);
+        Box::pin(async move {
+            let applied = written.await.map_err(|error| WriteError::Refused(error.to_string()))?;
+            Ok(applied?)
+        })
+    }
+
+    fn watch_rows(&self, space: Space) -> mpsc::Receiver<RowChange> {
+        self.spool.watch_rows(space)
+    }
+
+    fn may_tell<'a>(&'a self, channel: &'a str) -> BoxFuture<'a, bool> {
+        Box::pin(self.reaches(channel))
+    }
+
+    fn call(
+        &self,
+        to: NodeId,
+        _: &'static str,
+        _: Bytes,
+        _: Duration,
+    ) -> BoxFuture<'_, Result<Bytes, CallError>> {
+        let reason = "there is no quorum".to_owned();
+        Box::pin(async move { Err(CallError::Unreachable { to, reason, sent: false }) })
+    }
+}
+
+/// Lets the spool be sent from while there is no quorum, and hands it over when there is.
+pub(super) async fn run(local: Arc<Local>, intake: Intake, shutdown: Shutdown) {
+    let mut backoff = Backoff::new(TICK, Duration::from_secs(10));
+    let mut wait = TICK;
+    loop {
+        tokio::select! {
+            () = shutdown.cancelled() => return,
+            () = tokio::time::sleep(wait) => {}
+        }
+        wait = TICK;
+        let empty = local.spool.is_empty().unwrap_or_else(|error| {
+            tracing::error!(%error, "spool cannot be read");
+            true
+        });
+        let lost = local.main.quorum_lost_for();
+        follow(&local, &intake, lost).await;
+        local.lead(!empty && lost.is_some_and(|lost| lost >= intake.hold));
+        if empty || lost.is_some() {
+            continue;
+        }
+        match hand_over(&local, &intake).await {
+            Ok(()) => backoff.reset(),
+            Err(error) => {
+                tracing::debug!(error, "spool not handed over yet");
+                wait = backoff.next_wait();
+            }
+        }
+    }
+}
+
+/// Notes whether this node is among the others, also for after a restart.
+async fn follow(local: &Arc<Local>, intake: &Intake, lost: Option<Duration>) {
+    let before = intake.whereabouts.get();
+    if before == Absence::Present && lost.is_none() {
+        return;
+    }
+    let (now, settle_ms) = (UnixMs(now_unix_ms()), timing::settle_ms(&local.main.state()));
+    let after = before.next(lost, now, intake.hold, settle_ms);
+    if after == before {
+        return;
+    }
+    intake.whereabouts.set(after);
+    let away = match after {
+        Absence::Present => None,
+        Absence::Away { since } => Some(since),
+        Absence::Back { .. } => return,
+    };
+    let spool = local.spool.clone();
+    let noted = tokio::task::spawn_blocking(move || spool.set_away(away)).await;
+    if let Ok(Err(error)) = noted {
+        tracing::error!(%error, "that this node was cut off is not known after a restart");
+    }
+}

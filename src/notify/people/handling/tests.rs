@@ -1,0 +1,119 @@
+use super::*;
+use crate::{
+    flow_tests::declared,
+    testing::decisions::{Decisions, TAKE, act, at, person, x},
+};
+use watchkeep_channel::message::NotificationKind;
+
+/// One node with the receiver `ops`.
+fn decisions() -> Decisions {
+    Decisions::new(declared(&[("hook", "http://127.0.0.1:1/".to_owned())]))
+}
+
+fn who(care: &Handling) -> Option<&str> {
+    care.holder.as_ref().map(|holder| holder.person.id.as_str())
+}
+
+#[test]
+fn an_alert_is_taken_once_and_from_somebody_only_on_purpose() {
+    let mut care = Handling::of(None, at(0), at(1));
+    assert_eq!(care.act(&act("ann", 1, TAKE)), Ok(true));
+    assert_eq!(care.act(&act("ann", 2, TAKE)), Ok(false), "it is hers already");
+    let held = care.act(&act("bob", 3, TAKE)).unwrap_err();
+    assert_eq!((held.0.person.id.as_str(), held.0.since), ("ann", at(1)));
+    assert_eq!(care.act(&act("bob", 4, ActionRequest::Take { over: true })), Ok(true));
+    assert_eq!(who(&care), Some("bob"));
+    assert_eq!(care.act(&act("bob", 5, ActionRequest::Give(person("cho")))), Ok(true));
+    assert_eq!(who(&care), Some("cho"));
+    let said = Act { text: "x".repeat(TEXT_MAX + 1), ..act("ann", 6, ActionRequest::Comment) };
+    assert_eq!(care.act(&said), Ok(true));
+    assert_eq!(who(&care), Some("cho"), "a comment changes nothing else");
+    assert_eq!(care.act(&act("ann", 7, ActionRequest::Release)), Ok(true));
+    assert_eq!(who(&care), None);
+    assert_eq!(care.act(&act("ann", 8, ActionRequest::Release)), Ok(false));
+    let whats: Vec<AlertAction> = care.done.iter().map(|done| done.what).collect();
+    use AlertAction::{Acknowledged, Assigned, Commented, Released};
+    assert_eq!(whats, [Acknowledged, Acknowledged, Assigned, Commented, Released]);
+    assert_eq!(care.done[3].text.chars().count(), TEXT_MAX);
+}
+
+#[test]
+fn what_fires_anew_is_nobodys_and_what_was_done_is_kept() {
+    let mut care = Handling::of(None, at(0), at(1));
+    care.act(&act("ann", 1, TAKE)).unwrap();
+    // Replicas differ in when it began.
+    assert_eq!(who(&Handling::of(Some(care.clone()), at(1), at(2))), Some("ann"));
+    let anew = Handling::of(Some(care), at(5), at(6));
+    assert_eq!((who(&anew), anew.done.len()), (None, 1));
+}
+
+#[test]
+fn a_row_has_room_for_the_latest_comments() {
+    let mut care = Handling::of(None, at(0), at(1));
+    for minute in 0..200 {
+        let text = "很".repeat(TEXT_MAX);
+        care.act(&Act { text, ..act("ann", minute, ActionRequest::Comment) }).unwrap();
+    }
+    let (_, Change::PutRow(_, _, row)) = care.write(Fingerprint(1), None) else { panic!() };
+    assert!(row.len() <= ROW_BYTES);
+    let kept: Handling = serde_json::from_slice(&row).unwrap();
+    assert_eq!(kept.done.last().map(|done| done.at), Some(at(199)));
+}
+
+#[tokio::test]
+async fn while_somebody_has_an_alert_it_is_not_repeated_and_its_end_is_told() {
+    let decisions = decisions();
+    assert_eq!(decisions.post("firing", 0, 1).await, [NotificationKind::Firing]);
+    assert_eq!(decisions.post("firing", 0, 250).await, [NotificationKind::Repeat]);
+    decisions.act(act("ann", 251, TAKE), 0).await;
+    assert!(decisions.post("firing", 0, 500).await.is_empty());
+    decisions.act(act("ann", 501, ActionRequest::Release), 0).await;
+    assert_eq!(
+        decisions.post("firing", 0, 502).await,
+        [NotificationKind::Repeat],
+        "it is nobody's"
+    );
+    decisions.act(act("bob", 503, TAKE), 0).await;
+    assert_eq!(decisions.post("resolved", 0, 510).await, [NotificationKind::Resolved]);
+    // It fires anew: nobody has it, whoever had it before.
+    assert_eq!(decisions.post("firing", 512, 513).await, [NotificationKind::Firing]);
+    assert_eq!(holder(&*decisions.0, x(), at(512)).unwrap(), None);
+    assert_eq!(decisions.post("firing", 512, 760).await, [NotificationKind::Repeat]);
+}
+
+#[tokio::test]
+async fn an_alert_that_nobody_is_told_of_can_be_had_too() {
+    let decisions = decisions();
+    decisions.act(act("ann", 5, TAKE), 0).await;
+    let holders = |began| holders(&*decisions.0, [(x(), at(began))].into_iter()).unwrap();
+    assert_eq!(holders(0)[&x()].person, person("ann"));
+    assert!(holders(6).is_empty(), "another firing");
+    // Its episode opens later: it is the same firing.
+    decisions.post("firing", 0, 6).await;
+    assert!(is_held(&*decisions.0, x()));
+}
+
+#[tokio::test]
+async fn a_firing_with_the_start_of_one_that_was_over_is_another() {
+    let decisions = decisions();
+    decisions.post("firing", 0, 1).await;
+    decisions.act(act("ann", 2, TAKE), 0).await;
+    decisions.post("resolved", 0, 10).await;
+    // A Prometheus that was cut off comes back with it.
+    assert_eq!(decisions.post("firing", 0, 30).await, [NotificationKind::Firing]);
+    assert!(!is_held(&*decisions.0, x()));
+}
+
+#[tokio::test]
+async fn rows_go_when_nothing_was_done_for_long_unless_somebody_has_what_fires() {
+    let decisions = decisions();
+    decisions.post("firing", 0, 1).await;
+    decisions.act(act("ann", 2, TAKE), 0).await;
+    let is_past = |oldest| {
+        let (key, _, row) = decisions.0.rows(Space::Care, &[], 1).unwrap().remove(0);
+        is_past(&*decisions.0, &key, &row, at(oldest)).unwrap()
+    };
+    assert!(!is_past(2) && !is_past(3), "it fires");
+    decisions.post("resolved", 0, 10).await;
+    assert!(!is_past(2) && is_past(3));
+}

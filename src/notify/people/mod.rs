@@ -1,0 +1,7 @@
+//! Acknowledgements, escalation steps and who is on call.
+
+pub(crate) mod escalate;
+pub mod handling;
+pub mod in_person;
+pub mod on_call;
+pub mod updates;

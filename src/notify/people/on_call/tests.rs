@@ -1,0 +1,177 @@
+//! Whoever is on call is told, once, and by whatever works.
+
+use super::*;
+use crate::{
+    cluster::{Cluster as _, Rows as _},
+    flow_tests::{Node, declared, within},
+    receipt::State,
+    testing::{
+        Shared,
+        decisions::{Decisions, at},
+    },
+};
+use serde_json::{Value, json};
+use watchkeep_channel::testing::faulty::{FakeResponse, Faulty};
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::fixture::Declared;
+use watchkeep_store::command::Space;
+
+/// Ann is on call until noon, four hours after the first minute, and then Bo. Cho has no channel.
+fn site(ann: Value) -> Declared {
+    let mut declared = Declared::new();
+    for channel in ["ann-1", "ann-2", "bo-1"] {
+        let url = format!("http://192.0.2.1/{channel}");
+        declared.put(Kind::Channel, channel, json!({"type": "webhook", "url": url}));
+    }
+    declared.put(Kind::Contact, "ann", ann);
+    declared.put(Kind::Contact, "bo", json!({"channels": ["gone", "bo-1"]}));
+    declared.put(Kind::Contact, "cho", json!({"mail": "cho@example.org"}));
+    let rotation = json!({"contacts": ["bo", "ann"], "every": "day", "starts": "2027-01-15", "handover": "12:00"});
+    declared.put(Kind::Rotation, "night", rotation);
+    declared.put(Kind::Receiver, "ops", json!({"rotation": "night"}));
+    declared
+}
+
+fn ann() -> Value {
+    json!({"channels": ["ann-1", "ann-2"]})
+}
+
+/// All that is queued, in order of time.
+fn queued(decisions: &Decisions) -> Vec<Delivery> {
+    let rows = decisions.0.rows(Space::Delivery, &[], 100).unwrap();
+    rows.iter().map(|(.., row)| serde_json::from_slice(row).unwrap()).collect()
+}
+
+fn ways(deliveries: &[Delivery]) -> Vec<(&str, NotificationKind)> {
+    let mut ways: Vec<_> = deliveries.iter().map(|it| (it.channel.as_str(), it.about)).collect();
+    ways.sort_unstable();
+    ways
+}
+
+#[tokio::test]
+async fn who_is_on_call_then_is_told_and_all_who_were_hear_of_the_end() {
+    let decisions = Decisions::new(site(ann()));
+    decisions.post("firing", 0, 1).await;
+    assert_eq!(ways(&queued(&decisions)), [("ann-1", NotificationKind::Firing)]);
+    decisions.post("firing", 0, 2).await;
+    assert_eq!(queued(&decisions).len(), 1, "a repeated webhook chooses nobody anew");
+    // Repeated after four hours, when somebody else is on call.
+    decisions.post("firing", 0, 242).await;
+    assert_eq!(
+        ways(&queued(&decisions)),
+        [("ann-1", NotificationKind::Firing), ("bo-1", NotificationKind::Repeat)]
+    );
+    decisions.post("resolved", 0, 243).await;
+    let all = queued(&decisions);
+    let ends: Vec<Delivery> =
+        all.into_iter().filter(|it| it.about == NotificationKind::Resolved).collect();
+    assert_eq!(
+        ways(&ends),
+        [("ann-1", NotificationKind::Resolved), ("bo-1", NotificationKind::Resolved)]
+    );
+}
+
+#[tokio::test]
+async fn an_end_is_told_to_whoever_heard_of_the_beginning_alone() {
+    let decisions = Decisions::new(site(ann()));
+    decisions.post("firing", 0, 230).await;
+    decisions.post("resolved", 0, 250).await;
+    let all = [("ann-1", NotificationKind::Firing), ("ann-1", NotificationKind::Resolved)];
+    assert_eq!(ways(&queued(&decisions)), all);
+}
+
+#[test]
+fn who_has_no_way_to_be_reached_is_passed_over_and_named() {
+    let mut declared = site(json!({}));
+    let state = declared.state();
+    let way = way(&state, "night", at(1)).unwrap();
+    let person = way.person.as_deref().unwrap();
+    assert_eq!((way.channel.as_str(), person.contact.as_str()), ("bo-1", "bo"));
+    assert_eq!(
+        person.not_told,
+        [NotNotified { contact: "ann".to_owned(), why: WhyNot::Unreachable }]
+    );
+    assert_eq!(unreachable(&state, "night", at(1)).as_deref(), Some("ann"));
+    assert_eq!(unreachable(&state, "night", at(300)), None, "Bo can be reached");
+    declared.put(Kind::Contact, "ann", ann());
+    assert_eq!(unreachable(&declared.state(), "night", at(1)), None);
+    // A project's channel is not for people who are nobody's.
+    let of_shop = json!({"type": "webhook", "url": "http://192.0.2.1/x", "project": "shop"});
+    declared.put(Kind::Channel, "ann-1", of_shop);
+    assert_eq!(super::way(&declared.state(), "night", at(1)).unwrap().channel, "ann-2");
+}
+
+#[tokio::test]
+async fn nobody_who_can_be_reached_leaves_a_receipt_that_says_so() {
+    let mut declared = site(json!({}));
+    declared.remove(Kind::Channel, "bo-1");
+    let decisions = Decisions::new(declared);
+    decisions.post("firing", 0, 1).await;
+    assert!(queued(&decisions).is_empty());
+    let rows = decisions.0.rows(Space::Receipt, &[], 10).unwrap();
+    let receipt: Value = serde_json::from_slice(&rows[0].2).unwrap();
+    assert_eq!(receipt["state"], "failed");
+    assert_eq!(receipt["reason"], "nobody of rotation `night` has a channel that works");
+}
+
+#[tokio::test]
+async fn quiet_hours_hold_back_what_is_not_worse_than_they_say() {
+    let quiet = |up_to: &str| json!({"channels": ["ann-1"], "quiet_hours": {"from": "07:00", "to": "09:00", "up_to": up_to}});
+    // The alert is critical.
+    for (up_to, minute) in [("critical", 60), ("warning", 1)] {
+        let decisions = Decisions::new(site(quiet(up_to)));
+        decisions.post("firing", 0, 1).await;
+        let told = queued(&decisions).remove(0);
+        assert_eq!(told.next_at, at(minute), "{up_to}");
+        let until = told.person.as_ref().unwrap().quiet_until;
+        assert_eq!(until, (minute == 60).then(|| at(60)));
+        assert_eq!((told.expires_at, told.is_put_off()), (at(minute + 5), until.is_some()));
+    }
+}
+
+#[tokio::test]
+async fn a_way_that_fails_is_followed_by_the_next_and_the_last_by_none() {
+    let decisions = Decisions::new(site(ann()));
+    decisions.post("firing", 0, 1).await;
+    let state = decisions.0.state();
+    let mut told = queued(&decisions).remove(0);
+    assert_eq!(told.expires_at, UnixMs(at(1).0 + NEXT_AFTER_MS), "another way follows");
+    let rows = decisions.0.rows(Space::Episode, &[], 10).unwrap();
+    let episodes: [Episode; 1] = [serde_json::from_slice(&rows[0].2).unwrap()];
+    let mut tried = vec![told.channel.clone()];
+    while let Some(next) = pass_on(&state, &told, &episodes, at(6)) {
+        tried.push(next.channel.clone());
+        assert!(next.id != told.id && next.items == told.items && next.attempts.is_empty());
+        told = next;
+    }
+    assert_eq!(tried, ["ann-1", "ann-2", "bo-1"]);
+    assert!(told.expires_at > at(60), "the last is tried for a day");
+    let end = Delivery { about: NotificationKind::Resolved, ..queued(&decisions).remove(0) };
+    assert_eq!(pass_on(&state, &end, &episodes, at(6)), None);
+}
+
+#[tokio::test]
+async fn a_refused_message_arrives_by_the_next_channel_and_both_have_receipts() {
+    let refusing = Faulty::start(vec![FakeResponse::status(404, "")]).await;
+    let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
+    let mut declared = declared(&[
+        ("chat", format!("http://{}/", refusing.addr)),
+        ("phone", format!("{}/hook/phone", inbox.url())),
+    ]);
+    declared.put(Kind::Contact, "ann", json!({"channels": ["chat", "phone"]}));
+    let rotation = json!({"contacts": ["ann"], "starts": "2027-01-15"});
+    declared.put(Kind::Rotation, "night", rotation);
+    declared.put(Kind::Receiver, "ops", json!({"rotation": "night"}));
+    let shared = Shared::new(declared);
+    let node = Node::start(&shared, 1).await;
+    assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
+    within("the second channel", inbox.arrived(1)).await;
+    let receipts = node.ended(2).await;
+    let ends: Vec<_> = receipts.iter().map(|it| (it.channel.as_str(), it.state)).collect();
+    assert_eq!(ends, [("chat", State::Failed), ("phone", State::Delivered)]);
+    assert_eq!(receipts[1].person.as_ref().unwrap().contact, "ann");
+    assert_eq!(node.post(&[("X", "resolved", 1_000)], "").await, 200);
+    // The preferred one is tried first again.
+    let end = node.ended(3).await.remove(2);
+    assert_eq!((end.channel.as_str(), end.about), ("chat", NotificationKind::Resolved));
+}

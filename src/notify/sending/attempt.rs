@@ -1,0 +1,222 @@
+//! One attempt: claim, send, settle. Each write is conditional on the row being as it was read,
+//! so whoever comes second changes nothing. See [`super::ending`] for what the last one leaves.
+
+use super::{
+    delivery::{Attempt, Delivery},
+    ending::{finish, give_up_on, settle},
+    schedule::{Next, next},
+    term::SendingTerm,
+};
+use crate::{
+    content::{
+        compose::compose,
+        failing_template::{self, TemplateFailure},
+        link, template,
+    },
+    episodes::table::{Episode, encode},
+    people::updates,
+    receipt::{Receipt, State, episodes},
+};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{
+    ChannelError, OpenChannel,
+    message::Message,
+    outcome::{Class, Outcome},
+};
+use watchkeep_model::{Revision, UnixMs, cluster::DeclaredState};
+use watchkeep_store::{
+    WriteError,
+    command::{Change, Precondition, Space},
+};
+
+/// Makes one attempt at `delivery` as read at `revision`. Says how it ended, if it was made.
+pub(crate) async fn run(
+    sending: &SendingTerm,
+    mut delivery: Delivery,
+    revision: Revision,
+) -> Option<Class> {
+    let begun = sending.withdraw(&mut delivery);
+    if !sending.cluster.may_tell(&delivery.channel).await {
+        return None;
+    }
+    let episodes = match episodes(&*sending.cluster, &delivery) {
+        Ok(episodes) => episodes,
+        Err(error) => return gave_up(&error),
+    };
+    let state = sending.cluster.state();
+    let channel = match sending.channels.find(&state, &delivery.channel) {
+        Ok(channel) => channel,
+        Err(error) => return cannot(sending, delivery, revision, &episodes, &error).await,
+    };
+    let Some(mut message) = compose(&delivery, &episodes, &state.meta.name) else {
+        let why = "its alerts are older than what is kept".to_owned();
+        return finish(sending, &delivery, revision, &[], State::Failed, why).await;
+    };
+    let (rows, node) = (&*sending.cluster, sending.cluster.node());
+    link::add(&mut message, &delivery, rows, &state, node, &sending.signer);
+    let unfit = template::apply(&mut message, &state);
+    if delivery.changes.is_none() || channel.redraws() {
+        illustrate(sending, &channel, &delivery, &mut message, &state).await;
+    }
+    let claimed = match begin(sending, &mut delivery, revision, begun).await {
+        Ok(claimed) => claimed,
+        Err(error) => return gave_up(&error),
+    };
+    sending.metrics.moved();
+    let mut outcome = channel.send(&message).await;
+    let own = TemplateFailure::of_channel(&state, &delivery.channel, outcome.template.take());
+    let class = outcome.class;
+    sending.metrics.attempted(channel.kind(), class);
+    delivery.end(outcome.clone());
+    let to_mend = unfit.as_ref().map(TemplateFailure::in_receipt).unwrap_or_default();
+    let about = (episodes.as_slice(), &message);
+    follow_up(sending, &mut delivery, claimed, about, outcome, to_mend).await;
+    for failed in unfit.iter().chain(&own) {
+        failing_template::report(sending, &delivery.receiver, failed).await;
+    }
+    Some(class)
+}
+
+/// Writes what follows from an attempt that ended so: a receipt, which says what there is `to_mend`, or when it is
+/// tried again.
+async fn follow_up(
+    sending: &SendingTerm,
+    delivery: &mut Delivery,
+    revision: Revision,
+    (episodes, message): (&[Episode], &Message),
+    outcome: Outcome,
+    to_mend: String,
+) {
+    match next(
+        delivery,
+        &outcome,
+        UnixMs(now_unix_ms()),
+        watchkeep_base::random::fraction(),
+        &sending.tuning.waits,
+    ) {
+        Next::Done => {
+            let is_queued = outcome.class == Class::Accepted;
+            let state = if is_queued { State::Accepted } else { State::Delivered };
+            finish(sending, delivery, revision, episodes, state, to_mend).await;
+            if outcome.message.is_some() && delivery.changes.is_none() && !delivery.local {
+                catch_up(sending, delivery, episodes, message).await;
+            }
+        }
+        Next::Fail => {
+            let id = delivery.id;
+            tracing::warn!(%id, channel = delivery.channel, reason = outcome.reason, "not delivered");
+            finish(sending, delivery, revision, episodes, State::Failed, outcome.reason).await;
+        }
+        Next::Again(at) => {
+            delivery.next_at = at;
+            let key = delivery.id.key();
+            let put = Change::PutRow(Space::Delivery, key.clone(), encode(delivery));
+            let unchanged = Precondition::Row(Space::Delivery, key, Some(revision));
+            settle(sending, vec![unchanged], vec![put]).await;
+        }
+    }
+}
+
+/// Takes up the attempt that was written with the delivery, or writes down that one begins.
+async fn begin(
+    sending: &SendingTerm,
+    delivery: &mut Delivery,
+    revision: Revision,
+    begun: Option<Attempt>,
+) -> Result<Revision, WriteError> {
+    match begun.filter(|attempt| is_fresh(sending, attempt)) {
+        Some(attempt) => {
+            delivery.resume(attempt);
+            Ok(revision)
+        }
+        None => claim(sending, delivery, revision).await,
+    }
+}
+
+/// Leaves `delivery` to the way that follows, if there is one, without another attempt.
+pub(crate) async fn give_up(sending: &SendingTerm, mut delivery: Delivery, revision: Revision) {
+    sending.withdraw(&mut delivery);
+    let refused = delivery.refusal().map(|outcome| outcome.reason.clone());
+    let why = refused.unwrap_or_else(|| "the service takes no messages for now".to_owned());
+    match episodes(&*sending.cluster, &delivery) {
+        Ok(episodes) => finish(sending, &delivery, revision, &episodes, State::Failed, why).await,
+        Err(error) => gave_up(&error),
+    };
+}
+
+/// Has a message that can be changed say who has taken its alerts while it was sent.
+async fn catch_up(
+    sending: &SendingTerm,
+    delivery: &Delivery,
+    episodes: &[Episode],
+    message: &Message,
+) {
+    let told = Receipt::of(delivery, episodes, State::Delivered, String::new());
+    let (rows, state) = (&*sending.cluster, sending.cluster.state());
+    let change = updates::overtaken(rows, &state, message, &told, UnixMs(now_unix_ms()));
+    if let Some(change) = change {
+        settle(sending, Vec::new(), vec![change]).await;
+    }
+}
+
+/// Adds a picture where the channel shows any. What is tried again goes without: it may be what was too much.
+async fn illustrate(
+    sending: &SendingTerm,
+    channel: &OpenChannel,
+    delivery: &Delivery,
+    message: &mut Message,
+    state: &DeclaredState,
+) {
+    let now = UnixMs(now_unix_ms());
+    let zone = channel.pictures(now, link::zone(state).as_ref());
+    let Some(zone) = zone.filter(|_| delivery.n_attempts == 0) else { return };
+    if channel.pictures_count() && !sending.queue().has_room_for_picture(delivery, now) {
+        return;
+    }
+    sending.graphs.add(message, state, zone).await;
+}
+
+fn gave_up(error: &dyn std::error::Error) -> Option<Class> {
+    tracing::debug!(%error, "attempt not made");
+    None
+}
+
+/// Whether an attempt that was written with its delivery may still be made. A leader that has taken over since
+/// waits for it, but not for long.
+fn is_fresh(sending: &SendingTerm, attempt: &Attempt) -> bool {
+    let patience = u64::try_from(sending.tuning.grace.as_millis()).unwrap_or(u64::MAX);
+    UnixMs(now_unix_ms()).since(attempt.at) <= patience / 4
+}
+
+/// Writes down that an attempt begins. Only the leader that holds the fence can.
+async fn claim(
+    sending: &SendingTerm,
+    delivery: &mut Delivery,
+    revision: Revision,
+) -> Result<Revision, WriteError> {
+    give_up_on(&mut delivery.attempts);
+    delivery.begin(UnixMs(now_unix_ms()), sending.cluster.node(), sending.term);
+    let key = delivery.id.key();
+    let conditions = vec![
+        sending.fence.clone(),
+        Precondition::Row(Space::Delivery, key.clone(), Some(revision)),
+    ];
+    let put = Change::PutRow(Space::Delivery, key, encode(delivery));
+    sending
+        .together
+        .write("begin a delivery", conditions, vec![put], sending.tuning.write_deadline)
+        .await
+}
+
+/// There is no channel to send over.
+async fn cannot(
+    sending: &SendingTerm,
+    delivery: Delivery,
+    revision: Revision,
+    episodes: &[Episode],
+    error: &ChannelError,
+) -> Option<Class> {
+    let why = error.to_string();
+    tracing::warn!(id = %delivery.id, channel = delivery.channel, why, "not delivered");
+    finish(sending, &delivery, revision, episodes, State::Failed, why).await
+}

@@ -1,0 +1,243 @@
+//! How a delivery ends: by its receipt, which takes its place in one write with all that follows from it.
+
+use super::{
+    delivery::{Attempt, Delivery, DeliveryId},
+    fallback,
+    others::FailoverGuard,
+    term::SendingTerm,
+};
+use crate::{
+    content::compose::told_resolved,
+    episodes::table::{Episode, decode, encode, episode_key},
+    people::on_call,
+    receipt::{Receipt, State},
+};
+use std::{collections::HashSet, time::Duration};
+use tokio::time::Instant;
+use watchkeep_base::{backoff::Backoff, clock::now_unix_ms};
+use watchkeep_channel::{
+    cause::Cause,
+    message::Item,
+    outcome::{Class, Outcome},
+};
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    StoreError, WriteError,
+    command::{Change, Precondition, Space},
+};
+
+/// How long the outcome of a sent message is tried to be written.
+const SETTLE: Duration = Duration::from_secs(60);
+
+/// One write.
+#[derive(Clone, Default)]
+struct Write {
+    conditions: Vec<Precondition>,
+    changes: Vec<Change>,
+    /// Deliveries whose attempt was to be made at once and no longer is.
+    withdrawn: Vec<DeliveryId>,
+}
+
+/// Replaces the delivery by its receipt. Once told, other deliveries of the channel that wait to
+/// say the same are shortened or ended in the same write. One to whoever is on call that has failed is
+/// followed by one over the next way.
+pub(crate) async fn finish(
+    sending: &SendingTerm,
+    delivery: &Delivery,
+    revision: Revision,
+    episodes: &[Episode],
+    state: State,
+    reason: String,
+) -> Option<Class> {
+    sending.metrics.moved();
+    let key = delivery.id.key();
+    let unchanged = Precondition::Row(Space::Delivery, key.clone(), Some(revision));
+    if delivery.changes.is_some() {
+        // Its receipt is there: people were told, whatever became of this.
+        settle(sending, vec![unchanged], vec![Change::DeleteRow(Space::Delivery, key)]).await;
+        return None;
+    }
+    let receipt = ended(Receipt::of(delivery, episodes, state, reason));
+    let own = Write {
+        conditions: vec![unchanged],
+        changes: vec![
+            Change::DeleteRow(Space::Delivery, key),
+            Change::PutRow(Space::Receipt, delivery.id.receipt_key(), encode(&receipt)),
+        ],
+        withdrawn: Vec::new(),
+    };
+    if state == State::Failed {
+        sending.metrics.failed();
+        fail(sending, delivery, episodes, own).await;
+        return None;
+    }
+    let mut whole = own.clone();
+    if let Err(error) = shorten_others(sending, delivery, episodes, &mut whole) {
+        tracing::debug!(%error, "other deliveries not shortened");
+    }
+    end(sending, own, whole, &[]).await;
+    None
+}
+
+/// Ends a delivery that has failed by `own`, together with what follows it.
+async fn fail(sending: &SendingTerm, failed: &Delivery, episodes: &[Episode], own: Write) {
+    // Of two that fail at once the second has to see what became of the first.
+    let mut turn = sending.passing_on.turn().await;
+    let next = pass_on(sending, &mut turn, failed, episodes).await;
+    let mut whole = own.clone();
+    let heard = next.first().map_or(Ok(()), |next| note_heard(sending, next, &mut whole));
+    if let Err(error) = heard {
+        tracing::debug!(%error, "who hears of the end not noted");
+    }
+    if !end(sending, own, whole, &next).await {
+        turn.forget();
+    }
+}
+
+/// Writes `whole`, or `own` alone where another row has changed meanwhile: something may be said twice, ours is
+/// told. `next` goes with either. False if neither was written.
+async fn end(sending: &SendingTerm, mut own: Write, mut whole: Write, next: &[Delivery]) -> bool {
+    let n_own = own.conditions.len();
+    add_new(sending, next, &mut whole);
+    let extends = whole.conditions.len() > n_own;
+    if settle(sending, whole.conditions, whole.changes).await {
+        return true;
+    }
+    sending.note_begun(&whole.withdrawn);
+    if !extends {
+        return false;
+    }
+    add_new(sending, next, &mut own);
+    settle(sending, own.conditions, own.changes).await
+}
+
+/// Adds those of `next` that are not on their way, or told, since another message has failed, too.
+fn add_new(sending: &SendingTerm, next: &[Delivery], write: &mut Write) {
+    for next in next {
+        let rows = [(Space::Delivery, next.id.key()), (Space::Receipt, next.id.receipt_key())];
+        if rows.iter().any(|(space, key)| matches!(sending.cluster.row(*space, key), Ok(Some(_)))) {
+            continue;
+        }
+        write.conditions.extend(rows.map(|(space, key)| Precondition::Row(space, key, None)));
+        write.changes.push(Change::PutRow(Space::Delivery, next.id.key(), encode(next)));
+    }
+}
+
+/// The messages that follow one that has failed: to whoever is next on call, or over the next channel.
+async fn pass_on(
+    sending: &SendingTerm,
+    turn: &mut FailoverGuard<'_>,
+    failed: &Delivery,
+    episodes: &[Episode],
+) -> Vec<Delivery> {
+    let (state, now) = (sending.cluster.state(), UnixMs(now_unix_ms()));
+    let is_chosen = failed.person.as_ref().is_some_and(|person| !person.rotation.is_empty());
+    if is_chosen {
+        return on_call::pass_on(&state, failed, episodes, now).into_iter().collect();
+    }
+    if !fallback::is_followed(&state, failed) {
+        return Vec::new();
+    }
+    let others = turn.others(&sending.cluster, failed).await;
+    let next = fallback::pass_on(&state, others, failed, episodes, now);
+    turn.decided(failed, &next, now);
+    next
+}
+
+/// Whoever is told in the place of another hears of the end, too.
+fn note_heard(sending: &SendingTerm, next: &Delivery, write: &mut Write) -> Result<(), StoreError> {
+    // Without quorum episodes are the cluster's: it is told of all this when it is back.
+    let Some(person) = next.person.as_deref().filter(|_| !next.local) else { return Ok(()) };
+    for item in &next.items {
+        let key = episode_key(*item);
+        let Some((revision, bytes)) = sending.cluster.row(Space::Episode, &key)? else { continue };
+        let Some(mut episode) = decode::<Episode>(&bytes, "episode") else { continue };
+        if episode.hear(&next.receiver, &person.contact) {
+            write.conditions.push(Precondition::Row(Space::Episode, key.clone(), Some(revision)));
+            write.changes.push(Change::PutRow(Space::Episode, key, encode(&episode)));
+        }
+    }
+    Ok(())
+}
+
+/// Waiting deliveries lose what was just told: that an alert is over, and with it that it fired.
+fn shorten_others(
+    sending: &SendingTerm,
+    told: &Delivery,
+    episodes: &[Episode],
+    write: &mut Write,
+) -> Result<(), StoreError> {
+    let over: HashSet<Item> = told_resolved(episodes).collect();
+    if over.is_empty() {
+        return Ok(());
+    }
+    let others = sending.queue().sharing(told, &over);
+    for id in others {
+        let Some((revision, bytes)) = sending.cluster.row(Space::Delivery, &id.key())? else {
+            continue;
+        };
+        let Some(mut other) = decode::<Delivery>(&bytes, "delivery") else { continue };
+        let before = crate::receipt::episodes(&*sending.cluster, &other)?;
+        write.conditions.push(Precondition::Row(Space::Delivery, id.key(), Some(revision)));
+        if sending.withdraw(&mut other).is_some() {
+            write.withdrawn.push(id);
+        }
+        other.items.retain(|item| !over.contains(item));
+        if other.items.is_empty() {
+            write.changes.push(Change::DeleteRow(Space::Delivery, id.key()));
+            write.changes.push(merged_into(&other, &before, told.id));
+        } else {
+            write.changes.push(Change::PutRow(Space::Delivery, id.key(), encode(&other)));
+        }
+    }
+    Ok(())
+}
+
+/// The receipt of a delivery whose content another one tells.
+pub(crate) fn merged_into(merged: &Delivery, episodes: &[Episode], into: DeliveryId) -> Change {
+    let mut receipt = ended(Receipt::of(merged, episodes, State::Merged, String::new()));
+    receipt.merged_into = Some(into);
+    Change::PutRow(Space::Receipt, merged.id.receipt_key(), encode(&receipt))
+}
+
+/// As of now; nothing more is heard of its attempts.
+fn ended(mut receipt: Receipt) -> Receipt {
+    receipt.ended = Some(UnixMs(now_unix_ms()));
+    give_up_on(&mut receipt.attempts);
+    receipt
+}
+
+/// How the latest attempt ended is never known if it is not by now: who made it has stopped.
+pub(crate) fn give_up_on(attempts: &mut [Attempt]) {
+    if let Some(Attempt { outcome: outcome @ None, .. }) = attempts.last_mut() {
+        *outcome = Some(Outcome::with_cause(Class::Unknown, Cause::Stopped, ""));
+    }
+}
+
+/// Writes what has happened, for as long as it takes within a minute; false when the rows have
+/// changed. The fence is no condition: what was sent was sent, whoever leads now.
+pub(crate) async fn settle(
+    sending: &SendingTerm,
+    conditions: Vec<Precondition>,
+    changes: Vec<Change>,
+) -> bool {
+    let until = Instant::now() + SETTLE;
+    let mut backoff = Backoff::new(Duration::from_millis(50), Duration::from_secs(2));
+    loop {
+        let (conditions, changes) = (conditions.clone(), changes.clone());
+        let deadline = sending.tuning.write_deadline;
+        match sending.together.write("end a delivery", conditions, changes, deadline).await {
+            Ok(_) => return true,
+            Err(WriteError::NoQuorum(_)) if Instant::now() < until => {
+                tokio::time::sleep(backoff.next_wait()).await;
+            }
+            Err(error) => {
+                tracing::warn!(%error, "outcome of a delivery not recorded; it may be sent again");
+                return false;
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,146 @@
+use super::*;
+use crate::{
+    cluster::Cluster,
+    episodes::rules::Span,
+    intake::payload::parse,
+    receipt::{Receipt, State},
+    sending::others::{FailoverGuard, PassingOn},
+    testing::{Memory, Shared, body},
+};
+use serde_json::json;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use watchkeep_base::clock::now;
+use watchkeep_model::fixture::Declared;
+use watchkeep_store::command::{Change, Space};
+
+/// `ops` has people who get mail, and a chat that takes over.
+fn ops() -> Arc<Shared> {
+    let mut declared = Declared::new();
+    declared.put(Kind::Channel, "chat", json!({"type": "webhook", "url": "http://chat.example/"}));
+    declared.put(Kind::Receiver, "ops", json!({"channels": ["mail"], "fallback": ["chat"]}));
+    Shared::new(declared)
+}
+
+/// Alerts of these names fire.
+fn firing(names: &[&str]) -> Vec<Episode> {
+    let alerts: Vec<_> = names.iter().map(|name| (*name, "firing", 0)).collect();
+    let alerts = parse(&body(&alerts, ""), now()).unwrap().alerts.into_iter();
+    let episode = |alert: watchkeep_channel::alert::Alert| {
+        let starts_at = alert.starts_at;
+        let seen_at = starts_at;
+        let span =
+            Span { number: 1, starts_at, ends_at: None, floor: None, closed_at: None, seen_at };
+        Episode { v: 1, span, alert, told: BTreeMap::new(), people: BTreeMap::new() }
+    };
+    alerts.map(episode).collect()
+}
+
+fn message(channel: &str, to: &str, episodes: &[Episode]) -> Delivery {
+    let way =
+        Destination { channel: channel.to_owned(), to: to.to_owned(), ..Destination::default() };
+    way.delivery("ops", episodes.iter().map(Episode::item).collect(), now())
+}
+
+fn queued(delivery: &Delivery) -> Change {
+    Change::PutRow(Space::Delivery, delivery.id.key(), encode(delivery))
+}
+
+/// What follows `failed`, which takes its turn.
+async fn next(
+    shared: &Arc<Shared>,
+    turn: &mut FailoverGuard<'_>,
+    failed: &Delivery,
+    episodes: &[Episode],
+) -> Vec<Delivery> {
+    let state = shared.declared.lock().unwrap().state();
+    let cluster: Arc<dyn Cluster> = Memory::node(shared, 1);
+    let next = pass_on(&state, turn.others(&cluster, failed).await, failed, episodes, now());
+    turn.decided(failed, &next, now());
+    next
+}
+
+fn follows(shared: &Arc<Shared>, failed: &Delivery, episodes: &[Episode]) -> Vec<Delivery> {
+    let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
+    runtime.block_on(async {
+        let passing_on = PassingOn::default();
+        next(shared, &mut passing_on.turn().await, failed, episodes).await
+    })
+}
+
+#[tokio::test]
+async fn messages_that_fail_together_read_the_others_once() {
+    let (shared, episodes) = (ops(), firing(&["X"]));
+    let people = ["ann", "bob", "eve"].map(|name| format!("{name}@corp.example"));
+    let [ann, bob, eve] = people.each_ref().map(|to| message("mail", to, &episodes));
+    for delivery in [&ann, &bob, &eve] {
+        shared.put(queued(delivery));
+    }
+    let passing_on = PassingOn::default();
+    let mut first = passing_on.turn().await;
+    let (mut second, mut third) = (Box::pin(passing_on.turn()), Box::pin(passing_on.turn()));
+    for waits in [&mut second, &mut third] {
+        assert!(tokio::time::timeout(Duration::ZERO, waits).await.is_err(), "not its turn");
+    }
+    assert_eq!(next(&shared, &mut first, &ann, &episodes).await, [], "the others may get it");
+    drop(first);
+    *shared.rows_fail.lock().unwrap() = true;
+    assert_eq!(next(&shared, &mut second.await, &bob, &episodes).await, [], "so may the last one");
+    let over = next(&shared, &mut third.await, &eve, &episodes).await;
+    assert_eq!(over.iter().map(|it| &*it.channel).collect::<Vec<_>>(), ["chat"]);
+}
+
+#[test]
+fn what_one_of_several_people_gets_goes_over_no_other_channel() {
+    let episodes = firing(&["X"]);
+    let [ann, bob] =
+        ["ann@corp.example", "bob@corp.example"].map(|to| message("mail", to, &episodes));
+    for (became, n) in [(State::Pending, 0), (State::Delivered, 0), (State::Failed, 1)] {
+        let shared = ops();
+        let mut receipt = Receipt::of(&bob, &episodes, became, String::new());
+        receipt.ended = Some(now());
+        shared.put(match became {
+            State::Pending => queued(&bob),
+            _ => Change::PutRow(Space::Receipt, bob.id.receipt_key(), encode(&receipt)),
+        });
+        assert_eq!(follows(&shared, &ann, &episodes).len(), n, "{became:?}");
+    }
+}
+
+#[test]
+fn an_end_goes_to_no_channel_that_takes_none() {
+    let (shared, episodes) = (ops(), firing(&["X"]));
+    let chat = json!({"type": "webhook", "url": "http://chat.example/", "send_resolved": false});
+    shared.declared.lock().unwrap().put(Kind::Channel, "chat", chat);
+    let begun = message("mail", "", &episodes);
+    assert_eq!(follows(&shared, &begun, &episodes).len(), 1);
+    let over = Delivery { about: NotificationKind::Resolved, ..begun };
+    assert_eq!(follows(&shared, &over, &episodes), []);
+}
+
+#[test]
+fn what_people_did_about_an_alert_is_worth_no_other_channel() {
+    let (shared, mut episodes) = (ops(), firing(&["X", "ANN is handling X"]));
+    // As lines are kept, and messages of programs.
+    episodes[1].span.closed_at = Some(now());
+    let line = episodes[1].item();
+    let over = |episodes: &[Episode]| -> Vec<Item> {
+        let next = follows(&shared, &message("mail", "", episodes), episodes);
+        next.into_iter().flat_map(|next| next.items).collect()
+    };
+    assert_eq!(over(&episodes[1..]), []);
+    assert_eq!(over(&episodes), [episodes[0].item()]);
+    episodes[1].alert.labels.insert("sender".to_owned(), "ci".to_owned());
+    assert_eq!(over(&episodes[1..]), [line]);
+}
+
+#[test]
+fn what_was_split_differently_goes_over_the_next_channel_once() {
+    let (shared, episodes) = (ops(), firing(&["X", "Y", "Z"]));
+    let first = follows(&shared, &message("mail", "", &episodes[..2]), &episodes[..2]);
+    assert_eq!(first.len(), 1);
+    shared.put(queued(&first[0]));
+    let second = follows(&shared, &message("robot", "", &episodes[1..]), &episodes[1..]);
+    assert_eq!(second.len(), 1);
+    assert_eq!(second[0].items, [episodes[2].item()]);
+    assert!(follows(&shared, &message("phone", "", &episodes[..1]), &episodes[..1]).is_empty());
+}

@@ -1,0 +1,20 @@
+//! The queue of deliveries and the attempts that send them.
+
+pub(crate) mod attempt;
+pub mod delivery;
+pub mod destination;
+pub(crate) mod ending;
+pub(crate) mod fallback;
+pub(crate) mod group_commit;
+pub(crate) mod leading_sender;
+pub(crate) mod merge;
+pub(crate) mod others;
+pub mod push;
+pub(crate) mod queue;
+pub(crate) mod recent_sends;
+pub(crate) mod recipients;
+pub mod requeue;
+pub mod schedule;
+pub(crate) mod sender;
+pub(crate) mod term;
+pub mod test_send;

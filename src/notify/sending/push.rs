@@ -1,0 +1,227 @@
+//! A program's own message to a receiver: through the same queue as alerts, over the same channels,
+//! with the same receipts.
+//!
+//! It is kept like an alert that was closed when it began and has no end: told as something that is so,
+//! never repeated or ended, and gone with the other episodes after a week. For as long its key finds it
+//! again: whoever is not sure whether a message was taken sends it once more, and it is told once.
+
+use super::{delivery::DeliveryId, recipients};
+use crate::{
+    cluster::Cluster,
+    episodes::{
+        plan::expiry,
+        rules::Span,
+        table::{Episode, Notified, encode, episode_key, read_episode},
+    },
+    metrics::Metrics,
+};
+use sha2::{Digest as _, Sha256};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{
+    alert::{Alert, Fingerprint, Severity, Status, cut, fit},
+    message::Item,
+};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, label::Labels, spec};
+use watchkeep_store::{
+    StoreError, WriteError,
+    command::{Change, Precondition, Space},
+};
+
+/// For writing a message down.
+const DEADLINE: Duration = Duration::from_secs(5);
+/// Longest text that is kept, in bytes.
+const TEXT_BYTES: usize = 48 << 10;
+
+/// What a program wants to be told.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Push {
+    /// To whom.
+    pub receiver: String,
+    /// One line.
+    pub title: String,
+    /// May be empty.
+    pub text: String,
+    /// `critical`, `warning` or `info`: how it looks, and how long it is tried.
+    pub severity: &'static str,
+    /// Addresses, each with a name that may be empty.
+    pub links: Vec<(String, String)>,
+    /// Who sends it.
+    pub sender: String,
+    /// The same message has the same one.
+    pub key: Option<String>,
+}
+
+/// It is kept durably.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Pushed {
+    /// Receipts name it like an alert.
+    pub id: Fingerprint,
+    /// It was taken before under its key; nothing was done.
+    pub repeated: bool,
+}
+
+/// Why a message was not taken.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum PushError {
+    /// There is no such receiver.
+    #[error("there is no receiver `{0}`")]
+    Missing(String),
+    /// It would reach nobody.
+    #[error("receiver `{0}` has no usable channel")]
+    Nobody(String),
+    /// Its key is that of another message.
+    #[error("a different message was sent with this key")]
+    Reused,
+    /// It could not be written down.
+    #[error("the message was not stored: {0}")]
+    Unavailable(String),
+}
+
+impl From<StoreError> for PushError {
+    fn from(error: StoreError) -> Self {
+        Self::Unavailable(error.to_string())
+    }
+}
+
+impl From<WriteError> for PushError {
+    fn from(error: WriteError) -> Self {
+        Self::Unavailable(error.to_string())
+    }
+}
+
+/// Takes messages, on any node. Cheap to clone.
+#[derive(Clone)]
+pub struct Pushes {
+    cluster: Arc<dyn Cluster>,
+    metrics: Arc<Metrics>,
+}
+
+impl Pushes {
+    /// Into the queue of `cluster`.
+    #[must_use]
+    pub fn new(cluster: Arc<dyn Cluster>, metrics: Arc<Metrics>) -> Self {
+        Self { cluster, metrics }
+    }
+
+    /// Returns once the message is queued on a majority's disks.
+    ///
+    /// # Errors
+    /// Nothing was taken, or with [`PushError::Unavailable`] perhaps: the same key makes it sure.
+    pub async fn push(&self, push: &Push) -> Result<Pushed, PushError> {
+        self.push_of(&push.sender, push).await
+    }
+
+    /// As [`Self::push`], for a sender that may be called something else the next time: its keys are those
+    /// of `owner`.
+    ///
+    /// # Errors
+    /// As [`Self::push`].
+    pub async fn push_of(&self, owner: &str, push: &Push) -> Result<Pushed, PushError> {
+        let (state, now) = (self.cluster.state(), UnixMs(now_unix_ms()));
+        if state.get(Kind::Receiver, &push.receiver).is_none() {
+            return Err(PushError::Missing(push.receiver.clone()));
+        }
+        let ways = recipients::ways(&state, &push.receiver, now);
+        if ways.is_empty() {
+            return Err(PushError::Nobody(push.receiver.clone()));
+        }
+        let mut episode = episode(&state, push, now);
+        episode.alert.fingerprint = id(owner, push.key.as_deref(), now);
+        let (item, key) = (episode.item(), episode_key(episode.item()));
+        let expires_at = expiry(&episode.alert, now);
+        let mut changes = vec![Change::PutRow(Space::Episode, key.clone(), encode(&episode))];
+        changes.extend(ways.iter().map(|way| {
+            let mut delivery = way.delivery(&push.receiver, vec![item], now);
+            delivery.expires_at = expires_at;
+            let delivery = way.in_person(delivery, Severity::of(&episode.alert.labels));
+            Change::PutRow(Space::Delivery, delivery.id.key(), encode(&delivery))
+        }));
+        let is_new = vec![Precondition::Row(Space::Episode, key, None)];
+        match self.cluster.write("a message was pushed", is_new, changes, DEADLINE).await {
+            Ok(_) => {
+                self.metrics.enqueued(ways.len());
+                Ok(Pushed { id: item.fingerprint, repeated: false })
+            }
+            Err(WriteError::Precondition(_)) => self.again(&episode, item).await,
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// There is a message under the key.
+    async fn again(&self, episode: &Episode, item: Item) -> Result<Pushed, PushError> {
+        self.cluster.barrier(DEADLINE).await?;
+        let known = read_episode(&*self.cluster, item)?;
+        let says = |it: &Episode| (it.alert.labels.clone(), it.alert.annotations.clone());
+        let same = known.is_some_and(|known| {
+            says(&known) == says(episode) && known.told.keys().eq(episode.told.keys())
+        });
+        if same {
+            Ok(Pushed { id: item.fingerprint, repeated: true })
+        } else {
+            Err(PushError::Reused)
+        }
+    }
+}
+
+/// What is kept of a message.
+pub(crate) fn episode(state: &DeclaredState, push: &Push, now: UnixMs) -> Episode {
+    let receiver = state.get(Kind::Receiver, &push.receiver);
+    let receiver = receiver.and_then(|it| it.spec_as::<spec::Receiver>().ok());
+    let mut labels = Labels::from([
+        ("alertname".to_owned(), push.title.clone()),
+        ("severity".to_owned(), push.severity.to_owned()),
+        ("sender".to_owned(), push.sender.clone()),
+    ]);
+    // Whoever looks after the project sees what became of it.
+    let project = receiver.and_then(|receiver| receiver.project);
+    labels.extend(project.map(|project| ("project".to_owned(), project)));
+    let mut text = push.text.clone();
+    cut(&mut text, TEXT_BYTES);
+    let links = push.links.iter().map(|(title, url)| match title.as_str() {
+        "" => url.clone(),
+        title => format!("{title}: {url}"),
+    });
+    let links = links.collect::<Vec<_>>().join("\n");
+    let annotations = [("summary", text), ("description", links)].into_iter();
+    let annotations = annotations.filter(|(_, text)| !text.is_empty());
+    let annotations: BTreeMap<_, _> =
+        annotations.map(|(name, text)| (name.to_owned(), text)).collect();
+    let mut alert = Alert {
+        fingerprint: id(&push.sender, push.key.as_deref(), now),
+        status: Status::Firing,
+        labels,
+        annotations,
+        starts_at: now,
+        ends_at: None,
+        generator_url: push.links.first().map(|(_, url)| url.clone()).unwrap_or_default(),
+        truncated: false,
+        flags: Vec::new(),
+    };
+    fit(&mut alert);
+    let span = Span {
+        number: 1,
+        starts_at: now,
+        ends_at: None,
+        floor: None,
+        closed_at: Some(now),
+        seen_at: now,
+    };
+    let told = BTreeMap::from([(push.receiver.clone(), Notified::at(now))]);
+    Episode { v: 1, span, alert, told, people: BTreeMap::new() }
+}
+
+/// Of a sender and its key; of every message without one another.
+fn id(sender: &str, key: Option<&str>, now: UnixMs) -> Fingerprint {
+    let (given, key) = match key {
+        Some(key) => ("key", key.to_owned()),
+        None => ("none", DeliveryId::mint(now).to_string()),
+    };
+    let mut hash = Sha256::new();
+    for part in ["message", sender, given, &key] {
+        hash.update(part.len().to_be_bytes());
+        hash.update(part);
+    }
+    let bytes = hash.finalize();
+    Fingerprint(bytes.iter().take(8).fold(0, |id, byte| (id << 8) | u64::from(*byte)))
+}

@@ -1,0 +1,250 @@
+//! The leader's view of the queue in memory: which delivery may be sent now. Pure; the rows in
+//! the store are what is durable.
+//!
+//! Each channel, and each recipient of one that has several, has a lane of its own, so that one
+//! that hangs delays no other. Two deliveries of a lane that share an episode are never sent at once:
+//! their order is part of what they say.
+//!
+//! Where a service takes only so many messages a minute, the last few of them are kept for digests:
+//! what comes within a few seconds then goes out together, as many alerts at once as one message can
+//! name. Where more is due than those few could name, or each message has to wait for the one before,
+//! digests begin at once, the worst first. What has waited for the end of somebody's quiet hours comes
+//! as a digest, too.
+
+mod choice;
+mod lane;
+
+pub(crate) use lane::{LaneKey, lane_of};
+
+use super::{
+    delivery::{Delivery, DeliveryId},
+    schedule::Tuning,
+};
+use lane::Lane;
+use std::collections::{BTreeMap, HashMap, HashSet};
+use watchkeep_channel::{
+    self as channel,
+    alert::Severity,
+    message::Item,
+    outcome::Class,
+    rate_limit::{Quota, RateLimit, SendWindow, Side},
+};
+use watchkeep_model::{Revision, UnixMs};
+
+#[derive(Debug, Clone)]
+struct Entry {
+    delivery: Delivery,
+    revision: Revision,
+    busy: bool,
+    /// Of the worst alert that it tells of.
+    severity: Severity,
+}
+
+/// All deliveries that are not finished.
+#[derive(Debug, Default)]
+pub(crate) struct Queue {
+    entries: BTreeMap<DeliveryId, Entry>,
+    lanes: HashMap<LaneKey, Lane>,
+    busy: usize,
+    /// Entries that tell somebody anew, rather than change a message.
+    n_new: usize,
+    /// Of what services take.
+    part: Quota,
+}
+
+/// What to do next.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) enum Task {
+    /// Send this one.
+    Send(Box<Delivery>, Revision),
+    /// Merge all of them into the first.
+    Merge(Vec<(Delivery, Revision)>),
+    /// Another way follows, and nothing may be sent over this one for longer than that waits; or nobody got it,
+    /// although it was taken ([`super::requeue`]).
+    GiveUp(Box<Delivery>, Revision),
+}
+
+/// Messages in a minute up to which pictures may follow them: two do.
+const QUIET: usize = 4;
+
+impl Queue {
+    /// Says which part of each service's limit may be used.
+    pub(crate) const fn set_part(&mut self, part: Quota) {
+        self.part = part;
+    }
+
+    /// What an earlier leader, or this one before it stopped, has sent in the last minute.
+    pub(crate) fn restore_sent(
+        &mut self,
+        sent: HashMap<LaneKey, (RateLimit, SendWindow)>,
+        now: UnixMs,
+    ) {
+        for (key, (rate_limit, sent)) in sent {
+            let lane = self.lanes.entry(key).or_default();
+            (lane.rate_limit, lane.sent) = (Some(rate_limit), sent);
+            lane.full_until = lane.sent.free_at(self.part.of(rate_limit), now).unwrap_or_default();
+        }
+    }
+
+    /// Whether it is being sent or merged.
+    pub(crate) fn is_busy(&self, id: DeliveryId) -> bool {
+        self.entries.get(&id).is_some_and(|entry| entry.busy)
+    }
+
+    /// A row as read, and how bad the worst is that it tells of. One that is being sent is left alone: its sender
+    /// releases it.
+    pub(crate) fn put(&mut self, delivery: Delivery, revision: Revision, severity: Severity) {
+        if self.is_busy(delivery.id) {
+            return;
+        }
+        self.remove(delivery.id);
+        let lane = self.lanes.entry(lane_of(&delivery)).or_default();
+        lane.rate_limit = channel::rate_limit(&delivery.kind);
+        let last = delivery.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
+        if last.is_some_and(|outcome| outcome.class == Class::Limited) {
+            lane.blocked_until = lane.blocked_until.max(delivery.next_at);
+        }
+        lane.add(&delivery);
+        self.n_new += usize::from(delivery.changes.is_none());
+        self.entries.insert(delivery.id, Entry { delivery, revision, busy: false, severity });
+    }
+
+    /// The row is gone.
+    pub(crate) fn remove(&mut self, id: DeliveryId) {
+        if self.entries.get(&id).is_none_or(|entry| entry.busy) {
+            return;
+        }
+        let Some(Entry { delivery, .. }) = self.entries.remove(&id) else { return };
+        self.n_new -= usize::from(delivery.changes.is_none());
+        if let Some(lane) = self.lanes.get_mut(&lane_of(&delivery)) {
+            lane.take_out(&delivery);
+            if lane.due.is_empty() && lane.busy == 0 && !lane.failing && lane.rate_limit.is_none() {
+                self.lanes.remove(&lane_of(&delivery));
+            }
+        }
+    }
+
+    /// The next task that is due, marked as being done.
+    pub(crate) fn take(&mut self, now: UnixMs, tuning: &Tuning) -> Option<Task> {
+        if self.busy >= tuning.in_flight {
+            return None;
+        }
+        let has_due = |(key, lane): (&LaneKey, &Lane)| (!lane.due.is_empty()).then(|| key.clone());
+        let lanes: Vec<LaneKey> = self.lanes.iter().filter_map(has_due).collect();
+        lanes.iter().find_map(|lane| self.take_from(lane, now, tuning))
+    }
+
+    /// Whether a new delivery would go at once, with `ahead` others of its lane before it. Where a service counts
+    /// messages nobody knows before it is its turn.
+    pub(crate) fn is_free_for(&self, new: &Delivery, ahead: usize, tuning: &Tuning) -> bool {
+        let is_free = |lane: &Lane| {
+            let is_open = !lane.failing && lane.closed_until() <= new.next_at;
+            is_open && lane.due.is_empty() && lane.busy + ahead < tuning.per_channel
+        };
+        channel::rate_limit(&new.kind).is_none()
+            && self.lanes.get(&lane_of(new)).map_or(ahead < tuning.per_channel, is_free)
+    }
+
+    /// How many more may be sent at the same time.
+    pub(crate) const fn room(&self, tuning: &Tuning) -> usize {
+        tuning.in_flight.saturating_sub(self.busy)
+    }
+
+    fn start(&mut self, id: DeliveryId) -> Option<(Delivery, Revision)> {
+        let entry = self.entries.get_mut(&id)?;
+        let lane = self.lanes.get_mut(&lane_of(&entry.delivery))?;
+        entry.busy = true;
+        lane.take_out(&entry.delivery);
+        lane.held.extend(&entry.delivery.items);
+        lane.busy += 1;
+        self.busy += 1;
+        Some((entry.delivery.clone(), entry.revision))
+    }
+
+    /// The task on `id` is over; `ended` is how the attempt went, if there was one. What the row
+    /// says now has to be put again.
+    pub(crate) fn release(&mut self, id: DeliveryId, ended: Option<Class>) {
+        let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.busy) else { return };
+        entry.busy = false;
+        self.busy -= 1;
+        let (key, items) = (lane_of(&entry.delivery), entry.delivery.items.clone());
+        if let Some(lane) = self.lanes.get_mut(&key) {
+            lane.busy -= 1;
+            for item in &items {
+                lane.held.remove(item);
+            }
+            if let Some(class) = ended {
+                let was_failing = lane.failing;
+                lane.failing = !class.is_success() && class != Class::Rejected;
+                if was_failing && class.is_success() {
+                    make_due(lane, &mut self.entries);
+                }
+            }
+        }
+        self.remove(id);
+    }
+
+    /// Whether a picture may follow the message of `delivery` that is being sent, where it is one more message
+    /// to the service; it counts then. No attempt tells a new leader of it: so there are no more in a minute
+    /// than a pace leaves below the service's own limit, and none from a node on its own.
+    pub(crate) fn has_room_for_picture(&mut self, delivery: &Delivery, now: UnixMs) -> bool {
+        let part = self.part;
+        let Some(lane) = self.lanes.get_mut(&lane_of(delivery)) else { return false };
+        let Some(rate_limit) = lane.rate_limit.map(|rate_limit| part.of(rate_limit)) else {
+            return true;
+        };
+        let has_room = part.side == Side::Together
+            && rate_limit.per_minute - lane.sent.left(rate_limit, now) < QUIET;
+        if has_room {
+            lane.sent.add(now);
+        }
+        has_room
+    }
+
+    /// Waiting deliveries of the same channel that tell some of `items` too.
+    pub(crate) fn sharing(&self, of: &Delivery, items: &HashSet<Item>) -> Vec<DeliveryId> {
+        let Some(lane) = self.lanes.get(&lane_of(of)) else { return Vec::new() };
+        let waiting = lane.due.iter().filter_map(|(_, id)| self.entries.get(id));
+        waiting
+            .filter(|entry| entry.delivery.changes.is_none())
+            .filter(|entry| entry.delivery.items.iter().any(|item| items.contains(item)))
+            .map(|entry| entry.delivery.id)
+            .collect()
+    }
+
+    /// When something may become due; `None` = nothing waits.
+    pub(crate) fn next_at(&self, tuning: &Tuning) -> Option<UnixMs> {
+        if self.busy >= tuning.in_flight {
+            return None;
+        }
+        let lanes = self
+            .lanes
+            .values()
+            .filter(|lane| lane.busy < tuning.per_channel && !(lane.failing && lane.busy > 0));
+        lanes.filter_map(|lane| Some(lane.due.first()?.0.max(lane.closed_until()))).min()
+    }
+
+    /// Unfinished ones, and the oldest of them that does not wait for the end of somebody's quiet hours. What
+    /// changes a message tells nobody anything that is late.
+    pub(crate) fn depth(&self) -> (usize, Option<DeliveryId>) {
+        let is_late = |it: &&Delivery| it.changes.is_none() && !it.is_put_off();
+        let late = self.entries.values().map(|entry| &entry.delivery).find(is_late);
+        (self.n_new, late.map(|delivery| delivery.id))
+    }
+}
+
+/// A channel takes messages again: what it did not take before waits no longer.
+fn make_due(lane: &mut Lane, entries: &mut BTreeMap<DeliveryId, Entry>) {
+    for (at, id) in std::mem::take(&mut lane.due) {
+        let was_tried = |it: &&mut Entry| it.delivery.n_attempts > 0 && !it.delivery.is_uncertain();
+        let tried = entries.get_mut(&id).filter(was_tried);
+        let at = tried.map_or(at, |entry| {
+            entry.delivery.next_at = at.min(entry.delivery.created);
+            entry.delivery.next_at
+        });
+        lane.due.insert((at, id));
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,164 @@
+//! What of a lane goes next: a message, or a digest of several.
+
+use super::{Entry, Lane, LaneKey, Queue, Task};
+use crate::sending::{
+    delivery::{Delivery, DeliveryId},
+    schedule::{Tuning, is_followed},
+};
+use watchkeep_channel::{alert::Status, message::MAX_ITEMS, rate_limit::RateLimit};
+use watchkeep_model::UnixMs;
+
+/// Most deliveries merged at once.
+const MERGED_AT_ONCE: usize = 100;
+/// Due deliveries of a lane looked at for one that may go.
+const LOOKED_AT: usize = 32;
+/// Of the messages that a service takes a minute, so many are digests when more is due.
+pub(super) const DIGESTS: usize = 4;
+
+impl Queue {
+    /// The next task of one lane that is due, marked as being done.
+    pub(super) fn take_from(
+        &mut self,
+        key: &LaneKey,
+        now: UnixMs,
+        tuning: &Tuning,
+    ) -> Option<Task> {
+        if let Some(id) = self.refused(key).or_else(|| self.overdue(key, now)) {
+            let (delivery, revision) = self.start(id)?;
+            return Some(Task::GiveUp(Box::new(delivery), revision));
+        }
+        let part = self.part;
+        let lane = self.lanes.get_mut(key)?;
+        // A failing channel is tried with one message at a time.
+        let is_full = lane.busy >= tuning.per_channel || lane.failing && lane.busy > 0;
+        if is_full || lane.closed_until() > now {
+            return None;
+        }
+        let rate_limit = lane.rate_limit.map(|rate_limit| part.of(rate_limit));
+        let left = rate_limit.map(|rate_limit| (rate_limit, lane.sent.left(rate_limit, now)));
+        let chosen = self.choose(self.lanes.get(key)?, left, now, tuning);
+        if chosen.len() > 1 {
+            return Some(Task::Merge(chosen.into_iter().filter_map(|id| self.start(id)).collect()));
+        }
+        let (delivery, revision) = self.start(*chosen.first()?)?;
+        if let Some(lane) = self.lanes.get_mut(key)
+            && let Some(rate_limit) = rate_limit
+        {
+            lane.count(rate_limit, now, tuning);
+        }
+        Some(Task::Send(Box::new(delivery), revision))
+    }
+
+    /// What is due in a lane that may send: several for a digest, or one that goes singly; none while each tells
+    /// of what is being told. `left` is what its service takes, and how many more messages of it this minute.
+    fn choose(
+        &self,
+        lane: &Lane,
+        left: Option<(RateLimit, usize)>,
+        now: UnixMs,
+        tuning: &Tuning,
+    ) -> Vec<DeliveryId> {
+        let due = || lane.due.iter().take_while(|(at, _)| *at <= now).map(|(_, id)| *id);
+        // All of them are looked through for it: only where there is any.
+        if lane.n_put_off > 1 {
+            let waited = |id: &DeliveryId| {
+                self.entries.get(id).is_some_and(|entry| entry.delivery.is_put_off())
+            };
+            let room = left.map_or(MAX_ITEMS, |(rate_limit, _)| rate_limit.alerts_at_once);
+            let morning = self.fitting(due().filter(waited), room);
+            if morning.len() > 1 {
+                return morning;
+            }
+        }
+        let backlog = if lane.failing { tuning.merge_failing } else { tuning.merge_any };
+        let mut first: Vec<DeliveryId> = due().take(LOOKED_AT).collect();
+        let digest = match left {
+            Some((rate_limit, left))
+                if lane.failing || left <= DIGESTS || self.is_crowded(due(), rate_limit, left) =>
+            {
+                first = self.worst_first(due());
+                self.fitting(first.iter().copied(), rate_limit.alerts_at_once)
+            }
+            None if due().nth(backlog.saturating_sub(1)).is_some() => {
+                self.fitting(due(), MAX_ITEMS)
+            }
+            _ => Vec::new(),
+        };
+        if digest.len() > 1 {
+            return digest;
+        }
+        let is_free = |id: &DeliveryId| {
+            let items = self.entries.get(id).map(|entry| &entry.delivery.items);
+            items.is_some_and(|items| items.iter().all(|item| !lane.held.contains(item)))
+        };
+        first.into_iter().take(LOOKED_AT).find(is_free).into_iter().collect()
+    }
+
+    /// Whether more is due than the messages that are `left` this minute could name.
+    fn is_crowded(
+        &self,
+        mut due: impl Iterator<Item = DeliveryId>,
+        rate_limit: RateLimit,
+        left: usize,
+    ) -> bool {
+        if rate_limit.gap_ms > 0 {
+            return due.nth(DIGESTS).is_some();
+        }
+        // What the rest of the minute names if this one goes singly.
+        let room = left.saturating_sub(1) * rate_limit.alerts_at_once;
+        let mut named = 0;
+        due.any(|id| {
+            named += self.n_alerts(id);
+            named > room
+        })
+    }
+
+    fn n_alerts(&self, id: DeliveryId) -> usize {
+        self.entries.get(&id).map_or(0, |entry| entry.delivery.items.len())
+    }
+
+    /// One that was refused after it had been taken: it comes before all others.
+    fn refused(&self, key: &LaneKey) -> Option<DeliveryId> {
+        let (_, id) = self.lanes.get(key)?.due.first()?;
+        self.entries.get(id)?.delivery.refusal().map(|_| *id)
+    }
+
+    /// One that another way follows by now, where the service has asked to be left alone.
+    fn overdue(&self, key: &LaneKey, now: UnixMs) -> Option<DeliveryId> {
+        let lane = self.lanes.get(key).filter(|lane| lane.blocked_until > now)?;
+        let is_overdue = |it: &Delivery| it.expires_at <= now && is_followed(it);
+        let mut waiting = lane.due.iter().map(|(_, id)| *id);
+        waiting.find(|id| self.entries.get(id).is_some_and(|entry| is_overdue(&entry.delivery)))
+    }
+
+    /// What fires before what is over, the worst first, and else as it came; messages that are changed last.
+    pub(super) fn worst_first(&self, due: impl Iterator<Item = DeliveryId>) -> Vec<DeliveryId> {
+        let mut ids: Vec<DeliveryId> = due.collect();
+        ids.sort_by_key(|id| {
+            let entry = self.entries.get(id);
+            entry.map(|entry| {
+                let Entry { delivery, severity, .. } = entry;
+                (delivery.changes.is_some(), delivery.status() == Status::Resolved, *severity)
+            })
+        });
+        ids
+    }
+
+    /// The first of them that one message has `room` for. What changes one is no part of another, and what another
+    /// way follows goes with what the same one follows alone.
+    fn fitting(&self, due: impl Iterator<Item = DeliveryId>, mut room: usize) -> Vec<DeliveryId> {
+        let fits = |id: DeliveryId| {
+            room = room.checked_sub(self.n_alerts(id))?;
+            Some(id)
+        };
+        let mut first = None;
+        let belongs = |id: &DeliveryId| {
+            let new = self.entries.get(id).map(|entry| &entry.delivery);
+            new.filter(|it| it.changes.is_none()).is_some_and(|it| {
+                let followed = is_followed(it).then_some(it.receiver.as_str());
+                *first.get_or_insert(followed) == followed
+            })
+        };
+        due.filter(belongs).take(MERGED_AT_ONCE).map_while(fits).collect()
+    }
+}

@@ -1,0 +1,160 @@
+//! Where a service takes only so many messages a minute.
+
+use super::*;
+use crate::sending::queue::choice::DIGESTS;
+
+#[test]
+fn paced_channel_sends_singly_at_first_and_then_in_digests_that_name_all() {
+    let tuning = Tuning::default();
+    let rate_limit = channel::rate_limit("dingtalk-robot").unwrap();
+    let mut queue = Queue::default();
+    let n_alerts = 100;
+    for id in 1..=100 {
+        let kind = "dingtalk-robot".to_owned();
+        queue.put(
+            Delivery { kind, ..delivery(id, "robot", &[id]) },
+            Revision(1),
+            Severity::Warning,
+        );
+    }
+    let (mut messages, mut told) = (0, 0);
+    let mut now = NOW;
+    while told < n_alerts {
+        match queue.take(now, &tuning) {
+            Some(Task::Send(delivery, _)) => {
+                messages += 1;
+                told += delivery.items.len();
+                queue.release(delivery.id, Some(Class::Delivered));
+            }
+            Some(Task::Merge(all)) => {
+                let mut into = all[0].0.clone();
+                into.items = all.iter().flat_map(|(it, _)| it.items.clone()).collect();
+                assert!(into.items.len() <= rate_limit.alerts_at_once);
+                all.iter().for_each(|(it, _)| queue.release(it.id, None));
+                queue.put(into, Revision(2), Severity::Warning);
+            }
+            Some(Task::GiveUp(..)) => panic!("no service has asked to wait"),
+            None => now = queue.next_at(&tuning).unwrap(),
+        }
+    }
+    let gathered = NOW.0 + 10_000;
+    assert_eq!((now.0, messages), (gathered, rate_limit.per_minute - DIGESTS + 1));
+    // A leader that comes then knows what has been sent.
+    let mut next = Queue::default();
+    let mut sent = SendWindow::default();
+    (0..rate_limit.per_minute).for_each(|_| sent.add(NOW));
+    let key = ("robot".to_owned(), String::new());
+    next.restore_sent(HashMap::from([(key, (rate_limit, sent))]), NOW);
+    let kind = "dingtalk-robot".to_owned();
+    next.put(Delivery { kind, ..delivery(200, "robot", &[1]) }, Revision(1), Severity::Warning);
+    assert_eq!(next.take(NOW, &tuning), None);
+    assert_eq!(next.next_at(&tuning), Some(UnixMs(NOW.0 + 60_000)));
+}
+
+/// Sends all that is due from `now` on, as fast as may be: when each message went, and how many
+/// alerts it named.
+fn sent_all(queue: &mut Queue, mut now: UnixMs, n_alerts: usize) -> Vec<(u64, usize)> {
+    let mut sent = Vec::new();
+    while sent.iter().map(|(_, named)| named).sum::<usize>() < n_alerts {
+        match queue.take(now, &Tuning::default()) {
+            Some(Task::Send(delivery, _)) => {
+                sent.push((now.0 - NOW.0, delivery.items.len()));
+                queue.release(delivery.id, Some(Class::Delivered));
+            }
+            Some(Task::Merge(all)) => {
+                let mut into = all[0].0.clone();
+                into.items = all.iter().flat_map(|(it, _)| it.items.clone()).collect();
+                all.iter().for_each(|(it, _)| queue.release(it.id, None));
+                queue.put(into, Revision(2), Severity::Warning);
+            }
+            Some(Task::GiveUp(..)) => panic!("no service has asked to wait"),
+            None => now = queue.next_at(&Tuning::default()).unwrap(),
+        }
+    }
+    sent
+}
+
+fn filled(kind: &str, n: u64) -> Queue {
+    let mut queue = Queue::default();
+    for id in 1..=n {
+        let kind = kind.to_owned();
+        queue.put(
+            Delivery { kind, ..delivery(id, "robot", &[id]) },
+            Revision(1),
+            Severity::Warning,
+        );
+    }
+    queue
+}
+
+#[test]
+fn five_hundred_alerts_are_named_within_the_minute_of_a_robot_with_short_messages() {
+    let rate_limit = channel::rate_limit("wecom-robot").unwrap();
+    let sent = sent_all(&mut filled("wecom-robot", 500), NOW, 500);
+    assert!(sent.iter().all(|(_, named)| *named <= rate_limit.alerts_at_once), "{sent:?}");
+    assert!(sent.len() <= rate_limit.per_minute && sent.last().unwrap().0 < 60_000, "{sent:?}");
+    // A few are told one by one all the same.
+    let few = sent_all(&mut filled("wecom-robot", 5), NOW, 5);
+    assert_eq!(few, [(0, 1); 5]);
+}
+
+#[test]
+fn where_messages_need_a_gap_what_waits_for_it_goes_together() {
+    let rate_limit = channel::rate_limit("slack").unwrap();
+    let sent = sent_all(&mut filled("slack", 100), NOW, 100);
+    assert!(sent.len() <= 2 + DIGESTS, "{sent:?}");
+    assert!(sent.windows(2).all(|two| two[1].0 - two[0].0 >= rate_limit.gap_ms), "{sent:?}");
+    let few = sent_all(&mut filled("slack", 3), NOW, 3);
+    assert_eq!(few.iter().map(|(_, named)| *named).collect::<Vec<_>>(), [1, 1, 1]);
+}
+
+#[test]
+fn where_pictures_count_two_a_minute_follow_their_messages() {
+    let mut queue = filled("wecom-robot", 6);
+    let mut pictures = |at: u64, n: usize| {
+        let of_one = |_| {
+            let Some(Task::Send(told, _)) = queue.take(UnixMs(at), &Tuning::default()) else {
+                panic!("there is one more")
+            };
+            let has_room = queue.has_room_for_picture(&told, UnixMs(at));
+            queue.release(told.id, Some(Class::Delivered));
+            usize::from(has_room)
+        };
+        (0..n).map(of_one).sum::<usize>()
+    };
+    assert_eq!((pictures(NOW.0, 4), pictures(NOW.0 + 60_000, 2)), (2, 2));
+}
+
+#[test]
+fn a_node_on_its_own_tells_the_first_at_once_and_the_others_in_digests() {
+    let mut queue = filled("wecom-robot", 1);
+    queue.set_part(Quota { side: Side::Alone, n_nodes: 3 });
+    assert_eq!(sent_all(&mut queue, NOW, 1), [(0, 1)]);
+    for id in 2..=30 {
+        let kind = "wecom-robot".to_owned();
+        queue.put(
+            Delivery { kind, ..delivery(id, "robot", &[id]) },
+            Revision(1),
+            Severity::Warning,
+        );
+    }
+    assert_eq!(sent_all(&mut queue, NOW, 29), [(60_000, 29)]);
+}
+
+#[test]
+fn what_a_robot_cannot_take_yet_is_told_the_worst_first() {
+    let mut queue = Queue::default();
+    for id in 1..=600 {
+        let kind = "wecom-robot".to_owned();
+        let severity = if id % 10 == 0 { Severity::Critical } else { Severity::Info };
+        let about =
+            if id % 10 == 5 { NotificationKind::Resolved } else { NotificationKind::Firing };
+        let told = Delivery { kind, about, ..delivery(id, "robot", &[id]) };
+        queue.put(told, Revision(1), severity);
+    }
+    let Some(Task::Merge(all)) = queue.take(NOW, &Tuning::default()) else { panic!("a digest") };
+    assert_eq!(all.len(), 30);
+    assert!(all.iter().all(|(it, _)| it.id.0 % 10 == 0), "{all:?}");
+    let over = queue.worst_first(queue.entries.keys().copied()).pop().unwrap();
+    assert_eq!(over.0 % 10, 5, "what is over comes last");
+}

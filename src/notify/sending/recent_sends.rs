@@ -1,0 +1,85 @@
+//! What was sent in the last minute to services that take only so many messages, read from the
+//! attempts that were written down before they were made. Each side of a cluster that came apart counts its
+//! own ones: see [`watchkeep_channel::rate_limit`].
+
+use super::{
+    delivery::{ALONE, Attempt, Delivery},
+    queue::{LaneKey, lane_of},
+};
+use crate::{
+    cluster::{Cluster, Rows},
+    episodes::table::decode,
+    receipt::{Receipt, after},
+};
+use std::collections::HashMap;
+use watchkeep_channel::{
+    self as channel,
+    rate_limit::{RateLimit, SendWindow, WINDOW_MS},
+};
+use watchkeep_model::UnixMs;
+use watchkeep_store::{StoreError, command::Space};
+
+/// Receipts are in the order in which the alerts came in: what was tried just now may be as old as
+/// this.
+const LOOKED_BACK_MS: u64 = 3_600_000;
+/// Rows read at once.
+const STRIDE: usize = 500;
+
+/// By lane.
+pub(crate) type RecentSends = HashMap<LaneKey, (RateLimit, SendWindow)>;
+
+/// Reads it: what the cluster's leaders have sent, or what this node has on its own.
+pub(crate) fn sent(cluster: &dyn Cluster, now: UnixMs) -> Result<RecentSends, StoreError> {
+    let (mut lately, me) = (RecentSends::new(), cluster.node());
+    let Some(below) = cluster.below() else {
+        add(&mut lately, cluster, now, |attempt| attempt.term != ALONE)?;
+        return Ok(lately);
+    };
+    // What it sent before it was last among the others lies with them.
+    for rows in [cluster as &dyn Rows, below] {
+        add(&mut lately, rows, now, |attempt| attempt.term == ALONE && attempt.node == me)?;
+    }
+    Ok(lately)
+}
+
+/// Adds the attempts of `rows` that `counts`.
+fn add(
+    lately: &mut RecentSends,
+    rows: &dyn Rows,
+    now: UnixMs,
+    counts: impl Fn(&Attempt) -> bool,
+) -> Result<(), StoreError> {
+    let mut note = |kind: &str, lane: LaneKey, attempts: &[Attempt]| {
+        let Some(rate_limit) = channel::rate_limit(kind) else { return };
+        let is_recent = |attempt: &&Attempt| now.since(attempt.at) < WINDOW_MS;
+        for attempt in attempts.iter().filter(is_recent).filter(|attempt| counts(attempt)) {
+            lately
+                .entry(lane.clone())
+                .or_insert((rate_limit, SendWindow::default()))
+                .1
+                .add(attempt.at);
+        }
+    };
+    let mut start = Vec::new();
+    loop {
+        let found = rows.rows(Space::Delivery, &start, STRIDE)?;
+        let Some((last, ..)) = found.last() else { break };
+        start = after(last);
+        for delivery in found.iter().filter_map(|(.., row)| decode::<Delivery>(row, "delivery")) {
+            note(&delivery.kind, lane_of(&delivery), &delivery.attempts);
+        }
+    }
+    let mut start = Vec::new();
+    loop {
+        let found = rows.rows(Space::Receipt, &start, STRIDE)?;
+        let Some((last, ..)) = found.last() else { break };
+        start = after(last);
+        for receipt in found.iter().filter_map(|(.., row)| decode::<Receipt>(row, "receipt")) {
+            if now.since(receipt.created) > LOOKED_BACK_MS {
+                return Ok(());
+            }
+            note(&receipt.kind, (receipt.channel, receipt.to), &receipt.attempts);
+        }
+    }
+    Ok(())
+}

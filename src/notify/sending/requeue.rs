@@ -1,0 +1,82 @@
+//! A service has taken a message, and says later that nobody got it. Then its delivery is back in the queue as one
+//! that was refused: whoever sends ends it like any other, so the receipt says why and the next way follows.
+
+use super::delivery::Delivery;
+use crate::{
+    cluster::Rows,
+    episodes::table::{decode, encode},
+    people::updates::Writes,
+    receipt::{Named, Receipt, State},
+};
+use watchkeep_channel::{
+    cause::Cause,
+    message::Item,
+    outcome::{Class, Outcome},
+};
+use watchkeep_model::{UnixMs, label::Labels};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
+
+/// Receipts looked at, the newest first: services speak within seconds.
+const LOOKED_AT: usize = 500;
+
+/// What has to be written for a message over `channel` that its service calls `number`, and why nobody got it;
+/// `None` while there is none. Blocking for milliseconds.
+///
+/// # Errors
+/// The storage failed.
+pub fn put_back(
+    rows: &dyn Rows,
+    channel: &str,
+    number: &str,
+    why: &str,
+) -> Result<Option<Writes>, StoreError> {
+    let end = format!(" ({number})");
+    let is_meant = |receipt: &Receipt| {
+        let last = receipt.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
+        receipt.channel == channel
+            && matches!(receipt.state, State::Delivered | State::Accepted)
+            && last.is_some_and(|outcome| outcome.reason.ends_with(&end))
+    };
+    let latest = rows.rows(Space::Receipt, &[], LOOKED_AT)?;
+    let meant = latest.into_iter().find_map(|(key, revision, bytes)| {
+        let receipt = decode::<Receipt>(&bytes, "receipt").filter(&is_meant)?;
+        Some((key, revision, receipt))
+    });
+    let Some((key, revision, receipt)) = meant else { return Ok(None) };
+    let delivery = refused(receipt, why);
+    let unchanged = Precondition::Row(Space::Receipt, key.clone(), Some(revision));
+    let put = Change::PutRow(Space::Delivery, delivery.id.key(), encode(&delivery));
+    Ok(Some((vec![unchanged], vec![Change::DeleteRow(Space::Receipt, key), put])))
+}
+
+/// The delivery that `receipt` is of, as if it had been refused at once.
+fn refused(receipt: Receipt, why: &str) -> Delivery {
+    let item = |alert: &Named| Item { fingerprint: alert.fingerprint, episode: alert.episode };
+    let mut delivery = Delivery {
+        id: receipt.id,
+        created: receipt.created,
+        receiver: receipt.receiver,
+        channel: receipt.channel,
+        kind: receipt.kind,
+        to: receipt.to,
+        about: receipt.about,
+        group_labels: Labels::new(),
+        items: receipt.alerts.iter().map(item).collect(),
+        truncated_alerts: 0,
+        merged: 0,
+        omitted: receipt.more,
+        expires_at: receipt.created,
+        // Before all that waits.
+        next_at: UnixMs(0),
+        n_attempts: receipt.n_attempts,
+        attempts: receipt.attempts,
+        local: receipt.local,
+        person: receipt.person,
+        changes: None,
+    };
+    delivery.end(Outcome::with_cause(Class::Rejected, Cause::Recipient, why));
+    delivery
+}

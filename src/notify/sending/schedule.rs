@@ -1,0 +1,222 @@
+//! When to try again.
+
+use super::{delivery::Delivery, fallback::NEXT_AFTER_MS};
+use crate::content::graph::DEADLINE;
+use std::time::Duration;
+use watchkeep_channel::{
+    cause::Cause,
+    outcome::{Class, Outcome},
+};
+use watchkeep_egress::outgoing::NO_SUCH_NAME;
+use watchkeep_model::UnixMs;
+
+/// The notifier's time limits and bounds; tests use shorter ones.
+#[derive(Debug, Clone)]
+pub struct Tuning {
+    /// Longest wait after the first failed attempt, the second, …; the last goes on. Each wait is
+    /// drawn between nothing and this.
+    pub waits: Vec<Duration>,
+    /// A new leader leaves what the last one was sending alone for this long.
+    pub grace: Duration,
+    /// Longest time for one write of the queue.
+    pub write_deadline: Duration,
+    /// Without quorum for this long, a node answers from its spool.
+    pub hold: Duration,
+    /// A message waits so long for its picture, and half as long for each replica of Prometheus that is asked for it.
+    pub picture: Duration,
+    /// Attempts at once over one channel.
+    pub per_channel: usize,
+    /// Attempts at once.
+    pub in_flight: usize,
+    /// Where a service takes only so many messages, the last ones of a minute wait this long for
+    /// more to tell.
+    pub gather: Duration,
+    /// Due deliveries of a failing channel that are merged into one.
+    pub merge_failing: usize,
+    /// Due deliveries of any channel that are merged into one.
+    pub merge_any: usize,
+}
+
+impl Default for Tuning {
+    fn default() -> Self {
+        Self {
+            waits: [5, 15, 30, 60, 120, 300, 600].map(Duration::from_secs).into(),
+            grace: Duration::from_secs(2),
+            write_deadline: Duration::from_secs(5),
+            hold: Duration::from_secs(5),
+            picture: DEADLINE,
+            per_channel: 8,
+            in_flight: 64,
+            gather: Duration::from_secs(10),
+            merge_failing: 10,
+            merge_any: 200,
+        }
+    }
+}
+
+/// What follows from an attempt.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Next {
+    /// It is told.
+    Done,
+    /// Try again, not before.
+    Again(UnixMs),
+    /// Give up.
+    Fail,
+}
+
+/// So long a name is looked up that does not exist. In closed networks it may be back.
+const NO_NAME_MS: u64 = 3_600_000;
+
+/// For how long its attempts have ended because there is no such name.
+fn nameless_ms(delivery: &Delivery, now: UnixMs) -> u64 {
+    let is_nameless =
+        |outcome: &Outcome| outcome.cause == Some(Cause::NoName) && outcome.said == NO_SUCH_NAME;
+    let latest = delivery.attempts.iter().rev();
+    let nameless = latest.take_while(|it| it.outcome.as_ref().is_some_and(is_nameless));
+    nameless.last().map_or(0, |first| now.since(first.at))
+}
+
+/// Whether another way follows: without one nothing is given up so soon. A digest may be of some minutes.
+pub(crate) fn is_followed(delivery: &Delivery) -> bool {
+    delivery.expires_at.since(delivery.created) <= 2 * NEXT_AFTER_MS
+}
+
+/// What follows from `outcome` of the latest attempt; `random` is in `[0, 1)`. A limit's wait
+/// moves the end of the schedule by as much, so that limits never use it up, unless another way follows.
+pub(crate) fn next(
+    delivery: &mut Delivery,
+    outcome: &Outcome,
+    now: UnixMs,
+    random: f64,
+    waits: &[Duration],
+) -> Next {
+    let asked = outcome.wait_ms.unwrap_or(0);
+    match outcome.class {
+        Class::Delivered | Class::Accepted => Next::Done,
+        Class::Rejected => Next::Fail,
+        Class::Limited if is_followed(delivery) => {
+            let at = UnixMs(now.0.saturating_add(asked));
+            if at > delivery.expires_at { Next::Fail } else { Next::Again(at) }
+        }
+        Class::Limited => {
+            delivery.expires_at = UnixMs(delivery.expires_at.0.saturating_add(asked));
+            Next::Again(UnixMs(now.0.saturating_add(asked)))
+        }
+        Class::Retry if nameless_ms(delivery, now) >= NO_NAME_MS => Next::Fail,
+        Class::Retry | Class::Unknown => {
+            let step = usize::try_from(delivery.n_attempts.saturating_sub(1)).unwrap_or(usize::MAX);
+            let longest = waits.get(step).or(waits.last()).copied().unwrap_or_default();
+            let drawn = longest.mul_f64(random.clamp(0.02, 1.0)).as_millis();
+            let wait = u64::try_from(drawn).unwrap_or(u64::MAX).max(asked);
+            let at = UnixMs(now.0.saturating_add(wait));
+            if at > delivery.expires_at { Next::Fail } else { Next::Again(at) }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sending::delivery::DeliveryId;
+    use watchkeep_channel::message::NotificationKind;
+    use watchkeep_model::NodeId;
+
+    fn delivery() -> Delivery {
+        Delivery {
+            id: DeliveryId(1),
+            created: UnixMs(0),
+            receiver: "ops".into(),
+            channel: "a".into(),
+            kind: "webhook".into(),
+            to: String::new(),
+            about: NotificationKind::Firing,
+            group_labels: Default::default(),
+            items: Vec::new(),
+            truncated_alerts: 0,
+            merged: 0,
+            omitted: 0,
+            expires_at: UnixMs(3_600_000),
+            next_at: UnixMs(0),
+            n_attempts: 0,
+            attempts: Vec::new(),
+            local: false,
+            person: None,
+            changes: None,
+        }
+    }
+
+    fn outcome(class: Class, wait_ms: Option<u64>) -> Outcome {
+        Outcome { wait_ms, ..Outcome::new(class, "") }
+    }
+
+    #[test]
+    fn waits_grow_to_the_last_and_end_with_the_schedule() {
+        let mut delivery = delivery();
+        let waits = Tuning::default().waits;
+        let (mut now, mut attempts) = (UnixMs(0), 0);
+        loop {
+            delivery.begin(now, NodeId(1), 1);
+            attempts += 1;
+            match next(&mut delivery, &outcome(Class::Retry, None), now, 1.0, &waits) {
+                Next::Again(at) => now = at,
+                Next::Fail => break,
+                Next::Done => panic!("a failed attempt is not done"),
+            }
+        }
+        // 5 + 15 + 30 + 60 + 120 + 300 s, then every 600 s within the hour.
+        assert_eq!((attempts, now), (12, UnixMs(3_530_000)));
+    }
+
+    /// Minutes until it is given up, when every attempt ends so and the schedule lasts a day.
+    fn lasts(outcome: &Outcome) -> u64 {
+        let waits = Tuning::default().waits;
+        let mut delivery = Delivery { expires_at: UnixMs(24 * 3_600_000), ..delivery() };
+        let mut now = UnixMs(0);
+        loop {
+            delivery.begin(now, NodeId(1), 1);
+            delivery.end(outcome.clone());
+            let Next::Again(at) = next(&mut delivery, outcome, now, 1.0, &waits) else { break };
+            now = at;
+        }
+        now.0 / 60_000
+    }
+
+    #[test]
+    fn a_name_that_does_not_exist_is_tried_for_an_hour_and_a_silent_resolver_for_a_day() {
+        let unresolved = |said: &str| Outcome::with_cause(Class::Retry, Cause::NoName, said);
+        let minutes = lasts(&unresolved(NO_SUCH_NAME));
+        assert!((60..=70).contains(&minutes), "{minutes}");
+        assert!(lasts(&unresolved("no answer within 5 s")) > 23 * 60);
+    }
+
+    #[test]
+    fn asked_for_wait_is_kept_and_a_limit_does_not_use_up_the_schedule() {
+        let mut delivery = delivery();
+        delivery.begin(UnixMs(0), NodeId(1), 1);
+        let retry = outcome(Class::Retry, Some(70_000));
+        let waits = Tuning::default().waits;
+        assert_eq!(
+            next(&mut delivery, &retry, UnixMs(0), 0.1, &waits),
+            Next::Again(UnixMs(70_000))
+        );
+        let limited = outcome(Class::Limited, Some(3_600_000));
+        let now = UnixMs(3_000_000);
+        let Next::Again(at) = next(&mut delivery, &limited, now, 0.1, &waits) else {
+            panic!("a limit is no reason to give up")
+        };
+        assert_eq!((at, delivery.expires_at), (UnixMs(6_600_000), UnixMs(7_200_000)));
+    }
+
+    #[test]
+    fn nobody_waits_for_a_limit_where_another_way_follows() {
+        let after = |wait_ms| {
+            let mut delivery = Delivery { expires_at: UnixMs(NEXT_AFTER_MS), ..delivery() };
+            delivery.begin(UnixMs(0), NodeId(1), 1);
+            let limited = outcome(Class::Limited, Some(wait_ms));
+            next(&mut delivery, &limited, UnixMs(0), 0.1, &Tuning::default().waits)
+        };
+        assert_eq!(after(60_000), Next::Again(UnixMs(60_000)));
+        assert_eq!(after(3_600_000), Next::Fail);
+    }
+}

@@ -1,0 +1,177 @@
+//! What a leader knows while it sends: the queue as the rows have it, and which attempts were begun.
+
+use super::{
+    delivery::{Attempt, Delivery, DeliveryId},
+    group_commit::GroupCommit,
+    others::PassingOn,
+    queue::Queue,
+    schedule::Tuning,
+    sender::Sender,
+};
+use crate::{
+    cluster::Cluster,
+    content::{graph::Graphs, link::Signer},
+    episodes::table::decode,
+    metrics::Metrics,
+    receipt::{after, episodes},
+};
+use std::{
+    collections::HashSet,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+use tokio::sync::Notify;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{
+    self as channel, Channels,
+    alert::Severity,
+    rate_limit::{Quota, Side},
+};
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    StoreError,
+    command::{Precondition, Space},
+};
+
+/// Rows read at once.
+const STRIDE: usize = 500;
+
+/// What the attempts of one term share.
+pub(crate) struct SendingTerm {
+    pub(crate) cluster: Arc<dyn Cluster>,
+    pub(crate) channels: Arc<Channels>,
+    pub(crate) metrics: Arc<Metrics>,
+    pub(crate) tuning: Tuning,
+    pub(crate) signer: Signer,
+    pub(crate) graphs: Arc<Graphs>,
+    pub(crate) term: u64,
+    /// Holds as long as no other leader has taken over.
+    pub(crate) fence: Precondition,
+    /// Writes what single deliveries come to.
+    pub(crate) together: GroupCommit,
+    pub(crate) passing_on: PassingOn,
+    queue: Mutex<Queue>,
+    /// Deliveries whose first attempt was written with them and not made yet.
+    begun: Mutex<HashSet<DeliveryId>>,
+    /// Something new is in the queue.
+    pub(crate) fresh: Notify,
+}
+
+impl SendingTerm {
+    /// What `sender` does in `term`, as long as `fence` holds.
+    pub(crate) fn new(sender: &Sender, term: u64, fence: Precondition) -> Self {
+        Self {
+            cluster: sender.cluster.clone(),
+            channels: sender.channels.clone(),
+            metrics: sender.metrics.clone(),
+            tuning: sender.tuning.clone(),
+            signer: sender.signer.clone(),
+            graphs: sender.graphs.clone(),
+            term,
+            fence,
+            together: GroupCommit::new(sender.cluster.clone()),
+            passing_on: PassingOn::default(),
+            queue: Mutex::default(),
+            begun: Mutex::default(),
+            fresh: Notify::new(),
+        }
+    }
+
+    pub(crate) fn queue(&self) -> MutexGuard<'_, Queue> {
+        self.queue.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn begun(&self) -> MutexGuard<'_, HashSet<DeliveryId>> {
+        self.begun.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn note_begun(&self, ids: &[DeliveryId]) {
+        self.begun().extend(ids);
+    }
+
+    /// Takes in what this node has just written at `revision`: it would hear of that a little later, too.
+    pub(crate) fn take_in(&self, new: Vec<Delivery>, revision: Revision) -> Result<(), StoreError> {
+        for delivery in new {
+            let severity = self.severity(&delivery)?;
+            self.queue().put(delivery, revision, severity);
+        }
+        self.fresh.notify_one();
+        Ok(())
+    }
+
+    /// They were not written, or nobody knows.
+    pub(crate) fn forget(&self, ids: &[DeliveryId]) {
+        let mut begun = self.begun();
+        for id in ids {
+            begun.remove(id);
+        }
+    }
+
+    /// Takes the attempt out of `delivery` that was written with it and not made yet, once.
+    pub(crate) fn withdraw(&self, delivery: &mut Delivery) -> Option<Attempt> {
+        let is_begun = self.begun().remove(&delivery.id);
+        is_begun.then(|| delivery.withdraw()).flatten()
+    }
+
+    /// Which part of each service's limit is this sender's.
+    pub(crate) fn part(&self) -> Quota {
+        let side = if self.cluster.below().is_some() { Side::Alone } else { Side::Together };
+        Quota { side, n_nodes: self.cluster.state().members.len() }
+    }
+
+    /// How bad the worst alert of a message is. Only asked where a service takes so few that it matters.
+    fn severity(&self, delivery: &Delivery) -> Result<Severity, StoreError> {
+        if channel::rate_limit(&delivery.kind).is_none() {
+            return Ok(Severity::Warning);
+        }
+        let episodes = episodes(&*self.cluster, delivery)?;
+        let severities = episodes.iter().map(|episode| Severity::of(&episode.alert.labels));
+        Ok(severities.min().unwrap_or(Severity::Warning))
+    }
+
+    /// What another leader began just before this one took over may still be on its way.
+    fn leave_to_others(&self, delivery: &mut Delivery) {
+        let is_theirs = |it: &&Attempt| it.outcome.is_none() && it.term != self.term;
+        if let Some(begun) = delivery.attempts.last().filter(is_theirs) {
+            let grace = u64::try_from(self.tuning.grace.as_millis()).unwrap_or(u64::MAX);
+            delivery.next_at = delivery.next_at.max(UnixMs(begun.at.0.saturating_add(grace)));
+        }
+    }
+
+    /// Takes the row as it is now into the queue. One that is being sent is read when that is over.
+    pub(crate) fn reload(&self, key: &[u8]) -> Result<(), StoreError> {
+        let Some(id) = DeliveryId::from_key(key).filter(|id| !self.queue().is_busy(*id)) else {
+            return Ok(());
+        };
+        let row = self.cluster.row(Space::Delivery, key)?;
+        match row.and_then(|(rev, bytes)| Some((rev, decode::<Delivery>(&bytes, "delivery")?))) {
+            Some((revision, mut delivery)) => {
+                self.leave_to_others(&mut delivery);
+                let severity = self.severity(&delivery)?;
+                self.queue().put(delivery, revision, severity);
+            }
+            None => self.queue().remove(id),
+        }
+        Ok(())
+    }
+
+    /// Reads the whole queue. What somebody else was sending is left alone for a while.
+    pub(crate) fn reload_all(&self, grace: Duration) -> Result<(), StoreError> {
+        let wait = u64::try_from(grace.as_millis()).unwrap_or(u64::MAX);
+        let not_before = UnixMs(now_unix_ms().saturating_add(wait));
+        let mut start = Vec::new();
+        loop {
+            let rows = self.cluster.rows(Space::Delivery, &start, STRIDE)?;
+            let Some((last, ..)) = rows.last() else { return Ok(()) };
+            start = after(last);
+            for (_, revision, bytes) in rows {
+                let Some(mut delivery) = decode::<Delivery>(&bytes, "delivery") else { continue };
+                if delivery.is_uncertain() {
+                    delivery.next_at = delivery.next_at.max(not_before);
+                }
+                let severity = self.severity(&delivery)?;
+                self.queue().put(delivery, revision, severity);
+            }
+        }
+    }
+}
