@@ -5,21 +5,39 @@ use super::{
     exec, feishu_app, feishu_robot, json_channel::JsonChannel, mail, ntfy, pagerduty, phone, slack,
     syslog, teams, telegram, tencent_sms, twilio_sms, webhook, wechat, wecom_app, wecom_robot,
 };
-use crate::rate_limit::RateLimit;
+use crate::{message::MAX_ITEMS, rate_limit::RateLimit};
 use std::sync::Arc;
 use watchkeep_egress::outgoing::Outside;
 use watchkeep_model::spec::{self, ChannelKind};
+
+/// Microsoft 365 takes 30 mails a minute; QQ publishes no figure, and throttles earlier.
+const MAIL: RateLimit = RateLimit { per_minute: 20, gap_ms: 0, alerts_at_once: MAX_ITEMS };
+
+/// Whether each message over a `spec.type` costs money.
+#[must_use]
+pub fn is_paid(kind: &str) -> bool {
+    use ChannelKind::{AliyunSms, AliyunVoice, TencentSms, TencentVoice, TwilioSms, TwilioVoice};
+    matches!(
+        ChannelKind::of(kind),
+        Some(AliyunSms | AliyunVoice | TencentSms | TencentVoice | TwilioSms | TwilioVoice)
+    )
+}
+
+/// Whether a message over a `spec.type` wakes people, whatever its severity.
+#[must_use]
+pub fn pages(kind: &str) -> bool {
+    is_paid(kind) || ChannelKind::of(kind) == Some(ChannelKind::Pagerduty)
+}
 
 /// How fast the service of a `spec.type` may be sent messages; `None` = as fast as it answers, and
 /// as much at once as there is.
 #[must_use]
 pub fn rate_limit(kind: &str) -> Option<RateLimit> {
     match ChannelKind::of(kind)? {
-        ChannelKind::Webhook
-        | ChannelKind::Mail
-        | ChannelKind::Gotify
-        | ChannelKind::Syslog
-        | ChannelKind::Exec => None,
+        ChannelKind::Mail => Some(MAIL),
+        ChannelKind::Webhook | ChannelKind::Gotify | ChannelKind::Syslog | ChannelKind::Exec => {
+            None
+        }
         ChannelKind::DingtalkRobot => Some(dingtalk_robot::RATE_LIMIT),
         ChannelKind::WecomRobot => Some(wecom_robot::RATE_LIMIT),
         ChannelKind::FeishuRobot => Some(feishu_robot::RATE_LIMIT),

@@ -21,6 +21,7 @@
 //!
 //! How a kind is added is said in the manual, `assets/manual/channel.md`.
 
+mod account;
 pub mod alert;
 mod aliyun;
 mod aliyun_sms;
@@ -80,8 +81,9 @@ mod wecom_app;
 mod wecom_robot;
 mod words;
 
+pub use account::Account;
 pub use caller::call;
-pub use kinds::{rate_limit, takes_updates};
+pub use kinds::{is_paid, pages, rate_limit, takes_updates};
 pub use registry::{ChannelError, Channels, OpenChannel};
 
 use crate::{message::Message, outcome::Outcome};

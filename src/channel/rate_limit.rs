@@ -68,6 +68,11 @@ impl SendWindow {
         self.0.insert(place, at);
     }
 
+    /// Adds what another channel of the same account has sent.
+    pub fn extend(&mut self, other: Self) {
+        other.0.into_iter().for_each(|at| self.add(at));
+    }
+
     /// How many more may go at `now`.
     pub fn left(&mut self, rate_limit: RateLimit, now: UnixMs) -> usize {
         while self.0.front().is_some_and(|first| now.since(*first) >= WINDOW_MS) {

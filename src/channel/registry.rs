@@ -1,6 +1,6 @@
 //! The channels as they are declared, ready to be sent over.
 
-use super::{Channel, ChannelDeps, kinds, times};
+use super::{Account, Channel, ChannelDeps, kinds, times};
 use crate::{
     cause::Cause,
     message::Message,
@@ -119,6 +119,12 @@ impl Channels {
     #[must_use]
     pub fn new(outside: impl Into<Outside>, secrets: SecretValue) -> Self {
         Self { outside: outside.into(), secrets, built: Mutex::default() }
+    }
+
+    /// The robot or account behind the channel `name`.
+    #[must_use]
+    pub fn account(&self, state: &DeclaredState, name: &str) -> Option<Account> {
+        Some(Account::of(&state.get(Kind::Channel, name)?.spec, &self.secrets))
     }
 
     /// The channel `name` as declared in `state`.

@@ -217,8 +217,9 @@ async fn refusal_and_end_of_schedule_leave_a_receipt_that_says_why() {
     let cluster = Memory::node(&shared, 1);
     loop {
         let rows = cluster::Rows::rows(&*cluster, Space::Delivery, &[], 10).unwrap();
-        let [(key, revision, bytes)] = rows.as_slice() else { panic!("one waits") };
-        let mut delivery: delivery::Delivery = serde_json::from_slice(bytes).unwrap();
+        // The oldest: the notice about the other channel waits behind it.
+        let (key, revision, bytes) = &rows[0];
+        let mut delivery: sending::delivery::Delivery = serde_json::from_slice(bytes).unwrap();
         delivery.expires_at = watchkeep_base::clock::now();
         let put = watchkeep_store::command::Change::PutRow(
             Space::Delivery,
@@ -235,9 +236,10 @@ async fn refusal_and_end_of_schedule_leave_a_receipt_that_says_why() {
             break;
         }
     }
-    let receipts = node.ended(2).await;
+    let is_own = |it: &&Receipt| it.receiver == "ops" && it.state != State::Pending;
+    let receipts = node.receipts(|all| all.iter().filter(is_own).count() == 2).await;
     let reason = |channel: &str| {
-        let receipt = receipts.iter().find(|receipt| receipt.channel == channel).unwrap();
+        let receipt = receipts.iter().filter(is_own).find(|it| it.channel == channel).unwrap();
         assert_eq!(receipt.state, State::Failed);
         receipt.reason.clone()
     };

@@ -42,7 +42,7 @@ pub use sending::test_send::TestSender;
 
 use bytes::Bytes;
 use content::graph::Graphs;
-use episodes::replicas::OwnReplica;
+use episodes::{absence::Whereabouts, replicas::OwnReplica};
 use futures_util::future::BoxFuture;
 use heartbeat::Heartbeat;
 use std::sync::Arc;
@@ -69,6 +69,7 @@ pub struct Notify {
     /// Takes messages of programs.
     pub pushes: Pushes,
     own_replica: Arc<OwnReplica>,
+    whereabouts: Arc<Whereabouts>,
     heartbeat: Heartbeat,
     tasks: TaskTracker,
 }
@@ -77,6 +78,7 @@ impl Notify {
     /// Says which programs run on this node: one that starts again because somebody wants it is not
     /// missed at once.
     pub fn follow(&self, programs: Programs) {
+        self.whereabouts.follow(programs.clone());
         self.heartbeat.follow(programs);
     }
 

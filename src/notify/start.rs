@@ -118,7 +118,8 @@ impl Notify {
             graphs: common.graphs,
             pushes: Pushes::new(cluster, common.metrics.clone()),
             metrics: common.metrics,
-            own_replica: Arc::new(OwnReplica::new(own_replica, common.whereabouts)),
+            own_replica: Arc::new(OwnReplica::new(own_replica, common.whereabouts.clone())),
+            whereabouts: common.whereabouts,
             heartbeat,
             tasks: common.tasks,
         })

@@ -82,7 +82,7 @@ async fn declare(store: &Store, url: &str) {
 }
 
 fn rand() -> u128 {
-    delivery::DeliveryId::mint(UnixMs(0)).0
+    sending::delivery::DeliveryId::mint(UnixMs(0)).0
 }
 
 async fn notifier(

@@ -39,6 +39,7 @@ mod machines;
 mod moving;
 mod package;
 mod past;
+mod power_cut;
 mod readme;
 mod recover;
 mod regions;

@@ -1,10 +1,16 @@
 //! Makes the message of a delivery from its episodes, as they are at the attempt.
 
-use crate::{episodes::table::Episode, sending::delivery::Delivery};
+use crate::{
+    episodes::table::{Episode, encode},
+    people::admins::ADMINS,
+    sending::delivery::{Delivery, DeliveryId},
+};
+use std::collections::BTreeSet;
 use watchkeep_channel::{
     alert::{Alert, Status},
-    message::{AlertExtras, AlertView, Item, Message, Notification},
+    message::{AlertExtras, AlertView, Escalation, Item, Message, Notification},
 };
+use watchkeep_model::UnixMs;
 
 /// Alerts beyond this are counted, not shown.
 const MAX_BODY_BYTES: usize = 1 << 20;
@@ -28,7 +34,7 @@ pub fn compose(delivery: &Delivery, episodes: &[Episode], cluster: &str) -> Opti
         Status::Resolved => "alert.resolved",
     };
     let data = Notification {
-        id: message_id(delivery),
+        id: message_id(delivery, episodes),
         cluster: cluster.to_owned(),
         receiver: delivery.receiver.clone(),
         channel: delivery.channel.clone(),
@@ -44,7 +50,7 @@ pub fn compose(delivery: &Delivery, episodes: &[Episode], cluster: &str) -> Opti
         tries: delivery.n_attempts,
         to: delivery.to.clone(),
         changes: delivery.changes.clone(),
-        escalation: None,
+        escalation: escalation(delivery, episodes),
     };
     Some(Message { kind, timestamp: delivery.created, data })
 }
@@ -54,8 +60,48 @@ pub(crate) fn told_resolved(episodes: &[Episode]) -> impl Iterator<Item = Item> 
     episodes.iter().filter(|episode| episode.span.ends_at.is_some()).map(Episode::item)
 }
 
-fn message_id(delivery: &Delivery) -> String {
-    format!("msg_{}", delivery.id)
+/// Services drop a message whose id they have seen, so an id must always mean the same alerts in the same states. It is
+/// the delivery's id, with a digest of the content once that is no longer what was planned.
+fn message_id(delivery: &Delivery, episodes: &[Episode]) -> String {
+    let is_planned = |episode: &Episode| status(episode) == delivery.status();
+    if delivery.merged == 0 && episodes.iter().all(is_planned) {
+        return format!("msg_{}", delivery.id);
+    }
+    let content: Vec<_> = episodes.iter().map(|it| (it.item(), status(it))).collect();
+    // 48 bits: Feishu allows 50 characters.
+    let digest = DeliveryId::of(UnixMs(0), &encode(&content)).0 >> 32;
+    format!("msg_{}_{digest:012x}", delivery.id)
+}
+
+/// Who was notified of the open alerts before, if `delivery` is a later step of a policy.
+fn escalation(delivery: &Delivery, episodes: &[Episode]) -> Option<Escalation> {
+    let is_step = |episode: &&Episode| {
+        let by_step = episode.told.get(&delivery.receiver).is_some_and(|it| it.by_step);
+        by_step && status(episode) == Status::Firing && delivery.receiver != ADMINS
+    };
+    let (mut first, mut notified) = (delivery.created, BTreeSet::new());
+    for episode in episodes.iter().filter(is_step) {
+        for (receiver, earlier) in &episode.told {
+            if *receiver == delivery.receiver
+                || receiver == ADMINS
+                || earlier.firing >= delivery.created
+            {
+                continue;
+            }
+            first = first.min(earlier.firing);
+            match episode.people.get(receiver) {
+                Some(contacts) => notified.extend(contacts.iter().cloned()),
+                None => notified.extend([receiver.clone()]),
+            }
+        }
+    }
+    let waited_ms = delivery.created.since(first);
+    (!notified.is_empty())
+        .then(|| Escalation { notified: notified.into_iter().collect(), waited_ms })
+}
+
+const fn status(episode: &Episode) -> Status {
+    if episode.span.ends_at.is_some() { Status::Resolved } else { Status::Firing }
 }
 
 fn shown(episode: &Episode) -> AlertView {
@@ -63,7 +109,7 @@ fn shown(episode: &Episode) -> AlertView {
     AlertView {
         fingerprint: episode.alert.fingerprint.to_string(),
         episode: episode.span.number,
-        status: if episode.span.ends_at.is_some() { Status::Resolved } else { Status::Firing },
+        status: status(episode),
         labels,
         annotations,
         starts_at: episode.span.starts_at,

@@ -12,22 +12,13 @@
 use super::link;
 use crate::{
     cluster::Rows,
-    episodes::{
-        plan::expiry,
-        table::{decode, encode, episode_key},
-    },
-    people::{on_call, updates},
-    sending::{
-        destination::Destination,
-        push::{self, Push},
-        recipients,
-        term::SendingTerm,
-    },
+    episodes::table::{decode, encode},
+    people::on_call,
+    sending::{destination::Destination, notice::Notice, recipients, term::SendingTerm},
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_channel::alert::Severity;
 use watchkeep_model::{
     Kind, NodeId, Revision, UnixMs,
     cluster::DeclaredState,
@@ -241,46 +232,23 @@ fn tell(
     failed: &TemplateFailure,
     now: UnixMs,
 ) -> (usize, Vec<Change>) {
-    let (mut n_queued, mut changes) = (0, Vec::new());
-    let Some((owner, ways)) = owner(state, receiver, failed, now) else { return (0, changes) };
-    for language in [Language::En, Language::Zh] {
-        let speaks = |way: &&Destination| updates::speaks(state, &way.channel) == language;
-        let readers: Vec<&Destination> = ways.iter().filter(speaks).collect();
-        if readers.is_empty() {
-            continue;
-        }
-        let (title, text) = failed.said(language);
-        let push = Push {
-            receiver: owner.clone(),
-            title,
-            text,
-            severity: "warning",
-            links: page(state, node, failed).into_iter().collect(),
-            sender: String::new(),
-            key: None,
-        };
-        let mut episode = push::episode(state, &push, now);
-        episode.alert.labels.remove("sender");
-        let project = project(state, failed).map(|name| ("project".to_owned(), name.to_owned()));
-        episode.alert.labels.extend(project);
-        let (item, expires_at) = (episode.item(), expiry(&episode.alert, now));
-        changes.push(Change::PutRow(Space::Episode, episode_key(item), encode(&episode)));
-        for way in readers {
-            let mut delivery = way.delivery(&owner, vec![item], now);
-            delivery.expires_at = expires_at;
-            let delivery = way.in_person(delivery, Severity::Warning);
-            changes.push(Change::PutRow(Space::Delivery, delivery.id.key(), encode(&delivery)));
-            n_queued += 1;
-        }
-    }
-    (n_queued, changes)
+    let Some((owner, ways)) = owner(state, receiver, failed, now) else { return (0, Vec::new()) };
+    let notice = Notice {
+        receiver: &owner,
+        ways: &ways,
+        text: &|language| failed.said(language),
+        link: page(state, node, failed),
+        project: project(state, failed),
+        key: None,
+    };
+    (ways.len(), notice.rows(state, now))
 }
 
 /// Where it is changed, without a name of its own.
-fn page(state: &DeclaredState, node: NodeId, failed: &TemplateFailure) -> Option<(String, String)> {
+fn page(state: &DeclaredState, node: NodeId, failed: &TemplateFailure) -> Option<String> {
     let page = if failed.kind == Kind::Channel { "channels" } else { "people/receiver" };
     let portal = link::portal(state, node)?;
-    Some((String::new(), format!("{portal}/{page}/{}", failed.name)))
+    Some(format!("{portal}/{page}/{}", failed.name))
 }
 
 /// Who looks after a template, and how they are reached: whoever changed its object last, the owner of its project,

@@ -9,12 +9,18 @@
 //! ```
 
 use super::timing;
+use crate::Programs;
 use std::{
-    sync::{Mutex, PoisonError},
+    sync::{Mutex, OnceLock, PoisonError},
     time::Duration,
 };
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_model::{UnixMs, cluster::DeclaredState};
+use watchkeep_model::{
+    UnixMs,
+    cluster::DeclaredState,
+    observed::{ProcessState, ProcessStatus},
+    shard::Shard,
+};
 
 /// Rules look back: a gap stays in view for about its own length, if it is no longer than this.
 const LONGEST_SHADOW_MS: u64 = 300_000;
@@ -95,22 +101,41 @@ impl Absence {
     }
 }
 
+/// A Prometheus that has started needs two rounds: a rate has no value before the second scrape.
+fn is_catching_up(status: &ProcessStatus, now: UnixMs, settle_ms: u64) -> bool {
+    Shard::any().any(|shard| shard.prometheus() == status.name.replace('-', "_"))
+        && (status.state == ProcessState::Starting
+            || status.state == ProcessState::Ready && now.since(status.since) < 2 * settle_ms)
+}
+
 /// Shared by who follows it and who asks.
 #[derive(Debug, Default)]
-pub(crate) struct Whereabouts(Mutex<Absence>);
+pub(crate) struct Whereabouts {
+    absence: Mutex<Absence>,
+    programs: OnceLock<Programs>,
+}
 
 impl Whereabouts {
     pub(crate) fn get(&self) -> Absence {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        *self.absence.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether this node's replica has not looked at everything again since it is back.
+    /// Set once, at the start of the node.
+    pub(crate) fn follow(&self, programs: Programs) {
+        let _ = self.programs.set(programs);
+    }
+
+    /// Whether this node's replica has not scraped and evaluated everything since it started, or came back.
     pub(crate) fn are_unsettled(&self, state: &DeclaredState) -> bool {
-        self.get().is_unsettled(UnixMs(now_unix_ms()), timing::settle_ms(state))
+        let (now, settle_ms) = (UnixMs(now_unix_ms()), timing::settle_ms(state));
+        let is_starting = |programs: &Programs| {
+            programs.borrow().values().any(|status| is_catching_up(status, now, settle_ms))
+        };
+        self.get().is_unsettled(now, settle_ms) || self.programs.get().is_some_and(is_starting)
     }
 
     pub(crate) fn set(&self, absence: Absence) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = absence;
+        *self.absence.lock().unwrap_or_else(PoisonError::into_inner) = absence;
     }
 }
 
@@ -123,6 +148,27 @@ mod tests {
 
     fn after(from: Absence, lost_s: Option<u64>, now_s: u64) -> Absence {
         from.next(lost_s.map(Duration::from_secs), UnixMs(now_s * 1_000), HOLD, SETTLE)
+    }
+
+    #[test]
+    fn a_prometheus_that_has_just_started_is_unsettled() {
+        let is_unsettled = |name: &str, ready_for_ms: u64| {
+            let status = ProcessStatus {
+                name: name.to_owned(),
+                state: ProcessState::Ready,
+                pid: Some(1),
+                restarts: 0,
+                since: UnixMs(now_unix_ms() - ready_for_ms),
+                adopted: false,
+                error: None,
+                failing: None,
+            };
+            let whereabouts = Whereabouts::default();
+            whereabouts.follow(tokio::sync::watch::channel([(name.to_owned(), status)].into()).1);
+            whereabouts.are_unsettled(&watchkeep_model::fixture::Declared::new().state())
+        };
+        assert!(is_unsettled("prometheus", 2_000) && is_unsettled("prometheus-1", SETTLE));
+        assert!(!is_unsettled("prometheus", 2 * SETTLE) && !is_unsettled("alertmanager", 0));
     }
 
     #[test]

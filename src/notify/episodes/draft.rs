@@ -99,6 +99,7 @@ impl Draft {
                 limits,
                 is_repeat_due: &is_repeat_due,
                 doubt: submission.doubt,
+                has_waited: asked.kept.is_some(),
                 memory: submission.doubt.map(|_| &*memory),
                 sight,
             };

@@ -59,6 +59,8 @@ pub struct PlanInput<'a> {
     pub is_repeat_due: &'a dyn Fn(&Alert, u64) -> bool,
     /// It comes from a node that was without quorum.
     pub doubt: Option<Doubt>,
+    /// Its alerts were put off before.
+    pub has_waited: bool,
     /// How far back alerts look; `None` = as far as it is asked.
     pub memory: Option<&'a Lookback>,
     /// What the replicas fire; `None` = nobody has looked.
@@ -176,7 +178,7 @@ fn verdict(
     let is_news = same.is_none_or(|episode| !episode.told.contains_key(question.receiver));
     let memory_ms = || question.memory?.ms(alert);
     let doubt = question.doubt.map(|doubt| doubt.of(memory_ms()));
-    judge(alert, merged, is_news, doubt, question.sight)
+    judge(alert, merged, is_news, doubt, question.has_waited, question.sight)
 }
 
 /// Merges one alert; what the receiver is to be told of it, if anything.

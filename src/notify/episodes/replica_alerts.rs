@@ -34,10 +34,12 @@ const DROPPED: &str = "replica";
 pub struct ReplicaAlerts {
     /// By node.
     pub replicas: BTreeMap<NodeId, Fires>,
-    /// Those of them that were cut off and have not looked at everything again: what they fire may be
+    /// Alerts whose condition holds on some replica, but not yet for their `for`; the earliest start.
+    pub pending: Fires,
+    /// Replicas that have just started or were cut off, and have not caught up: what they fire may be
     /// wrong, and what they do not fire may be so all the same.
     pub unsettled: BTreeSet<NodeId>,
-    /// Something is watched by none but unsettled ones.
+    /// For some of the targets no replica has responded that has caught up.
     pub is_blind: bool,
 }
 
@@ -45,16 +47,26 @@ pub struct ReplicaAlerts {
 type Fires = BTreeMap<Fingerprint, UnixMs>;
 
 impl ReplicaAlerts {
-    /// Whether any replica fires it that has done so since before `end`.
+    /// Whether its condition has held on any replica since before `end`. A replica that has lost its history is
+    /// pending for an alert that has fired all along.
     #[must_use]
     pub fn goes_on(&self, alert: Fingerprint, end: UnixMs) -> bool {
-        self.replicas.values().any(|fires| fires.get(&alert).is_some_and(|since| *since <= end))
+        let mut active = self.replicas.values().chain([&self.pending]);
+        active.any(|alerts| alerts.get(&alert).is_some_and(|since| *since <= end))
     }
 
     /// Whether any replica fires it.
     #[must_use]
     pub fn fires(&self, alert: Fingerprint) -> bool {
         self.replicas.values().any(|fires| fires.contains_key(&alert))
+    }
+
+    /// Whether a replica fires it that has caught up.
+    #[must_use]
+    pub fn settled_fires(&self, alert: Fingerprint) -> bool {
+        self.replicas
+            .iter()
+            .any(|(of, fires)| !self.unsettled.contains(of) && fires.contains_key(&alert))
     }
 
     /// Whether a replica fires it whose word counts, other than that of `node`.
@@ -65,16 +77,19 @@ impl ReplicaAlerts {
     }
 }
 
-/// Whether any part of the targets is watched by none of those who answered but `unsettled` ones.
+/// Whether some shard has no replica that responds and has caught up. A shard that is not `known` has never run, and
+/// is not missed.
 fn is_blind(
     placement: &Placement,
+    known: &BTreeSet<String>,
     replicas: &BTreeMap<NodeId, Fires>,
     unsettled: &BTreeSet<NodeId>,
 ) -> bool {
     let mut sees = BTreeMap::new();
     for ((shard, _), node) in &placement.prometheus {
-        if replicas.contains_key(node) {
-            *sees.entry(shard).or_insert(false) |= !unsettled.contains(node);
+        let responds = replicas.contains_key(node);
+        if responds || known.contains(shard.prometheus()) {
+            *sees.entry(shard).or_insert(false) |= responds && !unsettled.contains(node);
         }
     }
     sees.into_values().any(|sees| !sees)
@@ -98,8 +113,12 @@ impl ReplicaSource {
         Self { node, prometheus, whereabouts, latest: Mutex::default() }
     }
 
-    /// What they fire at a moment after this call.
-    pub(crate) async fn look(&self, state: &DeclaredState) -> Arc<ReplicaAlerts> {
+    /// What they fire at a moment after this call. `known` is [`crate::heartbeat::known`].
+    pub(crate) async fn look(
+        &self,
+        state: &DeclaredState,
+        known: &BTreeSet<String>,
+    ) -> Arc<ReplicaAlerts> {
         let asked = Instant::now();
         let mut latest = self.latest.lock().await;
         if let Some((begun, sight)) = &*latest
@@ -115,8 +134,12 @@ impl ReplicaSource {
         let asked = if ready.is_empty() { all } else { ready };
         let looks = asked.into_iter().map(|replica| self.one(replica, &external));
         let mut replicas = BTreeMap::new();
-        let mut unsettled = BTreeSet::new();
+        let (mut pending, mut unsettled) = (Fires::new(), BTreeSet::new());
         for look in join_all(looks).await.into_iter().flatten() {
+            for (alert, since) in look.pending {
+                let earliest = pending.entry(alert).or_insert(since);
+                *earliest = since.min(*earliest);
+            }
             if look.unsettled {
                 unsettled.insert(look.node);
             }
@@ -125,8 +148,8 @@ impl ReplicaSource {
         if replicas.contains_key(&self.node) && self.whereabouts.are_unsettled(state) {
             unsettled.insert(self.node);
         }
-        let is_blind = is_blind(&Placement::of(state), &replicas, &unsettled);
-        let sight = Arc::new(ReplicaAlerts { replicas, unsettled, is_blind });
+        let is_blind = is_blind(&Placement::of(state), known, &replicas, &unsettled);
+        let sight = Arc::new(ReplicaAlerts { replicas, pending, unsettled, is_blind });
         *latest = Some((begun, sight.clone()));
         sight
     }
@@ -135,14 +158,14 @@ impl ReplicaSource {
         let alone =
             Alone { prometheus: &*self.prometheus, replica, unsettled: AtomicBool::default() };
         let (seen, answered) = observed::alerts(&alone, external, PATIENCE).await;
-        let firing = seen.into_values().filter(|alert| alert.state == State::Firing);
-        let firing = firing.map(|mut alert| {
+        let (node, mut fires, mut pending) = (replica.node, Fires::new(), Fires::new());
+        for mut alert in seen.into_values() {
             alert.labels.remove(DROPPED);
-            (Fingerprint::of(&alert.labels), alert.active_at)
-        });
-        let (node, fires) = (replica.node, firing.collect());
+            let alerts = if alert.state == State::Firing { &mut fires } else { &mut pending };
+            alerts.insert(Fingerprint::of(&alert.labels), alert.active_at);
+        }
         let unsettled = alone.unsettled.into_inner();
-        answered.contains(&node).then_some(ReplicaResponse { node, fires, unsettled })
+        answered.contains(&node).then_some(ReplicaResponse { node, fires, pending, unsettled })
     }
 }
 
@@ -150,6 +173,7 @@ impl ReplicaSource {
 struct ReplicaResponse {
     node: NodeId,
     fires: Fires,
+    pending: Fires,
     unsettled: bool,
 }
 
@@ -207,7 +231,7 @@ mod tests {
         });
         let looker = ReplicaSource::new(NodeId(1), Arc::new(prometheus), Arc::default());
         let state = Declared::new().state();
-        let sight = looker.look(&state).await;
+        let sight = looker.look(&state, &BTreeSet::new()).await;
         let fingerprint = |name: &str| {
             let cluster = ("cluster".to_owned(), state.meta.name.clone());
             Fingerprint::of(&[("alertname".to_owned(), name.to_owned()), cluster].into())
@@ -216,6 +240,7 @@ mod tests {
         assert_eq!(sight.replicas.keys().copied().collect::<Vec<_>>(), [NodeId(1), NodeId(2)]);
         assert!(sight.fires(x) && !sight.fires(y));
         assert!(sight.goes_on(x, UnixMs(10_000)) && !sight.goes_on(x, UnixMs(9_999)));
+        assert!(sight.goes_on(y, UnixMs(10_000)), "pending since before the end");
         assert!(sight.confirmed(x, NodeId(2)) && !sight.confirmed(x, NodeId(1)));
         assert_eq!(sight.unsettled, BTreeSet::new());
     }
@@ -230,7 +255,7 @@ mod tests {
         let whereabouts = Arc::new(Whereabouts::default());
         whereabouts.set(Absence::Away { since: UnixMs(0) });
         let looker = ReplicaSource::new(NodeId(3), Arc::new(prometheus), whereabouts);
-        let sight = looker.look(&Declared::new().state()).await;
+        let sight = looker.look(&Declared::new().state(), &BTreeSet::new()).await;
         assert_eq!(sight.unsettled, [NodeId(2), NodeId(3)].into());
     }
 
@@ -245,14 +270,17 @@ mod tests {
             ((shards[1], Twin::B), NodeId(3)),
         ];
         let placement = Placement { prometheus: two.into() };
+        let known = shards.iter().map(|shard| shard.prometheus().to_owned()).collect();
         let blind = |answered: &[u64], unsettled: &[u64]| {
             let replicas = nodes(answered).into_iter().map(|node| (node, Fires::new())).collect();
-            is_blind(&placement, &replicas, &nodes(unsettled))
+            is_blind(&placement, &known, &replicas, &nodes(unsettled))
         };
         assert!(!blind(&[1, 2, 3], &[]) && !blind(&[1, 2, 3], &[2]));
         assert!(blind(&[1, 2, 3], &[2, 3]), "the second part");
         assert!(blind(&[1, 2], &[2]), "the second part: its other replica is down");
-        // Who is down has no say, and neither have all of them together.
-        assert!(!blind(&[2], &[]) && !blind(&[], &[]));
+        assert!(!blind(&[2], &[]), "one replica of each part is enough");
+        assert!(blind(&[1], &[]) && blind(&[], &[]), "all replicas of a part are down");
+        let nobody = (BTreeSet::new(), BTreeMap::new(), BTreeSet::new());
+        assert!(!is_blind(&placement, &nobody.0, &nobody.1, &nobody.2), "none has ever run");
     }
 }

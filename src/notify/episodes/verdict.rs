@@ -2,7 +2,7 @@
 //!
 //! It tells what one replica of Prometheus told it last, and a replica may be wrong: one that was
 //! cut off sees nothing of what it watches. So an end counts once no replica fires the alert any
-//! more, and not while all that answer have just come back and still have to look. And what comes from
+//! more, and not while no replica responds that has caught up. And what comes from
 //! a node that was without quorum a moment ago is news only if another replica sees it too, or its own
 //! still does when it has looked again. What began before it was last over is asked for, too. In all
 //! other cases one replica is enough, and one that does not answer has no say.
@@ -17,6 +17,9 @@ use watchkeep_model::{NodeId, UnixMs};
 
 /// Parts of the link that our replicas put on their alerts. Nobody can be asked about those of others.
 const OURS: [&str; 2] = ["/prometheus/", "?g0.expr="];
+
+/// Longer than the usual `group_wait`.
+const BELATED_MS: u64 = 45_000;
 
 /// It comes from a node that was, or just has been, without quorum.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,13 +56,14 @@ pub enum Verdict {
 }
 
 /// On `alert`, whose merging gives `merged`; `is_news` if the receiver was not told of it yet.
-/// Without a `sight` nobody has looked.
+/// `has_waited` if it was put off before. Without a `sight` nobody has looked.
 #[must_use]
 pub fn judge(
     alert: &Alert,
     merged: &Merged,
     is_news: bool,
     doubt: Option<Doubt>,
+    has_waited: bool,
     sight: Option<&ReplicaAlerts>,
 ) -> Verdict {
     let fingerprint = alert.fingerprint;
@@ -71,7 +75,8 @@ pub fn judge(
             let end = merged.span.ends_at.unwrap_or(UnixMs(u64::MAX));
             match sight {
                 None => Verdict::Look,
-                Some(sight) if sight.is_blind || sight.goes_on(fingerprint, end) => Verdict::Wait,
+                Some(sight) if sight.is_blind && is_ours(alert) => Verdict::Wait,
+                Some(sight) if sight.goes_on(fingerprint, end) => Verdict::Wait,
                 Some(_) => Verdict::Believe,
             }
         }
@@ -91,8 +96,22 @@ pub fn judge(
             Some(sight) if sight.is_blind => Verdict::Wait,
             Some(_) => Verdict::Record,
         },
+        (Status::Firing, None) if is_belated(alert, merged) && is_ours(alert) => match sight {
+            None => Verdict::Look,
+            Some(sight) if sight.is_blind || sight.replicas.is_empty() => Verdict::Believe,
+            Some(sight) if sight.settled_fires(fingerprint) => Verdict::Believe,
+            Some(sight) if sight.fires(fingerprint) => Verdict::Wait,
+            Some(_) if has_waited => Verdict::Record,
+            Some(_) => Verdict::Believe,
+        },
         _ => Verdict::Believe,
     }
+}
+
+/// It has fired for a while, and no Alertmanager has reported it. It may come from a node that has just returned,
+/// whose Prometheus ran on with targets and rules that were removed meanwhile.
+fn is_belated(alert: &Alert, merged: &Merged) -> bool {
+    merged.meaning == Meaning::Opened && merged.span.seen_at.since(alert.starts_at) > BELATED_MS
 }
 
 /// It would be a new episode, and began before the last one ended. Either it fires on, or this
@@ -144,14 +163,21 @@ mod tests {
         let open = merge(None, Assertion::Firing { starts_at: at(10_000) }, at(11_000), LIMITS);
         let end = Assertion::Resolved { starts_at: at(10_000), ends_at: at(60_000) };
         let closed = merge(Some(&open.span), end, at(61_000), LIMITS);
-        judge(&alert(Status::Resolved, ""), &closed, false, None, sight)
+        judge(
+            &alert(Status::Resolved, "/prometheus/graph?g0.expr=up"),
+            &closed,
+            false,
+            None,
+            false,
+            sight,
+        )
     }
 
     fn new(sight: Option<&ReplicaAlerts>, for_ms: u64, url: &str) -> Verdict {
         let fires = Assertion::Firing { starts_at: UnixMs(10_000) };
         let opened = merge(None, fires, UnixMs(11_000), LIMITS);
         let doubt = Some(Doubt { node: CUT, for_ms, gap_ms: 0 });
-        judge(&alert(Status::Firing, url), &opened, true, doubt, sight)
+        judge(&alert(Status::Firing, url), &opened, true, doubt, false, sight)
     }
 
     #[test]
@@ -175,7 +201,6 @@ mod tests {
     #[test]
     fn replica_that_is_down_holds_no_end_back() {
         assert_eq!(over(Some(&sight(&[(A, None)]))), Verdict::Believe);
-        assert_eq!(over(Some(&sight(&[]))), Verdict::Believe);
     }
 
     #[test]
@@ -206,7 +231,7 @@ mod tests {
             let merged = merge(Some(&closed), firing, at(200_000), LIMITS);
             assert_eq!(merged.meaning, Meaning::Opened);
             let alert = Alert { starts_at: at(starts_at), ..alert(Status::Firing, url) };
-            judge(&alert, &merged, true, None, sight)
+            judge(&alert, &merged, true, None, false, sight)
         };
         assert_eq!(again(12_000, None), Verdict::Look);
         assert_eq!(again(12_000, Some(&sight(&[(A, None)]))), Verdict::Record);
@@ -215,6 +240,24 @@ mod tests {
         let blind = ReplicaAlerts { is_blind: true, ..sight(&[(A, None)]) };
         assert_eq!(again(12_000, Some(&blind)), Verdict::Wait);
         assert_eq!(again(70_000, None), Verdict::Believe, "it began after that");
+    }
+
+    #[test]
+    fn what_only_a_returning_node_has_fired_for_a_while_waits_until_it_has_caught_up() {
+        let belated = |has_waited, sight: &ReplicaAlerts| {
+            let fires = Assertion::Firing { starts_at: UnixMs(10_000) };
+            let opened = merge(None, fires, UnixMs(190_000), LIMITS);
+            let alert = alert(Status::Firing, "http://10.0.0.3:8420/prometheus/graph?g0.expr=up");
+            judge(&alert, &opened, true, None, has_waited, Some(sight))
+        };
+        let (alone, gone) = (sight(&[(A, None), (CUT, Some(0))]), sight(&[(A, None), (CUT, None)]));
+        let returning = ReplicaAlerts { unsettled: [CUT].into(), ..alone.clone() };
+        assert_eq!(belated(false, &returning), Verdict::Wait);
+        assert_eq!(belated(true, &gone), Verdict::Record);
+        assert_eq!(belated(true, &alone), Verdict::Believe, "it still fires");
+        assert_eq!(belated(false, &gone), Verdict::Believe, "it may be of another Prometheus");
+        let blind = ReplicaAlerts { is_blind: true, ..returning };
+        assert_eq!(belated(false, &blind), Verdict::Believe, "no replica knows better");
     }
 
     #[test]

@@ -12,6 +12,7 @@ use super::{
 };
 use crate::{
     cluster::Cluster,
+    heartbeat,
     intake::submission::{Submission, in_parts},
 };
 use bytes::Bytes;
@@ -163,7 +164,7 @@ pub(crate) async fn run(
         }
         let begun = Instant::now();
         let now = UnixMs(now_unix_ms());
-        let sight = looker.look(&cluster.state()).await;
+        let sight = looker.look(&cluster.state(), &heartbeat::known(&*cluster)).await;
         let decided = rows.into_iter().map(|(kept, submission, until)| {
             let since = fired.get(&kept.key).copied().unwrap_or(now);
             let (submitter, sight) = (&submitter, sight.clone());

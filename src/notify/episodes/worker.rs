@@ -71,7 +71,8 @@ impl Submitter {
         if self.hand_in(submission.clone(), None, None).await? == SubmitResponse::Stored {
             return Ok(());
         }
-        let sight = self.looker.look(&self.cluster.state()).await;
+        let sight =
+            self.looker.look(&self.cluster.state(), &crate::heartbeat::known(&*self.cluster)).await;
         self.hand_in(submission, Some(sight), None).await.map(drop)
     }
 

@@ -9,7 +9,7 @@ async fn a_test_is_answered_at_once_and_leaves_a_receipt_that_tells_nobody_of_an
     let bad = format!("http://{}/x?token=topsecret", refusing.addr);
     let shared = Shared::new(declared(&[("bad", bad), ("good", hook(&inbox))]));
     let (leader, follower) = (Node::start(&shared, 1).await, Node::start(&shared, 2).await);
-    let tried = trial::TestAttempt::Receiver("ops".into());
+    let tried = sending::test_send::TestAttempt::Receiver("ops".into());
     let results = within("a test", follower.notify.trials.run(tried, "ann")).await.unwrap();
     let said: Vec<_> = results.iter().map(|r| (r.channel.as_str(), r.ok)).collect();
     assert_eq!(said, [("bad", false), ("good", true)]);
@@ -27,8 +27,12 @@ async fn a_test_is_answered_at_once_and_leaves_a_receipt_that_tells_nobody_of_an
     assert!(receipts.iter().all(|receipt| receipt.attempts[0].node == NodeId(1)), "{receipts:?}");
     let fingerprint = receipts[0].alerts[0].fingerprint;
     assert_eq!(leader.notify.receipts.episodes_of(fingerprint).unwrap(), []);
-    let missing = leader.notify.trials.run(trial::TestAttempt::Channel("none".into()), "ann").await;
-    assert_eq!(missing, Err(trial::TestError::Missing("channel `none`".into())));
+    let missing = leader
+        .notify
+        .trials
+        .run(sending::test_send::TestAttempt::Channel("none".into()), "ann")
+        .await;
+    assert_eq!(missing, Err(sending::test_send::TestError::Missing("channel `none`".into())));
 }
 
 #[tokio::test]
@@ -36,7 +40,7 @@ async fn without_a_leader_in_reach_this_node_sends_the_test() {
     let inbox = inbox().await;
     let shared = Shared::new(declared(&[("good", hook(&inbox))]));
     let node = Node::start(&shared, 2).await;
-    let tried = trial::TestAttempt::Channel("good".into());
+    let tried = sending::test_send::TestAttempt::Channel("good".into());
     let results = within("a test", node.notify.trials.run(tried, "ann")).await.unwrap();
     assert!(results[0].ok, "{results:?}");
     assert_eq!(inbox.messages(0).len(), 1);

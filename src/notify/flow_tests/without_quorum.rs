@@ -60,7 +60,8 @@ impl Service for Asked {
         method: &str,
         body: Bytes,
     ) -> BoxFuture<'static, Result<Bytes, Refusal>> {
-        if method == way_out::METHOD && self.times.fetch_add(1, Ordering::Relaxed) == 1 {
+        if method == local::reachability::METHOD && self.times.fetch_add(1, Ordering::Relaxed) == 1
+        {
             *self.shared.lost.lock().unwrap() = None;
         }
         self.service.handle(from, method, body)

@@ -1,7 +1,7 @@
-//! Critical alerts that a channel has not taken for two minutes: people hear of that over the others, once for each
-//! channel. What nobody accepts a connection for is told by [`super::ends`], and sooner.
+//! Critical alerts that a channel has not taken for two minutes. Its receivers and the admins are warned once for each
+//! channel. A service that accepts no connection is reported by [`super::probe`], and sooner.
 
-use super::{evaluate::Verdict, trouble::Trouble};
+use super::{evaluate::Verdict, probe::title, trouble::Trouble};
 use crate::{
     cluster::Rows,
     episodes::table::{Episode, decode},
@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use watchkeep_channel::{
     self as channel, alert::Severity, cause::Cause, message::NotificationKind,
 };
-use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec::Channel};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState};
 use watchkeep_store::{StoreError, command::Space};
 
 /// A critical alert waits no longer in silence.
@@ -62,7 +62,7 @@ fn takes_turns(delivery: &Delivery) -> bool {
 
 /// It says that something fires, to somebody who is not left in peace, and the network is not what keeps it.
 fn is_news(delivery: &Delivery) -> bool {
-    let last = delivery.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
+    let last = delivery.last_outcome();
     let is_unreached = last
         .is_some_and(|outcome| matches!(outcome.cause, Some(Cause::NoConnection | Cause::NoName)));
     delivery.about == NotificationKind::Firing
@@ -70,6 +70,8 @@ fn is_news(delivery: &Delivery) -> bool {
         && !delivery.is_put_off()
         && !takes_turns(delivery)
         && !is_unreached
+        // These end soon, and are reported then.
+        && !delivery.was_soft_refused()
 }
 
 fn is_critical(rows: &dyn Rows, delivery: &Delivery) -> Result<bool, StoreError> {
@@ -78,13 +80,6 @@ fn is_critical(rows: &dyn Rows, delivery: &Delivery) -> Result<bool, StoreError>
         episode.span.ends_at.is_none() && severity == Severity::Critical
     };
     Ok(episodes(rows, delivery)?.iter().any(is_bad))
-}
-
-/// What people call a channel.
-fn title(state: &DeclaredState, name: &str) -> String {
-    let declared = state.get(Kind::Channel, name).and_then(|it| it.spec_as::<Channel>().ok());
-    let title = declared.map(|channel| channel.common().title.to_owned());
-    title.filter(|title| !title.is_empty()).unwrap_or_else(|| name.to_owned())
 }
 
 #[cfg(test)]

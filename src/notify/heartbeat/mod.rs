@@ -2,25 +2,26 @@
 //!
 //! ```text
 //! each Prometheus ─► each Alertmanager ─► arrivals (each node) ─┐
-//!                            the queue ─► Metrics ──────────────┼─► judge ─► kept ─► tell ─► channels
-//!                  where channels lead ─► ends ─────────────────┘   (the node that leads)
+//!                            the queue ─► Metrics, late ────────┼─► evaluate ─► state ─► warn ─► channels
+//!                  where channels lead ─► probe ────────────────┘   (on the leader)
 //! ```
 //!
 //! | file | what |
 //! | --- | --- |
-//! | `arrivals` | what has come in on this node |
-//! | `judge` | which stage has stopped, by what all nodes have heard: pure |
-//! | `ends` | whether the services behind the channels can be reached |
+//! | `arrivals` | the heartbeats that have come in on this node |
+//! | `evaluate` | which stage has stopped, by what all nodes have received: pure |
+//! | `probe` | whether the services behind the channels can be reached |
 //! | `late` | critical alerts that a channel does not take |
 //! | `trouble` | what can have stopped, in plain words |
-//! | `kept` | what people were told of |
-//! | `tell` | past the queue, over every channel, from a node that can |
-//! | `lead` | the look of the node that leads |
-//! | `alone` | that of a node that reaches too few of the others |
-//! | `outside` | the address elsewhere that is called while all is well |
-//! | `reserve` | whether people can be told when one way to them is lost |
+//! | `state` | which warnings were sent |
+//! | `audience` | who gets a warning |
+//! | `warn` | sends it past the queue, from a node that can |
+//! | `leader`, `without_quorum` | the periodic check of the leader, and of a node that is cut off |
+//! | `outside` | the external address that is called while all is well |
+//! | `reserve` | whether people can be warned when one channel is lost |
 
 mod arrivals;
+mod audience;
 mod evaluate;
 mod late;
 mod leader;
@@ -35,12 +36,17 @@ mod without_quorum;
 pub use arrivals::Programs;
 pub use reserve::{Lacking, lacking};
 
-use crate::{cluster::Cluster, episodes::table::encode, metrics::Metrics};
+use crate::{
+    cluster::{Cluster, Rows},
+    episodes::table::encode,
+    metrics::Metrics,
+};
 use arrivals::Arrivals;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use std::{
+    collections::BTreeSet,
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -67,6 +73,11 @@ enum HeartbeatRequest {
     Report,
     /// To send something, where the one who asks has no way out.
     Tell(WarningRequest),
+}
+
+/// Each Prometheus, as a component, whose heartbeat has ever arrived.
+pub(crate) fn known(rows: &dyn Rows) -> BTreeSet<String> {
+    state::WarningRow::read(rows).map(|(_, row)| row.known).unwrap_or_default()
 }
 
 /// What the rest of the notifier has of it. Cheap to clone.

@@ -1,19 +1,16 @@
 //! Whether anybody takes a connection where the channels lead, seen from the node that sends. Nothing is
 //! sent, so a service that is out of reach is known before an alert has to go there.
 
-use super::{evaluate::Verdict, trouble::Trouble};
+use super::{audience, evaluate::Verdict, trouble::Trouble};
 use crate::local::reachability::{self, Reach};
 use futures_util::future::join_all;
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::{Duration, Instant},
 };
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
-use watchkeep_model::{
-    Kind,
-    cluster::DeclaredState,
-    spec::{Channel, Receiver},
-};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec::Channel};
 
 /// Out of reach for so long is no hiccup.
 const PATIENCE: Duration = Duration::from_secs(55);
@@ -34,11 +31,16 @@ impl Endpoint {
     }
 }
 
-/// Names of the channels of all receivers.
+/// Names of the channels over which an alert may go.
 pub(super) fn used(state: &DeclaredState) -> BTreeSet<String> {
-    let receivers = state.of(Kind::Receiver).filter_map(|it| it.spec_as::<Receiver>().ok());
-    let named = receivers.flat_map(|receiver| [receiver.channels, receiver.fallback].concat());
-    named.filter(|name| state.get(Kind::Channel, name).is_some()).collect()
+    audience::channels_in_use(state, UnixMs(now_unix_ms()))
+}
+
+/// What people call a channel.
+pub(super) fn title(state: &DeclaredState, name: &str) -> String {
+    let declared = state.get(Kind::Channel, name).and_then(|it| it.spec_as::<Channel>().ok());
+    let title = declared.map(|channel| channel.common().title.to_owned());
+    title.filter(|title| !title.is_empty()).unwrap_or_else(|| name.to_owned())
 }
 
 /// Where `channels` lead, by `host:port`.
@@ -50,9 +52,7 @@ pub(super) fn ends(
     let mut ends: BTreeMap<String, Endpoint> = BTreeMap::new();
     for name in channels {
         let Some((host, port)) = reachability::end(state, secrets, name) else { continue };
-        let declared = state.get(Kind::Channel, name).and_then(|it| it.spec_as::<Channel>().ok());
-        let title = declared.map(|channel| channel.common().title.to_owned());
-        let title = title.filter(|title| !title.is_empty()).unwrap_or_else(|| name.clone());
+        let title = title(state, name);
         let end = Endpoint { host, port, channels: Vec::new() };
         ends.entry(format!("{}:{}", end.host, end.port)).or_insert(end).channels.push(title);
     }

@@ -1,8 +1,11 @@
-//! Tells people that a stage has stopped: at once and past the queue, which may be what has stopped,
-//! over every channel that receivers use and no project owns. Where this node has no way out, another
-//! one sends.
+//! Sends a warning at once and past the queue, which may be what has stopped. Where this node cannot reach a service,
+//! another one sends.
 
-use super::{METHOD, probe::used, trouble::Trouble};
+use super::{
+    METHOD,
+    audience::{self, Chain},
+    trouble::Trouble,
+};
 use crate::{
     cluster::Cluster,
     content::compose::compose,
@@ -10,11 +13,11 @@ use crate::{
         rules::Span,
         table::{Episode, encode, episode_key, latest_episode},
     },
+    people::updates,
     receipt::{Receipt, State},
     sending::{
         delivery::{Delivery, DeliveryId},
         destination::Destination,
-        recipients,
     },
 };
 use bytes::Bytes;
@@ -31,9 +34,8 @@ use watchkeep_channel::{
     outcome::{Class, Outcome},
 };
 use watchkeep_model::{
-    Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels, language::Language, rpc::CallError,
+    NodeId, UnixMs, cluster::DeclaredState, label::Labels, language::Language, rpc::CallError,
 };
-use watchkeep_scope::Owner;
 use watchkeep_store::command::{Change, Space};
 
 /// `alertname` of what people are told.
@@ -101,6 +103,10 @@ impl Notice {
         Episode { v: 1, span, alert, told, people }
     }
 
+    const fn kind(&self) -> NotificationKind {
+        if self.over.is_some() { NotificationKind::Resolved } else { NotificationKind::Firing }
+    }
+
     fn labels(&self) -> Labels {
         let mut labels = Labels::from(
             [
@@ -125,10 +131,14 @@ impl WarningSender {
     pub(super) async fn tell(&self, notice: &Notice) -> usize {
         let state = self.cluster.state();
         let number = self.number(notice);
-        let mut ways = ways(&state);
-        ways.retain(|way| notice.over.is_none() || way.send_resolved);
-        let sent = ways.into_iter().map(|way| self.over(&state, notice, number, way));
-        let deliveries = join_all(sent).await;
+        let mut chains = audience::of(&state, &notice.trouble, UnixMs(now_unix_ms()));
+        if notice.over.is_some() {
+            // The end is worth waking no second person.
+            chains.iter_mut().for_each(|chain| chain.truncate(1));
+            chains.retain(|chain| chain.iter().all(|way| way.send_resolved));
+        }
+        let sent = chains.into_iter().map(|chain| self.along(&state, notice, number, chain));
+        let deliveries = join_all(sent).await.concat();
         let n_told = deliveries.iter().filter(|it| is_taken(it)).count();
         self.keep(notice, number, &deliveries).await;
         n_told
@@ -150,6 +160,23 @@ impl WarningSender {
         }
     }
 
+    async fn along(
+        &self,
+        state: &DeclaredState,
+        notice: &Notice,
+        number: u32,
+        chain: Chain,
+    ) -> Vec<Delivery> {
+        let mut deliveries = Vec::new();
+        for way in chain {
+            deliveries.push(self.over(state, notice, number, way).await);
+            if deliveries.last().is_some_and(is_taken) {
+                break;
+            }
+        }
+        deliveries
+    }
+
     async fn over(
         &self,
         state: &DeclaredState,
@@ -160,11 +187,8 @@ impl WarningSender {
         let (now, me) = (UnixMs(now_unix_ms()), self.cluster.node());
         let item = notice.episode(number, Language::En).item();
         let mut delivery = way.delivery("", vec![item], now);
-        delivery.about = if notice.over.is_some() {
-            NotificationKind::Resolved
-        } else {
-            NotificationKind::Firing
-        };
+        delivery.about = notice.kind();
+        delivery.person.clone_from(&way.person);
         let term = self.cluster.leadership().borrow().term;
         let (channel, to) = (way.channel, way.to);
         let errand =
@@ -205,19 +229,18 @@ impl WarningSender {
     async fn send(&self, errand: &WarningRequest) -> Outcome {
         let WarningRequest { notice, number, id, channel: name, to } = errand;
         let state = self.cluster.state();
-        let ways = recipients::channel_ways(&state, name, UnixMs(now_unix_ms()));
         let settings =
             |why: String| Outcome::new(Class::Rejected, why.as_str()).because(Cause::Settings, why);
-        let Some(way) = ways.into_iter().find(|way| way.to == *to) else {
-            return settings(format!("channel `{name}` has no such recipient"));
-        };
         let channel = match self.channels.find(&state, name) {
             Ok(channel) => channel,
             Err(error) => return settings(error.to_string()),
         };
-        let episode = notice.episode(*number, language(&state, name));
+        let kind = channel.kind().to_owned();
+        let way =
+            Destination { channel: name.clone(), kind, to: to.clone(), ..Destination::default() };
+        let episode = notice.episode(*number, updates::speaks(&state, name));
         let mut delivery = way.delivery("", vec![episode.item()], UnixMs(now_unix_ms()));
-        delivery.id = *id;
+        (delivery.id, delivery.about) = (*id, notice.kind());
         let said = compose(&delivery, std::slice::from_ref(&episode), &state.meta.name);
         let Some(mut message) = said else { return settings("there is nothing to say".into()) };
         // Whom it is for is said in the headline.
@@ -231,7 +254,7 @@ impl WarningSender {
         let mut changes =
             vec![Change::PutRow(Space::Episode, episode_key(episode.item()), encode(&episode))];
         for delivery in deliveries {
-            let (state, reason) = match last(delivery) {
+            let (state, reason) = match delivery.last_outcome() {
                 Some(outcome) if outcome.class == Class::Accepted => (State::Accepted, ""),
                 Some(outcome) if outcome.class.is_success() => (State::Delivered, ""),
                 Some(outcome) => (State::Failed, outcome.reason.as_str()),
@@ -250,32 +273,12 @@ impl WarningSender {
     }
 }
 
-/// All recipients of channels that are nobody's in particular.
-fn ways(state: &DeclaredState) -> Vec<Destination> {
-    let is_shared =
-        |name: &String| Owner::of_declared(state, Kind::Channel, name) == Some(Owner::Shared);
-    let channels = used(state).into_iter().filter(is_shared);
-    let now = UnixMs(now_unix_ms());
-    channels.flat_map(|name| recipients::channel_ways(state, &name, now)).collect()
-}
-
-/// The one that a channel speaks.
-fn language(state: &DeclaredState, channel: &str) -> Language {
-    let declared = state.get(Kind::Channel, channel);
-    let language = declared.and_then(|it| it.spec.get("language").cloned());
-    language.and_then(|it| serde_json::from_value(it).ok()).unwrap_or_default()
-}
-
-fn last(delivery: &Delivery) -> Option<&Outcome> {
-    delivery.attempts.last()?.outcome.as_ref()
-}
-
 fn is_taken(delivery: &Delivery) -> bool {
-    last(delivery).is_some_and(|outcome| outcome.class.is_success())
+    delivery.last_outcome().is_some_and(|outcome| outcome.class.is_success())
 }
 
 /// Nothing was sent, and another node may come further.
 fn is_out_of_reach(delivery: &Delivery) -> bool {
-    let cause = last(delivery).and_then(|outcome| outcome.cause);
+    let cause = delivery.last_outcome().and_then(|outcome| outcome.cause);
     matches!(cause, Some(Cause::NoName | Cause::NoConnection))
 }

@@ -1,5 +1,6 @@
 //! Acknowledgements, escalation steps and who is on call.
 
+pub(crate) mod admins;
 pub(crate) mod escalate;
 pub mod handling;
 pub mod in_person;

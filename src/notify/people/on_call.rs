@@ -12,7 +12,7 @@ use super::in_person::{InPerson, NotNotified, Quiet, WhyNot};
 use crate::{
     episodes::{plan::expiry, table::Episode},
     sending::{
-        delivery::Delivery,
+        delivery::{Delivery, DeliveryId},
         destination::{Destination, OnCallChoice},
         fallback::NEXT_AFTER_MS,
     },
@@ -59,7 +59,7 @@ pub fn read(state: &DeclaredState, name: &str) -> Option<rotation::Rotation> {
 
 /// All ways in the order in which they are tried: over the channels of whoever is on call, then over those
 /// of the next in turn.
-fn ladder(state: &DeclaredState, rotation: &str, at: UnixMs) -> Vec<Destination> {
+pub(crate) fn ladder(state: &DeclaredState, rotation: &str, at: UnixMs) -> Vec<Destination> {
     let Some(read) = read(state, rotation) else { return Vec::new() };
     let order = read.order(at);
     let mut ladder = Vec::new();
@@ -189,7 +189,9 @@ pub(crate) fn pass_on(
     let way = ladder.into_iter().nth(next)?;
     let worst = episodes.iter().map(|episode| Severity::of(&episode.alert.labels)).min()?;
     let expires_at = episodes.iter().map(|episode| expiry(&episode.alert, now)).max()?;
-    Some(way.in_person(way.in_place_of(failed, expires_at, now), worst))
+    // A delivery is passed on at its first soft refusal and again at its end: the same id makes that one message.
+    let id = DeliveryId::of(UnixMs(failed.created.0.saturating_add(1)), &failed.id.key());
+    Some(way.in_person(Delivery { id, ..way.in_place_of(failed, expires_at, now) }, worst))
 }
 
 #[cfg(test)]

@@ -248,8 +248,9 @@ fn add(
     let found = rows.row(Space::Delivery, &id.key())?;
     let revision = found.as_ref().map(|(revision, _)| *revision);
     let waiting = found.and_then(|(_, row)| decode::<Delivery>(&row, "delivery"));
-    if waiting.as_ref().is_some_and(|delivery| delivery.n_attempts > 0) {
-        // It is being sent: with one line more it would be sent again.
+    let is_sent = rows.row(Space::Receipt, &id.receipt_key())?.is_some();
+    if is_sent || waiting.as_ref().is_some_and(|delivery| delivery.n_attempts > 0) {
+        // Its id is used: a service would drop it with one line more.
         return add(rows, told, line, at);
     }
     let mut delivery = waiting.unwrap_or_else(|| {

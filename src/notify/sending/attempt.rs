@@ -2,9 +2,10 @@
 //! so whoever comes second changes nothing. See [`super::ending`] for what the last one leaves.
 
 use super::{
+    daily_limit,
     delivery::{Attempt, Delivery},
-    ending::{finish, give_up_on, settle},
-    schedule::{Next, next},
+    ending::{finish, give_up_on, retry_later, settle},
+    schedule::{Next, may_be_billed, next},
     term::SendingTerm,
 };
 use crate::{
@@ -19,7 +20,8 @@ use crate::{
 };
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_channel::{
-    ChannelError, OpenChannel,
+    self as channel, ChannelError, OpenChannel,
+    alert::Status,
     message::Message,
     outcome::{Class, Outcome},
 };
@@ -53,20 +55,42 @@ pub(crate) async fn run(
         return finish(sending, &delivery, revision, &[], State::Failed, why).await;
     };
     let (rows, node) = (&*sending.cluster, sending.cluster.node());
+    if is_obsolete(&delivery, &message) {
+        let why = "the alert ended before the message could be delivered".to_owned();
+        return finish(sending, &delivery, revision, &episodes, State::Failed, why).await;
+    }
+    let limit = daily_limit::of(&state, &delivery.channel).filter(|_| delivery.changes.is_none());
+    let now = UnixMs(now_unix_ms());
+    let count = match limit.map(|n| (n, sending.daily.reserve(rows, &delivery.channel, n, now))) {
+        None => None,
+        Some((_, Ok(Some(count)))) => Some(count),
+        Some((_, Err(error))) => return gave_up(&error),
+        Some((limit, Ok(None))) => {
+            let why = format!("the channel has reached its `daily_limit` of {limit} messages");
+            return finish(sending, &delivery, revision, &episodes, State::Failed, why).await;
+        }
+    };
     link::add(&mut message, &delivery, rows, &state, node, &sending.signer);
     let unfit = template::apply(&mut message, &state);
     if delivery.changes.is_none() || channel.redraws() {
         illustrate(sending, &channel, &delivery, &mut message, &state).await;
     }
-    let claimed = match begin(sending, &mut delivery, revision, begun).await {
+    let claimed = match begin(sending, &mut delivery, revision, begun, count).await {
         Ok(claimed) => claimed,
-        Err(error) => return gave_up(&error),
+        Err(error) => {
+            sending.daily.refund(&delivery.channel);
+            return gave_up(&error);
+        }
     };
     sending.metrics.moved();
     let mut outcome = channel.send(&message).await;
     let own = TemplateFailure::of_channel(&state, &delivery.channel, outcome.template.take());
-    let class = outcome.class;
-    sending.metrics.attempted(channel.kind(), class);
+    sending.metrics.attempted(channel.kind(), outcome.class);
+    if !may_be_billed(&outcome) {
+        sending.daily.refund(&delivery.channel);
+    }
+    // For the lane, a refusal of this one message is no failure of the channel.
+    let class = if outcome.is_soft_refusal() { Class::Rejected } else { outcome.class };
     delivery.end(outcome.clone());
     let to_mend = unfit.as_ref().map(TemplateFailure::in_receipt).unwrap_or_default();
     let about = (episodes.as_slice(), &message);
@@ -75,6 +99,14 @@ pub(crate) async fn run(
         failing_template::report(sending, &delivery.receiver, failed).await;
     }
     Some(class)
+}
+
+/// A paid message that an alert fires is not retried once the alert is over.
+fn is_obsolete(delivery: &Delivery, message: &Message) -> bool {
+    channel::is_paid(&delivery.kind)
+        && delivery.n_attempts > 0
+        && delivery.status() == Status::Firing
+        && message.data.status == Status::Resolved
 }
 
 /// Writes what follows from an attempt that ended so: a receipt, which says what there is `to_mend`, or when it is
@@ -109,10 +141,7 @@ async fn follow_up(
         }
         Next::Again(at) => {
             delivery.next_at = at;
-            let key = delivery.id.key();
-            let put = Change::PutRow(Space::Delivery, key.clone(), encode(delivery));
-            let unchanged = Precondition::Row(Space::Delivery, key, Some(revision));
-            settle(sending, vec![unchanged], vec![put]).await;
+            retry_later(sending, delivery, revision, episodes).await;
         }
     }
 }
@@ -123,13 +152,14 @@ async fn begin(
     delivery: &mut Delivery,
     revision: Revision,
     begun: Option<Attempt>,
+    daily_count: Option<Change>,
 ) -> Result<Revision, WriteError> {
-    match begun.filter(|attempt| is_fresh(sending, attempt)) {
+    match begun.filter(|attempt| daily_count.is_none() && is_fresh(sending, attempt)) {
         Some(attempt) => {
             delivery.resume(attempt);
             Ok(revision)
         }
-        None => claim(sending, delivery, revision).await,
+        None => claim(sending, delivery, revision, daily_count).await,
     }
 }
 
@@ -193,6 +223,7 @@ async fn claim(
     sending: &SendingTerm,
     delivery: &mut Delivery,
     revision: Revision,
+    daily_count: Option<Change>,
 ) -> Result<Revision, WriteError> {
     give_up_on(&mut delivery.attempts);
     delivery.begin(UnixMs(now_unix_ms()), sending.cluster.node(), sending.term);
@@ -201,10 +232,11 @@ async fn claim(
         sending.fence.clone(),
         Precondition::Row(Space::Delivery, key.clone(), Some(revision)),
     ];
-    let put = Change::PutRow(Space::Delivery, key, encode(delivery));
+    let mut changes = vec![Change::PutRow(Space::Delivery, key, encode(delivery))];
+    changes.extend(daily_count);
     sending
         .together
-        .write("begin a delivery", conditions, vec![put], sending.tuning.write_deadline)
+        .write("begin a delivery", conditions, changes, sending.tuning.write_deadline)
         .await
 }
 

@@ -141,8 +141,26 @@ impl Delivery {
     /// Why the latest attempt was refused for good, as the service has said after it had taken the message.
     #[must_use]
     pub fn refusal(&self) -> Option<&Outcome> {
-        let last = self.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
-        last.filter(|outcome| outcome.class == Class::Rejected)
+        self.last_outcome().filter(|outcome| outcome.class == Class::Rejected)
+    }
+
+    /// How the latest attempt ended, if that is known.
+    #[must_use]
+    pub fn last_outcome(&self) -> Option<&Outcome> {
+        self.attempts.last()?.outcome.as_ref()
+    }
+
+    /// Attempts that ended in [`Outcome::is_soft_refusal`].
+    #[must_use]
+    pub fn soft_refusals(&self) -> usize {
+        let outcomes = self.attempts.iter().filter_map(|attempt| attempt.outcome.as_ref());
+        outcomes.filter(|outcome| outcome.is_soft_refusal()).count()
+    }
+
+    /// It is still retried, but nothing counts on it any more: its fallback has begun.
+    #[must_use]
+    pub fn was_soft_refused(&self) -> bool {
+        self.soft_refusals() > 0
     }
 
     /// It waits for the end of somebody's quiet hours, or comes right after it.

@@ -5,11 +5,12 @@ use super::{
     fallback,
     others::FailoverGuard,
     term::SendingTerm,
+    undelivered,
 };
 use crate::{
     content::compose::told_resolved,
     episodes::table::{Episode, decode, encode, episode_key},
-    people::on_call,
+    people::{admins::ADMINS, on_call},
     receipt::{Receipt, State},
 };
 use std::{collections::HashSet, time::Duration};
@@ -31,9 +32,9 @@ const SETTLE: Duration = Duration::from_secs(60);
 
 /// One write.
 #[derive(Clone, Default)]
-struct Write {
-    conditions: Vec<Precondition>,
-    changes: Vec<Change>,
+pub(super) struct Write {
+    pub(super) conditions: Vec<Precondition>,
+    pub(super) changes: Vec<Change>,
     /// Deliveries whose attempt was to be made at once and no longer is.
     withdrawn: Vec<DeliveryId>,
 }
@@ -68,7 +69,7 @@ pub(crate) async fn finish(
     };
     if state == State::Failed {
         sending.metrics.failed();
-        fail(sending, delivery, episodes, own).await;
+        fail_over(sending, delivery, episodes, own, Some(&receipt.reason)).await;
         return None;
     }
     let mut whole = own.clone();
@@ -79,18 +80,58 @@ pub(crate) async fn finish(
     None
 }
 
-/// Ends a delivery that has failed by `own`, together with what follows it.
-async fn fail(sending: &SendingTerm, failed: &Delivery, episodes: &[Episode], own: Write) {
-    // Of two that fail at once the second has to see what became of the first.
-    let mut turn = sending.passing_on.turn().await;
-    let next = pass_on(sending, &mut turn, failed, episodes).await;
-    let mut whole = own.clone();
-    let heard = next.first().map_or(Ok(()), |next| note_heard(sending, next, &mut whole));
-    if let Err(error) = heard {
-        tracing::debug!(%error, "who hears of the end not noted");
+/// Stores when `delivery` is tried again. After its first soft refusal the fallback begins in the same write.
+pub(crate) async fn retry_later(
+    sending: &SendingTerm,
+    delivery: &Delivery,
+    revision: Revision,
+    episodes: &[Episode],
+) {
+    let key = delivery.id.key();
+    let own = Write {
+        conditions: vec![Precondition::Row(Space::Delivery, key.clone(), Some(revision))],
+        changes: vec![Change::PutRow(Space::Delivery, key, encode(delivery))],
+        withdrawn: Vec::new(),
+    };
+    let is_refused = delivery.last_outcome().is_some_and(Outcome::is_soft_refusal);
+    if is_refused && delivery.soft_refusals() == 1 && delivery.changes.is_none() {
+        fail_over(sending, delivery, episodes, own, None).await;
+    } else {
+        settle(sending, own.conditions, own.changes).await;
     }
+}
+
+/// Writes `own` together with what follows `failed`. `final_reason` is given if it is not tried again.
+async fn fail_over(
+    sending: &SendingTerm,
+    failed: &Delivery,
+    episodes: &[Episode],
+    own: Write,
+    final_reason: Option<&str>,
+) {
+    // Of two that fail at once the second has to see what became of the first.
+    let mut guard = sending.passing_on.turn().await;
+    let mut whole = own.clone();
+    let (next, noted) = match (pass_on(sending, &mut guard, failed, episodes).await, final_reason) {
+        (Some(next), _) => {
+            let noted = next.first().map_or(Ok(()), |next| note_heard(sending, next, &mut whole));
+            (next, noted)
+        }
+        (None, Some(reason)) if failed.receiver != ADMINS => {
+            let (cluster, now) = (&*sending.cluster, UnixMs(now_unix_ms()));
+            let others = guard.others(&sending.cluster, failed).await;
+            let next = undelivered::forward(&cluster.state(), others, failed, episodes, now);
+            let noted = undelivered::report(cluster, failed, reason, &next, &mut whole);
+            (next, noted)
+        }
+        (None, _) => (Vec::new(), Ok(())),
+    };
+    if let Err(error) = noted {
+        tracing::warn!(%error, "what follows a failed delivery is incomplete");
+    }
+    guard.decided(failed, &next, UnixMs(now_unix_ms()));
     if !end(sending, own, whole, &next).await {
-        turn.forget();
+        guard.forget();
     }
 }
 
@@ -123,25 +164,23 @@ fn add_new(sending: &SendingTerm, next: &[Delivery], write: &mut Write) {
     }
 }
 
-/// The messages that follow one that has failed: to whoever is next on call, or over the next channel.
+/// The messages that follow one that has failed: to whoever is next on call, or over the next channel. `None` = there
+/// is no such way.
 async fn pass_on(
     sending: &SendingTerm,
-    turn: &mut FailoverGuard<'_>,
+    guard: &mut FailoverGuard<'_>,
     failed: &Delivery,
     episodes: &[Episode],
-) -> Vec<Delivery> {
+) -> Option<Vec<Delivery>> {
     let (state, now) = (sending.cluster.state(), UnixMs(now_unix_ms()));
-    let is_chosen = failed.person.as_ref().is_some_and(|person| !person.rotation.is_empty());
-    if is_chosen {
-        return on_call::pass_on(&state, failed, episodes, now).into_iter().collect();
+    if failed.person.as_ref().is_some_and(|person| !person.rotation.is_empty()) {
+        return on_call::pass_on(&state, failed, episodes, now).map(|next| vec![next]);
     }
     if !fallback::is_followed(&state, failed) {
-        return Vec::new();
+        return None;
     }
-    let others = turn.others(&sending.cluster, failed).await;
-    let next = fallback::pass_on(&state, others, failed, episodes, now);
-    turn.decided(failed, &next, now);
-    next
+    let others = guard.others(&sending.cluster, failed).await;
+    Some(fallback::pass_on(&state, others, failed, episodes, now))
 }
 
 /// Whoever is told in the place of another hears of the end, too.

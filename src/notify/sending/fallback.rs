@@ -28,7 +28,7 @@ use watchkeep_scope::Owner;
 pub(crate) const NEXT_AFTER_MS: u64 = 5 * 60_000;
 
 /// Those of a receiver that exist and that it may use, in order.
-fn channels(state: &DeclaredState, receiver: &str) -> Vec<String> {
+pub(crate) fn channels(state: &DeclaredState, receiver: &str) -> Vec<String> {
     let declared = state.get(Kind::Receiver, receiver).and_then(|it| it.spec_as::<Receiver>().ok());
     let owner = Owner::of_declared(state, Kind::Receiver, receiver).unwrap_or(Owner::Shared);
     let is_usable = |name: &String| {

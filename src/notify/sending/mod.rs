@@ -1,6 +1,7 @@
 //! The queue of deliveries and the attempts that send them.
 
 pub(crate) mod attempt;
+pub(crate) mod daily_limit;
 pub mod delivery;
 pub mod destination;
 pub(crate) mod ending;
@@ -8,6 +9,7 @@ pub(crate) mod fallback;
 pub(crate) mod group_commit;
 pub(crate) mod leading_sender;
 pub(crate) mod merge;
+pub(crate) mod notice;
 pub(crate) mod others;
 pub mod push;
 pub(crate) mod queue;
@@ -18,3 +20,4 @@ pub mod schedule;
 pub(crate) mod sender;
 pub(crate) mod term;
 pub mod test_send;
+pub(crate) mod undelivered;

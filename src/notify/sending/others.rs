@@ -7,6 +7,7 @@
 
 use super::{
     delivery::{Delivery, DeliveryId},
+    destination::Destination,
     fallback::NEXT_AFTER_MS,
 };
 use crate::{
@@ -66,6 +67,8 @@ struct Other {
     channel: String,
     to: String,
     is_end: bool,
+    /// A rotation chose its recipient: it has no part in the fallback.
+    is_on_call: bool,
     items: Vec<Item>,
     became: DeliveryState,
 }
@@ -142,7 +145,7 @@ impl Others {
         let is_since = |ended: UnixMs| ended >= failed.created;
         let counts = |it: &&Other| {
             let is_same = it.receiver == failed.receiver && it.is_end == is_end;
-            let is_other = it.id != failed.id && it.id >= from;
+            let is_other = it.id != failed.id && it.id >= from && !it.is_on_call;
             let is_beside = it.channel == failed.channel && it.to != failed.to;
             is_same
                 && is_other
@@ -158,18 +161,45 @@ impl Others {
         };
         self.all.iter().filter(counts).flat_map(|it| it.items.iter().copied()).collect()
     }
+
+    /// Firing alerts that have arrived, or are on their way, for the receiver of `failed`.
+    pub(crate) fn reaching_receiver(&self, failed: &Delivery) -> HashSet<Item> {
+        self.reaching(failed, |it| it.receiver == failed.receiver)
+    }
+
+    /// The same for `way`, whichever receiver they are for.
+    pub(crate) fn reaching_way(&self, failed: &Delivery, way: &Destination) -> HashSet<Item> {
+        self.reaching(failed, |it| it.channel == way.channel && it.to == way.to)
+    }
+
+    fn reaching(&self, failed: &Delivery, is_wanted: impl Fn(&Other) -> bool) -> HashSet<Item> {
+        let counts = |it: &&Other| {
+            let has_failed = it.id == failed.id || matches!(it.became, DeliveryState::Failed(_));
+            !has_failed && !it.is_end && is_wanted(it)
+        };
+        self.all.iter().filter(counts).flat_map(|it| it.items.iter().copied()).collect()
+    }
+}
+
+fn is_on_call(person: Option<&InPerson>) -> bool {
+    person.is_some_and(|it| !it.rotation.is_empty())
 }
 
 impl Other {
     fn waiting(delivery: Delivery) -> Self {
+        let became = match delivery.attempts.last().filter(|_| delivery.was_soft_refused()) {
+            Some(attempt) => DeliveryState::Failed(attempt.at),
+            None => DeliveryState::Waits(delivery.expires_at),
+        };
         Self {
+            is_on_call: is_on_call(delivery.person.as_deref()),
             id: delivery.id,
             receiver: delivery.receiver,
             channel: delivery.channel,
             to: delivery.to,
             is_end: delivery.about == NotificationKind::Resolved,
             items: delivery.items,
-            became: DeliveryState::Waits(delivery.expires_at),
+            became,
         }
     }
 
@@ -185,6 +215,7 @@ impl Other {
         let items = items.map(|it| Item { fingerprint: it.fingerprint, episode: it.episode });
         Some(Self {
             id: receipt.id,
+            is_on_call: is_on_call(receipt.person.as_deref()),
             items: items.collect(),
             receiver: receipt.receiver,
             channel: receipt.channel,
@@ -202,7 +233,6 @@ fn oldest(failed: &Delivery) -> DeliveryId {
 
 /// Those from `from` on. Blocking: it may read twice [`LOOKED_AT`] rows.
 fn read(rows: &dyn Rows, from: DeliveryId) -> Result<Vec<Other>, StoreError> {
-    let is_on_call = |person: Option<&InPerson>| person.is_some_and(|it| !it.rotation.is_empty());
     let (mut all, mut n_named) = (Vec::new(), 0);
     let mut keep = |other: Other| {
         n_named += other.items.len();
@@ -211,16 +241,14 @@ fn read(rows: &dyn Rows, from: DeliveryId) -> Result<Vec<Other>, StoreError> {
     };
     look(rows, Space::Delivery, from.key().to_vec(), |row| {
         let delivery = decode::<Delivery>(row, "delivery");
-        let told = delivery.filter(|it| it.changes.is_none() && !is_on_call(it.person.as_deref()));
-        told.is_none_or(|it| keep(Other::waiting(it)))
+        delivery.filter(|it| it.changes.is_none()).is_none_or(|it| keep(Other::waiting(it)))
     })?;
     look(rows, Space::Receipt, Vec::new(), |row| {
         let Some(receipt) = decode::<Receipt>(row, "receipt") else { return true };
         if receipt.id < from {
             return false;
         }
-        let told = Some(receipt).filter(|it| !is_on_call(it.person.as_deref()));
-        told.and_then(Other::ended).is_none_or(&mut keep)
+        Other::ended(receipt).is_none_or(&mut keep)
     })?;
     Ok(all)
 }

@@ -212,7 +212,7 @@ pub(crate) fn episode(state: &DeclaredState, push: &Push, now: UnixMs) -> Episod
 }
 
 /// Of a sender and its key; of every message without one another.
-fn id(sender: &str, key: Option<&str>, now: UnixMs) -> Fingerprint {
+pub(super) fn id(sender: &str, key: Option<&str>, now: UnixMs) -> Fingerprint {
     let (given, key) = match key {
         Some(key) => ("key", key.to_owned()),
         None => ("none", DeliveryId::mint(now).to_string()),

@@ -5,12 +5,11 @@
 //! that hangs delays no other. Two deliveries of a lane that share an episode are never sent at once:
 //! their order is part of what they say.
 //!
-//! Where a service takes only so many messages a minute, the last few of them are kept for digests:
-//! what comes within a few seconds then goes out together, as many alerts at once as one message can
-//! name. Where more is due than those few could name, or each message has to wait for the one before,
-//! digests begin at once, the worst first. What has waited for the end of somebody's quiet hours comes
-//! as a digest, too.
+//! Lanes that lead to one robot or account share its rate limit. When more is due there than can go singly in this
+//! minute, it goes as digests, the worst first; the last few messages of a minute are kept for them. What has waited
+//! for the end of a person's quiet hours goes as a digest, too.
 
+mod budget;
 mod choice;
 mod lane;
 
@@ -20,10 +19,11 @@ use super::{
     delivery::{Delivery, DeliveryId},
     schedule::Tuning,
 };
+use budget::{Budget, BudgetKey};
 use lane::Lane;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use watchkeep_channel::{
-    self as channel,
+    self as channel, Account,
     alert::Severity,
     message::Item,
     outcome::Class,
@@ -45,6 +45,11 @@ struct Entry {
 pub(crate) struct Queue {
     entries: BTreeMap<DeliveryId, Entry>,
     lanes: HashMap<LaneKey, Lane>,
+    budgets: HashMap<BudgetKey, Budget>,
+    /// By channel; only of those with a rate limit.
+    accounts: HashMap<String, Account>,
+    /// Messages that were started.
+    n_served: u64,
     busy: usize,
     /// Entries that tell somebody anew, rather than change a message.
     n_new: usize,
@@ -73,6 +78,23 @@ impl Queue {
         self.part = part;
     }
 
+    /// Must be known before a delivery of the channel is put.
+    pub(crate) fn set_account(&mut self, channel: &str, account: Account) {
+        self.accounts.insert(channel.to_owned(), account);
+    }
+
+    fn budget_key(&self, (channel, to): &LaneKey) -> BudgetKey {
+        match self.accounts.get(channel) {
+            None => (channel.clone(), to.clone()),
+            Some(Account { id, per_recipient: true }) => (id.clone(), to.clone()),
+            Some(Account { id, per_recipient: false }) => (id.clone(), String::new()),
+        }
+    }
+
+    fn closed_until(&self, lane: &Lane) -> UnixMs {
+        self.budgets.get(&lane.budget).map(Budget::closed_until).unwrap_or_default()
+    }
+
     /// What an earlier leader, or this one before it stopped, has sent in the last minute.
     pub(crate) fn restore_sent(
         &mut self,
@@ -80,9 +102,12 @@ impl Queue {
         now: UnixMs,
     ) {
         for (key, (rate_limit, sent)) in sent {
-            let lane = self.lanes.entry(key).or_default();
-            (lane.rate_limit, lane.sent) = (Some(rate_limit), sent);
-            lane.full_until = lane.sent.free_at(self.part.of(rate_limit), now).unwrap_or_default();
+            let key = self.budget_key(&key);
+            let budget = self.budgets.entry(key).or_default();
+            budget.rate_limit = Some(rate_limit);
+            budget.sent.extend(sent);
+            budget.full_until =
+                budget.sent.free_at(self.part.of(rate_limit), now).unwrap_or_default();
         }
     }
 
@@ -98,12 +123,14 @@ impl Queue {
             return;
         }
         self.remove(delivery.id);
-        let lane = self.lanes.entry(lane_of(&delivery)).or_default();
-        lane.rate_limit = channel::rate_limit(&delivery.kind);
-        let last = delivery.attempts.last().and_then(|attempt| attempt.outcome.as_ref());
-        if last.is_some_and(|outcome| outcome.class == Class::Limited) {
-            lane.blocked_until = lane.blocked_until.max(delivery.next_at);
+        let key = self.budget_key(&lane_of(&delivery));
+        let budget = self.budgets.entry(key.clone()).or_default();
+        budget.rate_limit = channel::rate_limit(&delivery.kind);
+        if delivery.last_outcome().is_some_and(|outcome| outcome.class == Class::Limited) {
+            budget.blocked_until = budget.blocked_until.max(delivery.next_at);
         }
+        let lane = self.lanes.entry(lane_of(&delivery)).or_default();
+        lane.budget = key;
         lane.add(&delivery);
         self.n_new += usize::from(delivery.changes.is_none());
         self.entries.insert(delivery.id, Entry { delivery, revision, busy: false, severity });
@@ -118,7 +145,9 @@ impl Queue {
         self.n_new -= usize::from(delivery.changes.is_none());
         if let Some(lane) = self.lanes.get_mut(&lane_of(&delivery)) {
             lane.take_out(&delivery);
-            if lane.due.is_empty() && lane.busy == 0 && !lane.failing && lane.rate_limit.is_none() {
+            let is_idle = lane.due.is_empty() && lane.busy == 0 && !lane.failing;
+            if is_idle && self.budgets.get(&lane.budget).is_none_or(|it| it.rate_limit.is_none()) {
+                self.budgets.remove(&lane.budget);
                 self.lanes.remove(&lane_of(&delivery));
             }
         }
@@ -129,16 +158,17 @@ impl Queue {
         if self.busy >= tuning.in_flight {
             return None;
         }
-        let has_due = |(key, lane): (&LaneKey, &Lane)| (!lane.due.is_empty()).then(|| key.clone());
-        let lanes: Vec<LaneKey> = self.lanes.iter().filter_map(has_due).collect();
-        lanes.iter().find_map(|lane| self.take_from(lane, now, tuning))
+        let waiting = self.lanes.iter().filter(|(_, lane)| !lane.due.is_empty());
+        let mut lanes: Vec<_> = waiting.map(|(key, lane)| (lane.served, key.clone())).collect();
+        lanes.sort_unstable();
+        lanes.iter().find_map(|(_, lane)| self.take_from(lane, now, tuning))
     }
 
     /// Whether a new delivery would go at once, with `ahead` others of its lane before it. Where a service counts
     /// messages nobody knows before it is its turn.
     pub(crate) fn is_free_for(&self, new: &Delivery, ahead: usize, tuning: &Tuning) -> bool {
         let is_free = |lane: &Lane| {
-            let is_open = !lane.failing && lane.closed_until() <= new.next_at;
+            let is_open = !lane.failing && self.closed_until(lane) <= new.next_at;
             is_open && lane.due.is_empty() && lane.busy + ahead < tuning.per_channel
         };
         channel::rate_limit(&new.kind).is_none()
@@ -189,14 +219,13 @@ impl Queue {
     /// than a pace leaves below the service's own limit, and none from a node on its own.
     pub(crate) fn has_room_for_picture(&mut self, delivery: &Delivery, now: UnixMs) -> bool {
         let part = self.part;
-        let Some(lane) = self.lanes.get_mut(&lane_of(delivery)) else { return false };
-        let Some(rate_limit) = lane.rate_limit.map(|rate_limit| part.of(rate_limit)) else {
-            return true;
-        };
+        let key = self.budget_key(&lane_of(delivery));
+        let Some(budget) = self.budgets.get_mut(&key) else { return false };
+        let Some(rate_limit) = budget.rate_limit.map(|whole| part.of(whole)) else { return true };
         let has_room = part.side == Side::Together
-            && rate_limit.per_minute - lane.sent.left(rate_limit, now) < QUIET;
+            && rate_limit.per_minute - budget.sent.left(rate_limit, now) < QUIET;
         if has_room {
-            lane.sent.add(now);
+            budget.sent.add(now);
         }
         has_room
     }
@@ -221,7 +250,7 @@ impl Queue {
             .lanes
             .values()
             .filter(|lane| lane.busy < tuning.per_channel && !(lane.failing && lane.busy > 0));
-        lanes.filter_map(|lane| Some(lane.due.first()?.0.max(lane.closed_until()))).min()
+        lanes.filter_map(|lane| Some(lane.due.first()?.0.max(self.closed_until(lane)))).min()
     }
 
     /// Unfinished ones, and the oldest of them that does not wait for the end of somebody's quiet hours. What

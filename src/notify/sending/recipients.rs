@@ -1,7 +1,11 @@
 //! Whom a receiver reaches: the ways to those behind its channels and its rotation, as declared at an instant.
 
 use super::{destination::Destination, fallback};
-use crate::people::{in_person::InPerson, on_call};
+use crate::people::{
+    admins::{self, ADMINS},
+    in_person::InPerson,
+    on_call,
+};
 use std::collections::BTreeSet;
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec};
 use watchkeep_scope::Owner;
@@ -18,6 +22,9 @@ pub(crate) fn why_nobody(state: &DeclaredState, receiver: &str) -> String {
 
 /// The channels of a receiver that exist and that it may use, and the way to whoever is on call at `at`.
 pub(crate) fn ways(state: &DeclaredState, receiver: &str, at: UnixMs) -> Vec<Destination> {
+    if receiver == ADMINS {
+        return admins::ways(state, at, &|_| true);
+    }
     if let Some(rotation) = on_call::addressed(receiver) {
         return on_call::way(state, rotation, at).into_iter().collect();
     }

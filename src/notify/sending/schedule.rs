@@ -4,6 +4,7 @@ use super::{delivery::Delivery, fallback::NEXT_AFTER_MS};
 use crate::content::graph::DEADLINE;
 use std::time::Duration;
 use watchkeep_channel::{
+    self as channel,
     cause::Cause,
     outcome::{Class, Outcome},
 };
@@ -68,6 +69,29 @@ pub(crate) enum Next {
 /// So long a name is looked up that does not exist. In closed networks it may be back.
 const NO_NAME_MS: u64 = 3_600_000;
 
+/// With the default waits these span 14 to 29 minutes: DingTalk blocks a robot for ten.
+const MAX_SOFT_REFUSALS: usize = 9;
+/// Attempts that may be billed, for each message.
+const MAX_PAID_ATTEMPTS: usize = 3;
+/// A paid channel leaves out the shortest waits, since it has so few attempts.
+const PAID_FIRST_STEP: usize = 2;
+
+/// Whether the service may have sent, and billed, the message.
+pub(crate) fn may_be_billed(outcome: &Outcome) -> bool {
+    let is_unreached = matches!(
+        outcome.cause,
+        Some(Cause::NoName | Cause::NoConnection | Cause::Certificate | Cause::Proxy)
+    );
+    !is_unreached && outcome.class != Class::Limited
+}
+
+fn is_exhausted(delivery: &Delivery) -> bool {
+    let billed =
+        delivery.attempts.iter().filter(|it| it.outcome.as_ref().is_none_or(may_be_billed));
+    delivery.soft_refusals() >= MAX_SOFT_REFUSALS
+        || channel::is_paid(&delivery.kind) && billed.count() >= MAX_PAID_ATTEMPTS
+}
+
 /// For how long its attempts have ended because there is no such name.
 fn nameless_ms(delivery: &Delivery, now: UnixMs) -> u64 {
     let is_nameless =
@@ -104,10 +128,15 @@ pub(crate) fn next(
             Next::Again(UnixMs(now.0.saturating_add(asked)))
         }
         Class::Retry if nameless_ms(delivery, now) >= NO_NAME_MS => Next::Fail,
+        Class::Retry | Class::Unknown if is_exhausted(delivery) => Next::Fail,
         Class::Retry | Class::Unknown => {
             let step = usize::try_from(delivery.n_attempts.saturating_sub(1)).unwrap_or(usize::MAX);
+            let is_paid = channel::is_paid(&delivery.kind) && may_be_billed(outcome);
+            let step = if is_paid { step.saturating_add(PAID_FIRST_STEP) } else { step };
+            // Short draws would use up a small number of attempts within seconds.
+            let least = if is_paid || outcome.is_soft_refusal() { 0.5 } else { 0.02 };
             let longest = waits.get(step).or(waits.last()).copied().unwrap_or_default();
-            let drawn = longest.mul_f64(random.clamp(0.02, 1.0)).as_millis();
+            let drawn = longest.mul_f64(random.clamp(least, 1.0)).as_millis();
             let wait = u64::try_from(drawn).unwrap_or(u64::MAX).max(asked);
             let at = UnixMs(now.0.saturating_add(wait));
             if at > delivery.expires_at { Next::Fail } else { Next::Again(at) }
@@ -188,6 +217,35 @@ mod tests {
         let minutes = lasts(&unresolved(NO_SUCH_NAME));
         assert!((60..=70).contains(&minutes), "{minutes}");
         assert!(lasts(&unresolved("no answer within 5 s")) > 23 * 60);
+    }
+
+    /// How many attempts are made over a channel of `kind` that all end so, and the seconds they span at the least.
+    fn attempts(kind: &str, outcome: &Outcome) -> (u32, u64) {
+        let waits = Tuning::default().waits;
+        let (mut delivery, mut now) = (Delivery { kind: kind.into(), ..delivery() }, UnixMs(0));
+        loop {
+            delivery.begin(now, NodeId(1), 1);
+            delivery.end(outcome.clone());
+            let Next::Again(at) = next(&mut delivery, outcome, now, 0.0, &waits) else { break };
+            now = at;
+        }
+        (delivery.n_attempts, now.0 / 1_000)
+    }
+
+    #[test]
+    fn an_unrecognized_refusal_is_retried_for_longer_than_a_robot_is_blocked() {
+        assert_eq!(attempts("dingtalk-robot", &Outcome::unrecognized("999999")), (9, 865));
+    }
+
+    #[test]
+    fn a_paid_message_has_three_attempts_that_may_be_billed() {
+        let no_response = Outcome::with_cause(Class::Unknown, Cause::NoAnswer, "");
+        let phone_off = Outcome::with_cause(Class::Retry, Cause::Recipient, "30003");
+        for outcome in [Outcome::unrecognized("isv.NEW"), no_response, phone_off] {
+            assert_eq!(attempts("aliyun-sms", &outcome), (3, 45), "{outcome:?}");
+        }
+        let no_network = Outcome::with_cause(Class::Retry, Cause::NoConnection, "");
+        assert!(attempts("aliyun-sms", &no_network).1 > 3_500, "nothing was billed");
     }
 
     #[test]

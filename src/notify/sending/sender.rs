@@ -109,7 +109,9 @@ impl Sender {
         let sending = Arc::new(self.take_over(term).await?);
         let now = UnixMs(now_unix_ms());
         sending.queue().set_part(sending.part());
-        sending.queue().restore_sent(recent_sends::sent(&*self.cluster, now)?, now);
+        let sent = recent_sends::sent(&*self.cluster, now)?;
+        sent.keys().for_each(|(channel, _)| sending.note_account(channel));
+        sending.queue().restore_sent(sent, now);
         sending.reload_all(self.tuning.grace)?;
         let at_work = self.leading.open(sending.clone());
         let mut tasks: JoinSet<Finished> = JoinSet::new();

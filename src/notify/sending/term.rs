@@ -1,6 +1,7 @@
 //! What a leader knows while it sends: the queue as the rows have it, and which attempts were begun.
 
 use super::{
+    daily_limit::DailyCounts,
     delivery::{Attempt, Delivery, DeliveryId},
     group_commit::GroupCommit,
     others::PassingOn,
@@ -50,6 +51,7 @@ pub(crate) struct SendingTerm {
     /// Writes what single deliveries come to.
     pub(crate) together: GroupCommit,
     pub(crate) passing_on: PassingOn,
+    pub(crate) daily: DailyCounts,
     queue: Mutex<Queue>,
     /// Deliveries whose first attempt was written with them and not made yet.
     begun: Mutex<HashSet<DeliveryId>>,
@@ -71,6 +73,7 @@ impl SendingTerm {
             fence,
             together: GroupCommit::new(sender.cluster.clone()),
             passing_on: PassingOn::default(),
+            daily: DailyCounts::default(),
             queue: Mutex::default(),
             begun: Mutex::default(),
             fresh: Notify::new(),
@@ -92,8 +95,7 @@ impl SendingTerm {
     /// Takes in what this node has just written at `revision`: it would hear of that a little later, too.
     pub(crate) fn take_in(&self, new: Vec<Delivery>, revision: Revision) -> Result<(), StoreError> {
         for delivery in new {
-            let severity = self.severity(&delivery)?;
-            self.queue().put(delivery, revision, severity);
+            self.enqueue(delivery, revision)?;
         }
         self.fresh.notify_one();
         Ok(())
@@ -119,14 +121,23 @@ impl SendingTerm {
         Quota { side, n_nodes: self.cluster.state().members.len() }
     }
 
-    /// How bad the worst alert of a message is. Only asked where a service takes so few that it matters.
-    fn severity(&self, delivery: &Delivery) -> Result<Severity, StoreError> {
-        if channel::rate_limit(&delivery.kind).is_none() {
-            return Ok(Severity::Warning);
+    /// Tells the queue which robot or account is behind `channel`.
+    pub(crate) fn note_account(&self, channel: &str) {
+        if let Some(account) = self.channels.account(&self.cluster.state(), channel) {
+            self.queue().set_account(channel, account);
         }
-        let episodes = episodes(&*self.cluster, delivery)?;
-        let severities = episodes.iter().map(|episode| Severity::of(&episode.alert.labels));
-        Ok(severities.min().unwrap_or(Severity::Warning))
+    }
+
+    fn enqueue(&self, delivery: Delivery, revision: Revision) -> Result<(), StoreError> {
+        let mut worst = None;
+        // Account and severity matter only where messages compete for a rate limit.
+        if channel::rate_limit(&delivery.kind).is_some() {
+            self.note_account(&delivery.channel);
+            let episodes = episodes(&*self.cluster, &delivery)?;
+            worst = episodes.iter().map(|episode| Severity::of(&episode.alert.labels)).min();
+        }
+        self.queue().put(delivery, revision, worst.unwrap_or(Severity::Warning));
+        Ok(())
     }
 
     /// What another leader began just before this one took over may still be on its way.
@@ -147,8 +158,7 @@ impl SendingTerm {
         match row.and_then(|(rev, bytes)| Some((rev, decode::<Delivery>(&bytes, "delivery")?))) {
             Some((revision, mut delivery)) => {
                 self.leave_to_others(&mut delivery);
-                let severity = self.severity(&delivery)?;
-                self.queue().put(delivery, revision, severity);
+                self.enqueue(delivery, revision)?;
             }
             None => self.queue().remove(id),
         }
@@ -169,8 +179,7 @@ impl SendingTerm {
                 if delivery.is_uncertain() {
                     delivery.next_at = delivery.next_at.max(not_before);
                 }
-                let severity = self.severity(&delivery)?;
-                self.queue().put(delivery, revision, severity);
+                self.enqueue(delivery, revision)?;
             }
         }
     }

@@ -26,6 +26,7 @@ use watchkeep_channel::{
 use watchkeep_model::{
     Kind, NodeId, UnixMs,
     label::Labels,
+    language::Language,
     rpc::{CallError, Refusal, Service},
 };
 use watchkeep_store::command::{Change, Space};
@@ -155,9 +156,9 @@ impl TestSender {
 
     async fn one(&self, receiver: &str, way: Destination, by: &str) -> TestResult {
         let now = UnixMs(now_unix_ms());
-        let episode = made_up(by, now);
-        let mut delivery = way.delivery(receiver, vec![episode.item()], now);
         let state = self.cluster.state();
+        let episode = made_up(by, crate::people::updates::speaks(&state, &way.channel), now);
+        let mut delivery = way.delivery(receiver, vec![episode.item()], now);
         let term = self.cluster.leadership().borrow().term;
         delivery.begin(now, self.cluster.node(), term);
         let outcome = match self.channels.find(&state, &way.channel) {
@@ -215,13 +216,16 @@ fn nothing_sent(reason: String) -> Outcome {
     Outcome::new(Class::Rejected, reason.as_str()).because(Cause::Settings, reason.as_str())
 }
 
-/// An alert that no rule raised.
-fn made_up(by: &str, now: UnixMs) -> Episode {
+/// An alert that no rule raised. It has an address like a real one, since some services refuse addresses.
+fn made_up(by: &str, language: Language, now: UnixMs) -> Episode {
     let labels = Labels::from(
-        [("alertname", "WatchkeepTest"), ("severity", "info")]
+        [("alertname", "WatchkeepTest"), ("severity", "info"), ("instance", "192.0.2.1:9100")]
             .map(|(name, value)| (name.to_owned(), value.to_owned())),
     );
-    let summary = format!("A test requested by {by}. Nothing is wrong.");
+    let summary = match language {
+        Language::En => format!("A test requested by {by}. Nothing is wrong."),
+        Language::Zh => format!("{by} 发起的测试，一切正常。"),
+    };
     let alert = Alert {
         fingerprint: Fingerprint::of(&labels),
         status: Status::Firing,

@@ -2,9 +2,11 @@
 
 mod fallback;
 mod faults;
-mod news;
+mod message_ids;
 mod picture;
 mod push;
-mod put_back;
+mod requeue;
 mod robot;
-mod wording;
+mod template;
+mod undelivered;
+mod updates;

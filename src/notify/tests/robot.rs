@@ -46,7 +46,7 @@ pub(super) async fn with_channel(
     (shared, node)
 }
 
-async fn set(shared: &Arc<Shared>, node: &Node, name: &str, value: &str) {
+pub(super) async fn set(shared: &Arc<Shared>, node: &Node, name: &str, value: &str) {
     use crate::cluster::Cluster as _;
     let value = Secret::new(value.to_owned());
     let (_, change) = node.notify.secrets.put(name, &value, "ann").unwrap();

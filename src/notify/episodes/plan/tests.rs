@@ -62,6 +62,7 @@ impl Rehearsal {
             is_repeat_due: &|_, since_ms| since_ms >= 14_400_000,
             doubt: self.doubt,
             memory: None,
+            has_waited: false,
             sight: Some(&ReplicaAlerts { replicas, ..ReplicaAlerts::default() }),
         };
         let next = &mut self.next;

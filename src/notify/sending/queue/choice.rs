@@ -1,6 +1,7 @@
 //! What of a lane goes next: a message, or a digest of several.
 
 use super::{Entry, Lane, LaneKey, Queue, Task};
+use crate::people::admins::ADMINS;
 use crate::sending::{
     delivery::{Delivery, DeliveryId},
     schedule::{Tuning, is_followed},
@@ -28,23 +29,25 @@ impl Queue {
             return Some(Task::GiveUp(Box::new(delivery), revision));
         }
         let part = self.part;
-        let lane = self.lanes.get_mut(key)?;
+        let lane = self.lanes.get(key)?;
+        let budget = self.budgets.get_mut(&lane.budget)?;
         // A failing channel is tried with one message at a time.
         let is_full = lane.busy >= tuning.per_channel || lane.failing && lane.busy > 0;
-        if is_full || lane.closed_until() > now {
+        if is_full || budget.closed_until() > now {
             return None;
         }
-        let rate_limit = lane.rate_limit.map(|rate_limit| part.of(rate_limit));
-        let left = rate_limit.map(|rate_limit| (rate_limit, lane.sent.left(rate_limit, now)));
-        let chosen = self.choose(self.lanes.get(key)?, left, now, tuning);
+        let rate_limit = budget.rate_limit.map(|whole| part.of(whole));
+        let left = rate_limit.map(|rate_limit| (rate_limit, budget.sent.left(rate_limit, now)));
+        let chosen = self.choose(lane, left, now, tuning);
         if chosen.len() > 1 {
             return Some(Task::Merge(chosen.into_iter().filter_map(|id| self.start(id)).collect()));
         }
         let (delivery, revision) = self.start(*chosen.first()?)?;
-        if let Some(lane) = self.lanes.get_mut(key)
-            && let Some(rate_limit) = rate_limit
-        {
-            lane.count(rate_limit, now, tuning);
+        let lane = self.lanes.get_mut(key)?;
+        self.n_served += 1;
+        lane.served = self.n_served;
+        if let (Some(budget), Some(rate_limit)) = (self.budgets.get_mut(&lane.budget), rate_limit) {
+            budget.count(rate_limit, now, tuning);
         }
         Some(Task::Send(Box::new(delivery), revision))
     }
@@ -74,7 +77,7 @@ impl Queue {
         let mut first: Vec<DeliveryId> = due().take(LOOKED_AT).collect();
         let digest = match left {
             Some((rate_limit, left))
-                if lane.failing || left <= DIGESTS || self.is_crowded(due(), rate_limit, left) =>
+                if lane.failing || self.is_crowded(lane, rate_limit, left, now) =>
             {
                 first = self.worst_first(due());
                 self.fitting(first.iter().copied(), rate_limit.alerts_at_once)
@@ -94,23 +97,14 @@ impl Queue {
         first.into_iter().take(LOOKED_AT).find(is_free).into_iter().collect()
     }
 
-    /// Whether more is due than the messages that are `left` this minute could name.
-    fn is_crowded(
-        &self,
-        mut due: impl Iterator<Item = DeliveryId>,
-        rate_limit: RateLimit,
-        left: usize,
-    ) -> bool {
-        if rate_limit.gap_ms > 0 {
-            return due.nth(DIGESTS).is_some();
-        }
-        // What the rest of the minute names if this one goes singly.
-        let room = left.saturating_sub(1) * rate_limit.alerts_at_once;
-        let mut named = 0;
-        due.any(|id| {
-            named += self.n_alerts(id);
-            named > room
-        })
+    /// Whether more is due at the lane's account than can go singly among the messages that are `left` this minute.
+    fn is_crowded(&self, lane: &Lane, rate_limit: RateLimit, left: usize, now: UnixMs) -> bool {
+        let singles = left.saturating_sub(DIGESTS);
+        // With a gap between messages, the last of many would wait too long.
+        let singles = if rate_limit.gap_ms > 0 { singles.min(DIGESTS) } else { singles };
+        let sharing = self.lanes.values().filter(|other| other.budget == lane.budget);
+        let mut due = sharing.flat_map(|other| other.due.iter().take_while(|(at, _)| *at <= now));
+        due.nth(singles).is_some()
     }
 
     fn n_alerts(&self, id: DeliveryId) -> usize {
@@ -125,7 +119,8 @@ impl Queue {
 
     /// One that another way follows by now, where the service has asked to be left alone.
     fn overdue(&self, key: &LaneKey, now: UnixMs) -> Option<DeliveryId> {
-        let lane = self.lanes.get(key).filter(|lane| lane.blocked_until > now)?;
+        let lane = self.lanes.get(key)?;
+        self.budgets.get(&lane.budget).filter(|budget| budget.blocked_until > now)?;
         let is_overdue = |it: &Delivery| it.expires_at <= now && is_followed(it);
         let mut waiting = lane.due.iter().map(|(_, id)| *id);
         waiting.find(|id| self.entries.get(id).is_some_and(|entry| is_overdue(&entry.delivery)))
@@ -144,8 +139,8 @@ impl Queue {
         ids
     }
 
-    /// The first of them that one message has `room` for. What changes one is no part of another, and what another
-    /// way follows goes with what the same one follows alone.
+    /// The first of them that one message has `room` for. Only deliveries are merged whose failure has the same
+    /// consequence, and one that was refused takes no new one down with it. A change of a message is never merged.
     fn fitting(&self, due: impl Iterator<Item = DeliveryId>, mut room: usize) -> Vec<DeliveryId> {
         let fits = |id: DeliveryId| {
             room = room.checked_sub(self.n_alerts(id))?;
@@ -156,7 +151,8 @@ impl Queue {
             let new = self.entries.get(id).map(|entry| &entry.delivery);
             new.filter(|it| it.changes.is_none()).is_some_and(|it| {
                 let followed = is_followed(it).then_some(it.receiver.as_str());
-                *first.get_or_insert(followed) == followed
+                let group = (followed, it.was_soft_refused(), it.receiver == ADMINS);
+                *first.get_or_insert(group) == group
             })
         };
         due.filter(belongs).take(MERGED_AT_ONCE).map_while(fits).collect()

@@ -4,42 +4,15 @@ use super::*;
 use crate::sending::queue::choice::DIGESTS;
 
 #[test]
-fn paced_channel_sends_singly_at_first_and_then_in_digests_that_name_all() {
+fn a_storm_goes_as_digests_at_once_and_the_next_leader_knows_what_was_sent() {
     let tuning = Tuning::default();
     let rate_limit = channel::rate_limit("dingtalk-robot").unwrap();
-    let mut queue = Queue::default();
-    let n_alerts = 100;
-    for id in 1..=100 {
-        let kind = "dingtalk-robot".to_owned();
-        queue.put(
-            Delivery { kind, ..delivery(id, "robot", &[id]) },
-            Revision(1),
-            Severity::Warning,
-        );
-    }
-    let (mut messages, mut told) = (0, 0);
-    let mut now = NOW;
-    while told < n_alerts {
-        match queue.take(now, &tuning) {
-            Some(Task::Send(delivery, _)) => {
-                messages += 1;
-                told += delivery.items.len();
-                queue.release(delivery.id, Some(Class::Delivered));
-            }
-            Some(Task::Merge(all)) => {
-                let mut into = all[0].0.clone();
-                into.items = all.iter().flat_map(|(it, _)| it.items.clone()).collect();
-                assert!(into.items.len() <= rate_limit.alerts_at_once);
-                all.iter().for_each(|(it, _)| queue.release(it.id, None));
-                queue.put(into, Revision(2), Severity::Warning);
-            }
-            Some(Task::GiveUp(..)) => panic!("no service has asked to wait"),
-            None => now = queue.next_at(&tuning).unwrap(),
-        }
-    }
-    let gathered = NOW.0 + 10_000;
-    assert_eq!((now.0, messages), (gathered, rate_limit.per_minute - DIGESTS + 1));
-    // A leader that comes then knows what has been sent.
+    let sent = sent_all(&mut filled("dingtalk-robot", 100), NOW, 100);
+    assert!(
+        sent.iter().all(|(at, named)| *at == 0 && *named <= rate_limit.alerts_at_once),
+        "{sent:?}"
+    );
+    assert!(sent.len() <= rate_limit.per_minute - DIGESTS, "{sent:?}");
     let mut next = Queue::default();
     let mut sent = SendWindow::default();
     (0..rate_limit.per_minute).for_each(|_| sent.add(NOW));
@@ -157,4 +130,52 @@ fn what_a_robot_cannot_take_yet_is_told_the_worst_first() {
     assert!(all.iter().all(|(it, _)| it.id.0 % 10 == 0), "{all:?}");
     let over = queue.worst_first(queue.entries.keys().copied()).pop().unwrap();
     assert_eq!(over.0 % 10, 5, "what is over comes last");
+}
+
+#[test]
+fn the_end_of_a_storm_does_not_trickle() {
+    let rate_limit = channel::rate_limit("ntfy").unwrap();
+    let mut queue = filled("ntfy", 17);
+    // One message more than the reserve is left, and every ten seconds another becomes free.
+    let (now, mut sent) = (UnixMs(100_000), SendWindow::default());
+    let n_sent = u64::try_from(rate_limit.per_minute - DIGESTS - 1).unwrap();
+    (0..n_sent).for_each(|n| sent.add(UnixMs(now.0 - 50_000 + n * 50_000 / n_sent)));
+    queue.restore_sent([(("robot".into(), String::new()), (rate_limit, sent))].into(), now);
+    assert_eq!(sent_all(&mut queue, now, 17), [(now.0 - NOW.0, 17)]);
+}
+
+/// 15 alerts, each a delivery of its own, for every one of `lanes`; all lead to one account.
+fn sharing(kind: &str, per_recipient: bool, lanes: &[(&str, &str)]) -> Vec<(u64, usize)> {
+    let mut queue = Queue::default();
+    let mut id = 0;
+    for (channel, to) in lanes {
+        queue.set_account(channel, Account { id: "one".into(), per_recipient });
+        for _ in 0..15 {
+            id += 1;
+            let (kind, to) = (kind.to_owned(), (*to).to_owned());
+            queue.put(
+                Delivery { kind, to, ..delivery(id, channel, &[id]) },
+                Revision(1),
+                Severity::Warning,
+            );
+        }
+    }
+    sent_all(&mut queue, NOW, 15 * lanes.len())
+}
+
+#[test]
+fn two_channels_on_one_robot_share_its_rate_limit_and_name_every_alert() {
+    let limit = channel::rate_limit("dingtalk-robot").unwrap().per_minute;
+    let sent = sharing("dingtalk-robot", true, &[("a", ""), ("b", "")]);
+    assert!(sent.len() <= limit && sent.iter().all(|(at, _)| *at < 60_000), "{sent:?}");
+}
+
+#[test]
+fn the_recipients_of_a_mail_account_share_its_rate_limit() {
+    let limit = channel::rate_limit("mail").unwrap().per_minute;
+    let people: Vec<String> = (0..25).map(|n| format!("p{n}@example.org")).collect();
+    let lanes: Vec<_> = people.iter().map(|to| ("mail", to.as_str())).collect();
+    let sent = sharing("mail", false, &lanes);
+    assert!(sent.windows(limit + 1).all(|many| many[limit].0 - many[0].0 >= 60_000), "{sent:?}");
+    assert!(sent.len() <= 25 + 15 && sent.last().unwrap().0 < 120_000, "{sent:?}");
 }

@@ -1,0 +1,140 @@
+//! Who is warned. A stage that has stopped concerns everybody; a channel that does not deliver concerns its receivers
+//! and the admins. Pure.
+
+use super::{probe, trouble::Trouble};
+use crate::{
+    people::{admins, on_call},
+    sending::{destination::Destination, recipients},
+};
+use std::collections::BTreeSet;
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    spec::{Policy, Receiver},
+};
+use watchkeep_scope::Owner;
+
+/// Ways that are tried in order until one takes the warning.
+pub(super) type Chain = Vec<Destination>;
+
+pub(super) fn of(state: &DeclaredState, trouble: &Trouble, now: UnixMs) -> Vec<Chain> {
+    match trouble {
+        Trouble::Late { channel, .. } => concerned(state, &|name| name == channel, now),
+        Trouble::Channel { channels, .. } => {
+            concerned(state, &|name| channels.contains(&probe::title(state, name)), now)
+        }
+        _ => everybody(state, now),
+    }
+}
+
+/// All recipients of the receivers' channels that no project owns, and whoever is on call.
+fn everybody(state: &DeclaredState, now: UnixMs) -> Vec<Chain> {
+    let is_shared =
+        |name: &String| Owner::of_declared(state, Kind::Channel, name) == Some(Owner::Shared);
+    let shared = receivers_channels(state).into_iter().filter(is_shared);
+    let shared = shared.flat_map(|name| recipients::channel_ways(state, &name, now));
+    let ladders = rotations(state).into_iter().map(|name| on_call::ladder(state, &name, now));
+    let mut seen = BTreeSet::new();
+    let is_new = |chain: &Chain| {
+        chain.first().is_some_and(|way| seen.insert((way.channel.clone(), way.to.clone())))
+    };
+    shared.map(|way| vec![way]).chain(ladders).filter(is_new).collect()
+}
+
+fn concerned(state: &DeclaredState, is_broken: &dyn Fn(&str) -> bool, now: UnixMs) -> Vec<Chain> {
+    let broken = |way: &Destination| is_broken(&way.channel);
+    let receivers = state.of(Kind::Receiver).filter(|receiver| {
+        let fallback = receiver.spec_as::<Receiver>().map(|it| it.fallback).unwrap_or_default();
+        fallback.iter().any(|name| is_broken(name))
+            || recipients::ways(state, receiver.name.as_str(), now).iter().any(broken)
+    });
+    let receivers: Vec<&str> = receivers.map(|receiver| receiver.name.as_str()).collect();
+    let ways = admins::notice_ways(state, &receivers, now, &broken).into_iter();
+    // Warnings bypass the queue, so they cannot wait for the end of quiet hours.
+    ways.filter(|way| way.quiet.is_none()).map(|way| vec![way]).collect()
+}
+
+/// Names of all channels over which an alert may go at `now`.
+pub(super) fn channels_in_use(state: &DeclaredState, now: UnixMs) -> BTreeSet<String> {
+    let ladders = rotations(state).into_iter().flat_map(|name| on_call::ladder(state, &name, now));
+    receivers_channels(state).into_iter().chain(ladders.map(|way| way.channel)).collect()
+}
+
+fn receivers(state: &DeclaredState) -> impl Iterator<Item = Receiver> {
+    state.of(Kind::Receiver).filter_map(|it| it.spec_as().ok())
+}
+
+fn receivers_channels(state: &DeclaredState) -> BTreeSet<String> {
+    let named = receivers(state).flat_map(|it| [it.channels, it.fallback].concat());
+    named.filter(|name| state.get(Kind::Channel, name).is_some()).collect()
+}
+
+/// Those that a receiver or a step of a policy names.
+fn rotations(state: &DeclaredState) -> BTreeSet<String> {
+    let policies = state.of(Kind::Policy).filter_map(|it| it.spec_as::<Policy>().ok());
+    let steps = policies.flat_map(|policy| policy.lines).flat_map(|line| line.steps);
+    receivers(state).map(|it| it.rotation).chain(steps.map(|it| it.rotation)).flatten().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use watchkeep_model::fixture::Declared;
+
+    fn site() -> std::sync::Arc<DeclaredState> {
+        let mut declared = Declared::new();
+        for name in ["slow", "chat", "unrelated", "default", "admin", "first", "second"] {
+            declared.put(Kind::Channel, name, json!({"type": "webhook", "url": "http://x/"}));
+        }
+        let phone = json!({"type": "twilio-voice", "account": "AC1", "token_secret": "t",
+            "from": "+15550100001", "to": ["+15550100002"]});
+        declared.put(Kind::Channel, "phone", phone);
+        declared.put(Kind::Receiver, "shop", json!({"channels": ["slow", "chat", "phone"]}));
+        declared.put(
+            Kind::Receiver,
+            "bank",
+            json!({"channels": ["unrelated"], "rotation": "nights"}),
+        );
+        declared.put(Kind::Receiver, "default", json!({"channels": ["default"]}));
+        declared.put(
+            Kind::Settings,
+            "default",
+            json!({"alertmanager": {"default_receiver": "default"}}),
+        );
+        declared.put(Kind::User, "root", json!({"role": "admin"}));
+        declared.put(Kind::User, "on-call", json!({"role": "viewer"}));
+        declared.put(Kind::Contact, "root", json!({"channels": ["admin"]}));
+        declared.put(Kind::Contact, "on-call", json!({"channels": ["first", "second"]}));
+        declared.put(
+            Kind::Rotation,
+            "nights",
+            json!({"contacts": ["on-call"], "starts": "2026-01-15"}),
+        );
+        declared.state()
+    }
+
+    fn channels(trouble: &Trouble) -> Vec<String> {
+        let name =
+            |chain: Chain| chain.into_iter().map(|way| way.channel).collect::<Vec<_>>().join(" > ");
+        of(&site(), trouble, NOW).into_iter().map(name).collect()
+    }
+
+    const NOW: UnixMs = UnixMs(1_800_000_000_000);
+
+    #[test]
+    fn a_stopped_stage_reaches_the_person_on_call_whose_channels_are_probed() {
+        let all = ["chat", "default", "phone", "slow", "unrelated", "first > second"];
+        assert_eq!(channels(&Trouble::Alertmanager), all);
+        assert!(channels_in_use(&site(), NOW).contains("second"));
+    }
+
+    #[test]
+    fn a_channel_that_does_not_deliver_concerns_its_receiver_and_the_admins_and_calls_nobody() {
+        let late = Trouble::Late { channel: "slow".into(), title: "slow".into() };
+        let unreachable = Trouble::Channel { end: "x:80".into(), channels: vec!["slow".into()] };
+        for trouble in [late, unreachable] {
+            assert_eq!(channels(&trouble), ["chat", "admin", "default"]);
+        }
+    }
+}

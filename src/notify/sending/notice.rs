@@ -1,0 +1,75 @@
+//! Watchkeep's own messages through the queue, each in the language of its channel.
+
+use super::{
+    destination::Destination,
+    push::{self, Push},
+};
+use crate::{
+    episodes::{
+        plan::expiry,
+        table::{encode, episode_key},
+    },
+    people::updates,
+};
+use watchkeep_channel::alert::{Fingerprint, Severity};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, language::Language};
+use watchkeep_store::command::{Change, Space};
+
+pub(crate) const LANGUAGES: [Language; 2] = [Language::En, Language::Zh];
+
+pub(crate) struct Notice<'a> {
+    pub(crate) receiver: &'a str,
+    pub(crate) ways: &'a [Destination],
+    /// Title and text.
+    pub(crate) text: &'a dyn Fn(Language) -> (String, String),
+    pub(crate) link: Option<String>,
+    /// Its people see the receipts.
+    pub(crate) project: Option<&'a str>,
+    /// Makes its episodes findable by [`fingerprint`].
+    pub(crate) key: Option<&'a str>,
+}
+
+pub(crate) fn fingerprint(key: &str, language: Language) -> Fingerprint {
+    // No account has an empty name, so no program's key can collide with ours.
+    push::id("", Some(&format!("{key}/{language:?}")), UnixMs(0))
+}
+
+impl Notice<'_> {
+    /// An episode for each language that is read, and a delivery for each way.
+    pub(crate) fn rows(&self, state: &DeclaredState, now: UnixMs) -> Vec<Change> {
+        let mut changes = Vec::new();
+        for language in LANGUAGES {
+            let reads = |way: &&Destination| updates::speaks(state, &way.channel) == language;
+            let readers: Vec<&Destination> = self.ways.iter().filter(reads).collect();
+            if readers.is_empty() {
+                continue;
+            }
+            let (title, text) = (self.text)(language);
+            let push = Push {
+                receiver: self.receiver.to_owned(),
+                title,
+                text,
+                severity: "warning",
+                links: self.link.iter().map(|url| (String::new(), url.clone())).collect(),
+                sender: String::new(),
+                key: None,
+            };
+            let mut episode = push::episode(state, &push, now);
+            let alert = &mut episode.alert;
+            alert.labels.remove("sender");
+            alert.labels.extend(self.project.map(|name| ("project".to_owned(), name.to_owned())));
+            if let Some(key) = self.key {
+                alert.fingerprint = fingerprint(key, language);
+            }
+            let (item, expires_at) = (episode.item(), expiry(&episode.alert, now));
+            changes.push(Change::PutRow(Space::Episode, episode_key(item), encode(&episode)));
+            for way in readers {
+                let mut delivery = way.delivery(self.receiver, vec![item], now);
+                delivery.expires_at = expires_at;
+                let delivery = way.in_person(delivery, Severity::Warning);
+                changes.push(Change::PutRow(Space::Delivery, delivery.id.key(), encode(&delivery)));
+            }
+        }
+        changes
+    }
+}

@@ -1,0 +1,133 @@
+//! What follows a delivery that has failed for good and has no fallback. Alerts that reach their receiver in no other
+//! way go to the admins. The receiver's other channels and the admins get one notice a day about the channel.
+
+use super::{
+    delivery::Delivery,
+    destination::Destination,
+    ending::Write,
+    notice::{self, Notice},
+    others::Others,
+};
+use crate::{
+    cluster::Cluster,
+    content::link,
+    episodes::{
+        plan::expiry,
+        table::{Episode, Notified, decode, encode, episode_key, latest_episode},
+    },
+    people::{
+        admins::{self, ADMINS},
+        escalate::in_parts,
+        updates,
+    },
+};
+use std::collections::BTreeSet;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_channel::{
+    alert::{Severity, Status},
+    message::Item,
+};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, language::Language};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
+
+const DAY_MS: u64 = 24 * 3_600_000;
+
+fn is_way_of(failed: &Delivery, way: &Destination) -> bool {
+    failed.lane() == (way.channel.as_str(), way.to.as_str())
+}
+
+/// Messages to the admins with the alerts of `failed` that still fire, and that no other message brings.
+pub(super) fn forward(
+    state: &DeclaredState,
+    others: &Others,
+    failed: &Delivery,
+    episodes: &[Episode],
+    now: UnixMs,
+) -> Vec<Delivery> {
+    let covered = others.reaching_receiver(failed);
+    let is_lost = |it: &&Episode| {
+        it.span.ends_at.is_none() && !updates::is_line(it) && !covered.contains(&it.item())
+    };
+    let lost: Vec<&Episode> = episodes.iter().filter(is_lost).collect();
+    let worst = lost.iter().map(|it| Severity::of(&it.alert.labels)).min();
+    let expires_at = lost.iter().map(|it| expiry(&it.alert, now)).max();
+    let (Some(worst), Some(expires_at), Status::Firing) = (worst, expires_at, failed.status())
+    else {
+        return Vec::new();
+    };
+    let over = |way: Destination| {
+        let known = others.reaching_way(failed, &way);
+        let items = lost.iter().map(|it| it.item()).filter(|it| !known.contains(it)).collect();
+        let whole = way.in_place_of(failed, expires_at, now);
+        in_parts(&way, &Delivery { receiver: ADMINS.to_owned(), items, ..whole }, worst)
+    };
+    admins::ways(state, now, &|way| !is_way_of(failed, way)).into_iter().flat_map(over).collect()
+}
+
+/// Adds to `write` that the admins are notified when the `forwarded` alerts end, and the notice about the channel.
+pub(super) fn report(
+    cluster: &dyn Cluster,
+    failed: &Delivery,
+    reason: &str,
+    forwarded: &[Delivery],
+    write: &mut Write,
+) -> Result<(), StoreError> {
+    // Episodes are the cluster's: a node without quorum cannot write them.
+    if cluster.below().is_some() {
+        return Ok(());
+    }
+    let (state, now) = (cluster.state(), UnixMs(now_unix_ms()));
+    let items: BTreeSet<Item> = forwarded.iter().flat_map(|it| it.items.iter().copied()).collect();
+    for key in items.into_iter().map(episode_key) {
+        let Some((revision, row)) = cluster.row(Space::Episode, &key)? else { continue };
+        let episode = decode::<Episode>(&row, "episode").filter(|it| it.span.closed_at.is_none());
+        let Some(mut episode) = episode else { continue };
+        // As for a step: Alertmanager does not know this receiver, so the end is sent from here.
+        episode.told.insert(ADMINS.to_owned(), Notified { by_step: true, ..Notified::at(now) });
+        write.conditions.push(Precondition::Row(Space::Episode, key.clone(), Some(revision)));
+        write.changes.push(Change::PutRow(Space::Episode, key, encode(&episode)));
+    }
+
+    let key = format!("undelivered/{}/{}", failed.channel, failed.to);
+    for language in notice::LANGUAGES {
+        let latest = latest_episode(cluster, notice::fingerprint(&key, language))?;
+        if latest.is_some_and(|it| now.since(it.span.starts_at) < DAY_MS) {
+            return Ok(());
+        }
+    }
+    let ways = admins::notice_ways(&state, &[&failed.receiver], now, &|way| is_way_of(failed, way));
+    let receiver = state.get(Kind::Receiver, &failed.receiver);
+    let notice = Notice {
+        receiver: ADMINS,
+        ways: &ways,
+        text: &|language| text(failed, reason, language),
+        link: link::portal(&state, cluster.node()).map(|portal| format!("{portal}/notifications")),
+        project: receiver.and_then(|it| it.spec["project"].as_str()),
+        key: Some(&key),
+    };
+    write.changes.extend(notice.rows(&state, now));
+    Ok(())
+}
+
+fn text(failed: &Delivery, reason: &str, language: Language) -> (String, String) {
+    let Delivery { channel, receiver, to, .. } = failed;
+    let way = if to.is_empty() { channel.clone() } else { format!("{channel} ({to})") };
+    match language {
+        Language::En => (
+            format!("Channel {way} did not deliver a message for {receiver}"),
+            format!(
+                "Reason: {reason}. Alerts that reach {receiver} in no other way go to the admins. \
+                 This notice is sent at most once a day."
+            ),
+        ),
+        Language::Zh => (
+            format!("通知渠道 {way} 未能送达发给 {receiver} 的消息"),
+            format!(
+                "原因见通知记录。无法以其他方式送达 {receiver} 的告警会转给管理员。本提醒每天最多发送一次。"
+            ),
+        ),
+    }
+}
