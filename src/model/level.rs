@@ -7,6 +7,7 @@
 //! | 2 | audit records, declared roles; the first release |
 //! | 3 | what came after it: graphs, Grafana, Thanos, chat channels, hosts |
 //! | 4 | sources, topologies, regions |
+//! | 5 | daily limits of channels, rule groups that read all projects |
 //!
 //! Invariant: whatever came after a release names its level. Kinds and key spaces cannot be declared
 //! without one; fields and values of specs are listed in [`LATER`], and `store/tests/released.rs`
@@ -17,7 +18,7 @@ use serde_json::Value;
 use std::fmt;
 
 /// Highest level that this binary can apply, and that of what is not released yet.
-pub const FEATURE_LEVEL: u32 = 4;
+pub const FEATURE_LEVEL: u32 = 5;
 /// Level of the first release: up to here nobody has anything to go back to.
 pub const FIRST_RELEASE: u32 = 2;
 /// From this level on changes are audited.
@@ -119,6 +120,8 @@ pub const LATER: &[Later] = &[
     Later { since: 4, kind: Kind::Channel, path: "(type=mail)/token_scope" },
     Later { since: 4, kind: Kind::Exporter, path: "central" },
     Later { since: 4, kind: Kind::Settings, path: "monitor" },
+    Later { since: 5, kind: Kind::Channel, path: "daily_limit" },
+    Later { since: 5, kind: Kind::RuleGroup, path: "read_all_projects" },
 ];
 
 impl fmt::Display for Later {

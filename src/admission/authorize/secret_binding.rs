@@ -35,11 +35,12 @@ const JOB_FIELDS: [&str; 8] = [
 ];
 
 /// Fields of a channel that have no say in where it leads. Secrets do not stand for each other.
-const CHANNEL_FIELDS: [&str; 35] = [
+const CHANNEL_FIELDS: [&str; 36] = [
     "title",
     "project",
     "send_resolved",
     "timeout_seconds",
+    "daily_limit",
     "language",
     "location",
     "keyword",

@@ -7,6 +7,7 @@ pub(super) const fn nothing() -> RuleGroup {
     RuleGroup {
         title: String::new(),
         project: String::new(),
+        read_all_projects: false,
         interval: None,
         limit: None,
         query_offset: None,

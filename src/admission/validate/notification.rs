@@ -38,6 +38,9 @@ pub(super) fn channel(channel: &Channel, state: &DeclaredState, findings: &mut F
     if !(1..=120).contains(&channel.common().timeout_seconds) {
         findings.spec("timeout_seconds", Code::BadValue, "must be 1 to 120");
     }
+    if channel.common().daily_limit == Some(0) {
+        findings.spec("daily_limit", Code::BadValue, "must be at least 1");
+    }
 }
 
 fn webhook(settings: &Webhook, findings: &mut Findings) {

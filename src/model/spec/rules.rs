@@ -13,10 +13,14 @@ pub struct RuleGroup {
     /// For people; the group's own name where it came from a rule file and is no object name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,
-    /// Name of the project that owns it; its dimension labels are put on every alert. Empty: rules
-    /// for everybody, whose alerts keep the project of their series.
+    /// Name of the project that owns it. Its rules read that project's series only, and their results
+    /// get its dimension labels. Empty: rules for everybody, whose alerts keep the project of their series.
     #[serde(default)]
     pub project: String,
+    /// Lets the rules of a project read the series of all projects; results from another project's
+    /// series keep that project's labels. Only an operator for all projects can set it.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub read_all_projects: bool,
     /// Prometheus duration; default is the global evaluation interval.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interval: Option<String>,

@@ -9,3 +9,7 @@ spec: {type: webhook, url: "https://user:secret@example.org/", timeout_seconds: 
 kind: channel
 name: c
 spec: {type: webhook, url: "not a url"}
+---
+kind: channel
+name: no-messages
+spec: {type: webhook, url: "https://example.org/", daily_limit: 0}

@@ -7942,11 +7942,16 @@ export interface components {
             /** @description For people; the group's own name where it came from a rule file and is no object name. */
             title?: string;
             /**
-             * @description Name of the project that owns it; its dimension labels are put on every alert. Empty: rules
-             *     for everybody, whose alerts keep the project of their series.
+             * @description Name of the project that owns it. Its rules read that project's series only, and their results
+             *     get its dimension labels. Empty: rules for everybody, whose alerts keep the project of their series.
              * @default
              */
             project: string;
+            /**
+             * @description Lets the rules of a project read the series of all projects; results from another project's
+             *     series keep that project's labels. Only an operator for all projects can set it.
+             */
+            read_all_projects?: boolean;
             /** @description Prometheus duration; default is the global evaluation interval. */
             interval?: string | null;
             /**
@@ -8066,6 +8071,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "mail";
@@ -8127,6 +8138,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "dingtalk-robot";
@@ -8168,6 +8185,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "wecom-robot";
@@ -8202,6 +8225,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "feishu-robot";
@@ -8235,6 +8264,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "slack";
@@ -8283,6 +8318,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "telegram";
@@ -8331,6 +8372,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "teams";
@@ -8363,6 +8410,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "discord";
@@ -8397,6 +8450,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "ntfy";
@@ -8428,6 +8487,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "gotify";
@@ -8457,6 +8522,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "bark";
@@ -8491,6 +8562,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "pagerduty";
@@ -8521,6 +8598,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "syslog";
@@ -8559,6 +8642,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "exec";
@@ -8582,6 +8671,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "wecom-app";
@@ -8630,6 +8725,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "dingtalk-app";
@@ -8670,6 +8771,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "feishu-app";
@@ -8714,6 +8821,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "wechat";
@@ -8758,6 +8871,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "aliyun-sms";
@@ -8801,6 +8920,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "tencent-sms";
@@ -8846,6 +8971,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "twilio-sms";
@@ -8883,6 +9014,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "aliyun-voice";
@@ -8926,6 +9063,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "tencent-voice";
@@ -8974,6 +9117,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         } | {
             /** @constant */
             type: "twilio-voice";
@@ -9013,6 +9162,12 @@ export interface components {
              * @default 30
              */
             timeout_seconds: number;
+            /**
+             * Format: uint32
+             * @description The most messages or calls that this channel sends in 24 hours; for channels that
+             *     cost money, 100 unless set.
+             */
+            daily_limit?: number | null;
         };
         /** @description The body of a webhook's requests. */
         WebhookFormat: "watchkeep" | "alertmanager";

@@ -231,6 +231,8 @@ pub struct Common<'a> {
     pub send_resolved: bool,
     /// For a whole exchange.
     pub timeout_seconds: u32,
+    /// The most messages or calls in 24 hours; `None` = the default of its kind.
+    pub daily_limit: Option<u32>,
 }
 
 /// Where a channel leads.

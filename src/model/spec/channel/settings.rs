@@ -78,6 +78,10 @@ macro_rules! settings {
             /// Whole exchange, in seconds: 1 to 120.
             #[serde(default = "crate::spec::channel::thirty")]
             pub timeout_seconds: u32,
+            /// The most messages or calls that this channel sends in 24 hours; for channels that
+            /// cost money, 100 unless set.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            pub daily_limit: Option<u32>,
         }
 
         impl $Name {
@@ -87,6 +91,7 @@ macro_rules! settings {
                     project: self.project.as_deref(),
                     send_resolved: self.send_resolved,
                     timeout_seconds: self.timeout_seconds,
+                    daily_limit: self.daily_limit,
                 }
             }
         }

@@ -14,6 +14,7 @@ export type Fault =
   | "mails"
   | "port"
   | "percent"
+  | "positive"
   | "seconds"
   | "recipients"
   | "order"

@@ -23,6 +23,14 @@ export function SendingFields<Draft extends Sending>({ fields }: { fields: Field
         w={240}
         onChange={({ currentTarget: { value } }) => put({ timeout_seconds: value.trim() })}
       />
+      <TextInput
+        {...field("daily_limit", t("channels.daily_limit_help"))}
+        label={t("channels.daily_limit")}
+        value={draft.daily_limit}
+        inputMode="numeric"
+        w={240}
+        onChange={({ currentTarget: { value } }) => put({ daily_limit: value.trim() })}
+      />
     </>
   );
 }

@@ -134,7 +134,7 @@ describe("channels in their form", () => {
     const text = await readFile(join(process.cwd(), "../../tests/golden/openapi.json"), "utf8");
     const all: { properties: Record<string, { const?: Way }> }[] =
       JSON.parse(text).components.schemas.Channel.oneOf;
-    const shared = ["type", "title", "project", "send_resolved", "timeout_seconds"];
+    const shared = ["type", "title", "project", "send_resolved", "timeout_seconds", "daily_limit"];
     expect(all.map(({ properties }) => properties.type?.const).sort()).toEqual([...kinds].sort());
     for (const { properties } of all) {
       const kind = properties.type?.const as Way;

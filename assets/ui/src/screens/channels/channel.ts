@@ -30,6 +30,7 @@ export function draftOf(
     project: existing ? (existing.spec.project ?? "") : owner,
     send_resolved: existing?.spec.send_resolved ?? !services[kind].calls,
     timeout_seconds: String(existing?.spec.timeout_seconds ?? 30),
+    daily_limit: String(existing?.spec.daily_limit ?? ""),
   };
   for (const field of fieldsOf(kind)) {
     const said = spec[field.name];
@@ -54,6 +55,7 @@ export function faultsOf(kind: Way, draft: Draft): Faults<Draft> {
   const faults: Faults<Draft> = {
     name: first([draft.name !== "", "required"], [isName(draft.name), "name"]),
     timeout_seconds: first([isBetween(draft.timeout_seconds, 1, 120), "seconds"]),
+    daily_limit: first([/^([1-9]\d{0,8})?$/.test(draft.daily_limit), "positive"]),
   };
   for (const field of fieldsOf(kind)) {
     if (!isAsked(field, draft)) continue;
@@ -89,7 +91,7 @@ export function documentOf(kind: Way, draft: Draft, existing: Objects["channel"]
   const before: Record<string, unknown> = { ...existing?.spec };
   const fields = fieldsOf(kind);
   const spec = { ...before };
-  for (const name of ["title", "project", ...fields.map(({ name }) => name)]) delete spec[name];
+  for (const name of ["title", "project", "daily_limit", ...fields.map(({ name }) => name)]) delete spec[name];
   for (const field of fields) {
     const value = said(field, draft[field.name]);
     const usual = field.as === "language" ? "en" : said(field, startOf(field));
@@ -98,6 +100,7 @@ export function documentOf(kind: Way, draft: Draft, existing: Objects["channel"]
   }
   if (draft.title.trim() !== "") spec.title = draft.title.trim();
   if (draft.project !== "") spec.project = draft.project;
+  if (draft.daily_limit !== "") spec.daily_limit = Number(draft.daily_limit);
   return {
     kind: "channel",
     name: draft.name,

@@ -4,6 +4,8 @@
 export interface Sending {
   send_resolved: boolean;
   timeout_seconds: string;
+  /** Empty = the default of its kind. */
+  daily_limit: string;
 }
 
 export interface Draft extends Sending {
