@@ -6,6 +6,7 @@ use super::{
     checker::Checker,
     plan::{Conflict, Plan},
     request::{Delete, Expect, Put, Request},
+    rules::confinement::Narrowing,
 };
 use std::{sync::Arc, time::Duration};
 use watchkeep_model::{
@@ -56,6 +57,8 @@ pub struct Outcome {
     pub shifts: Vec<Shift>,
     /// What could not be checked.
     pub warnings: Vec<String>,
+    /// Stored rule groups that read less from now on.
+    pub narrowings: Vec<Narrowing>,
     /// What was written; `None` for a dry run, when refused, and when nothing changes.
     pub written: Option<Written>,
     /// The state that the request was judged by.

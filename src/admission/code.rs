@@ -53,6 +53,8 @@ pub enum Code {
     AcrossProjects,
     /// A rule for everybody takes away the label that says whose an alert is: a warning.
     LosesProject,
+    /// A project's rule selects series that it cannot read: a warning.
+    OutsideProject,
     /// A part of an imported file that cannot be held yet.
     NotSupported,
     /// What was decided about an imported file: a note.
@@ -88,6 +90,7 @@ impl Code {
             Self::MetricUse => "WK-1041",
             Self::AcrossProjects => "WK-1042",
             Self::LosesProject => "WK-1043",
+            Self::OutsideProject => "WK-1046",
             Self::NotSupported => "WK-1050",
             Self::Choice => "WK-1051",
         }

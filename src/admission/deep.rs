@@ -8,14 +8,13 @@ use super::{
     field_error::{FieldError, Findings},
     plan::{Action, Plan},
     rules::{
-        lint,
+        confinement, lint,
         unit_test::{self, TestOutcome},
         whose,
     },
+    settings,
 };
 use serde::Deserialize as _;
-use serde_json::Value;
-use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
@@ -80,33 +79,10 @@ impl Admission {
 
 /// What looks wrong in the settings, inhibitions and rule groups that a plan changes.
 pub(super) fn warnings(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
-    let mut warnings = lost_keys(plan);
+    let mut warnings = settings::losses(plan);
     warnings.extend(across_projects(plan));
     warnings.extend(of_rules(plan, facts));
     warnings
-}
-
-/// Keys of bundles that the settings lose, as when a file with a few settings takes the place of all.
-fn lost_keys(plan: &Plan) -> Vec<String> {
-    let mut warnings = Vec::new();
-    for object in plan.objects.iter().filter(|object| object.key.kind == Kind::Settings) {
-        let before = object.before.as_ref().map(|before| trusted(&before.spec));
-        let after = object.after.as_ref().map(|after| trusted(&after.spec)).unwrap_or_default();
-        let lost = before.iter().flatten().filter(|key| !after.contains(*key));
-        warnings.extend(lost.map(|key| {
-            format!(
-                "{}: `bundles.trusted_keys` no longer contains {key}. Nodes that restart without \
-                 `--trust` will not run the programs that this key signed",
-                object.key
-            )
-        }));
-    }
-    warnings
-}
-
-fn trusted(settings: &Value) -> BTreeSet<&str> {
-    let keys = settings["bundles"]["trusted_keys"].as_array();
-    keys.into_iter().flatten().filter_map(Value::as_str).collect()
 }
 
 /// Inhibitions with which one project's alerts hold back another's.
@@ -159,6 +135,7 @@ fn of_rules(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
             lint::rule(&format!("rules/{position}"), rule, &known, &mut findings);
         }
         whose::group(&group, &mut findings);
+        confinement::warn_of_other_projects(&group, &mut findings);
         warnings.extend(findings.into_errors().iter().map(ToString::to_string));
     }
     let n_more = warnings.len().saturating_sub(MOST_WARNINGS);

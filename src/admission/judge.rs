@@ -8,8 +8,9 @@ use super::{
     deep,
     field_error::FieldError,
     plan::{Action, ObjectPlan, plan},
+    prepare::{Prepared, prepare},
     request::{Put, Request},
-    shards, site_storage,
+    settings, shards, site_storage,
 };
 use std::{collections::BTreeSet, sync::Arc};
 use watchkeep_model::{Kind, Name, NodeId, cluster::DeclaredState, resource::Key};
@@ -19,22 +20,63 @@ use watchkeep_render::{
 use watchkeep_store::command::Space;
 
 impl Admission {
-    /// Plans and checks. With `partial`, objects that the checkers refuse are left out, too.
+    /// Prepares, plans and checks.
     pub(super) async fn consider(&self, mut request: Request) -> Result<Outcome, SubmitError> {
         let state = self.store.state();
         request.puts.iter_mut().for_each(Put::write_out);
         self.find_passwords(&state, &mut request)?;
         self.find_newer_promql(&state, &mut request).await;
-        let mut refused: Vec<FieldError> = Vec::new();
+        let (request, mut prepared) = if takes_no_time(&request) {
+            let prepared = prepare(&state, &mut request);
+            (request, prepared)
+        } else {
+            let state = Arc::clone(&state);
+            let work = move || {
+                let prepared = prepare(&state, &mut request);
+                (request, prepared)
+            };
+            tokio::task::spawn_blocking(work).await.map_err(SubmitError::Planning)?
+        };
+        let mut outcome = self.check(&state, request, &mut prepared).await?;
+        let is_planned = |key: &Key| outcome.plan.objects.iter().any(|object| object.key == *key);
+        prepared.warnings.retain(|(key, _)| is_planned(key));
+        prepared.narrowings.retain(|narrowing| is_planned(&narrowing.key));
+        outcome.warnings.splice(0..0, prepared.warnings.into_iter().map(|(_, text)| text));
+        outcome.narrowings = prepared.narrowings;
+        Ok(outcome)
+    }
+
+    /// With `partial`, objects that the checkers refuse are left out, too.
+    async fn check(
+        &self,
+        state: &Arc<DeclaredState>,
+        mut request: Request,
+        prepared: &mut Prepared,
+    ) -> Result<Outcome, SubmitError> {
+        let mut refused = std::mem::take(&mut prepared.errors);
+        let mut may_set_default = request.by_admin && !request.is_undo;
         loop {
-            let mut outcome = self.planned(&state, &request).await?;
+            let mut outcome = self.planned(state, &request).await?;
+            // Only the plan says which receivers are valid.
+            if std::mem::take(&mut may_set_default)
+                && let Some(warning) =
+                    settings::set_default_receiver(state, &outcome.plan, &mut request)
+            {
+                prepared.warnings.push(warning);
+                continue;
+            }
             outcome.plan.errors.extend(refused.iter().cloned());
+            if !request.partial && !refused.is_empty() {
+                outcome.plan.objects.clear();
+                outcome.plan.command = None;
+                outcome.plan.candidate = DeclaredState::clone(state);
+            }
             if outcome.plan.command.is_none() {
                 return Ok(outcome);
             }
-            let (mut blamed, mut errors) = match self.lacks_something(&state, &outcome) {
+            let (mut blamed, mut errors) = match self.lacks_something(state, &outcome) {
                 Some((key, error)) => (vec![key], vec![error]),
-                None => self.deep_check(&state, &mut outcome).await?,
+                None => self.deep_check(state, &mut outcome).await?,
             };
             if errors.is_empty() {
                 (blamed, errors) = self.run_due_tests(&mut outcome).await?;
@@ -101,6 +143,7 @@ impl Admission {
             affected: Vec::new(),
             shifts: Vec::new(),
             warnings,
+            narrowings: Vec::new(),
             written: None,
             judged,
         })

@@ -36,6 +36,8 @@ mod deep;
 mod diff;
 mod judge;
 mod newer_promql;
+mod prepare;
+mod settings;
 mod shards;
 mod site_storage;
 pub mod validate;

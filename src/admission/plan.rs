@@ -10,6 +10,7 @@ use super::{
     request::{Delete, Expect, Put, Request},
 };
 use selection::Selection;
+pub(crate) use selection::locate;
 pub use selection::no_role;
 use serde::Serialize;
 use std::sync::Arc;

@@ -57,6 +57,10 @@ pub struct Request {
     pub newer_promql: BTreeSet<String>,
     /// Leave out what is wrong instead of refusing everything.
     pub partial: bool,
+    /// It restores earlier versions of objects, which are stored exactly as they were.
+    pub is_undo: bool,
+    /// Its author may change the settings. Filled in by [`super::authorize`].
+    pub by_admin: bool,
     /// Account, `system`, or `node/ID`.
     pub actor: String,
     /// Shown in the history; may be empty.

@@ -10,7 +10,7 @@
 //! A field is the source's as long as it is what the source last said of it. Once somebody has changed it, it
 //! is theirs until the source says the same.
 
-use super::{Delete, Expect, Put};
+use super::{Delete, Expect, Put, rules::confinement};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
@@ -29,6 +29,16 @@ pub struct Said {
     pub labels: Labels,
     /// Fields of its spec.
     pub spec: Map<String, Value>,
+}
+
+impl Said {
+    /// A rule group as admission stores it.
+    fn confined(&self) -> Self {
+        let mut spec = Value::Object(self.spec.clone());
+        confinement::confine_expressions(&mut spec);
+        let spec = spec.as_object().cloned().unwrap_or_default();
+        Self { labels: self.labels.clone(), spec }
+    }
 }
 
 /// What is known of an object of a source.
@@ -118,6 +128,13 @@ impl Changes {
     /// Makes an object what a source says, if it is not so.
     fn put(&mut self, kind: Kind, name: &Name, state: &DeclaredState, (last, now): (&Said, &Said)) {
         let there = state.get(kind, name.as_str());
+        let confined = there.filter(|_| kind == Kind::RuleGroup).and_then(|there| {
+            // Admission has confined what the source said, which is no change by a person.
+            let as_stored = last.confined();
+            (as_stored.spec.get("rules") == there.spec.get("rules"))
+                .then(|| (as_stored, now.confined()))
+        });
+        let (last, now) = confined.as_ref().map_or((last, now), |(last, now)| (last, now));
         let (labels, spec, expect) = match there {
             Some(there) => {
                 let Merged { labels, spec, stays } = merged(last, now, &there.labels, &there.spec);

@@ -8,7 +8,7 @@ use watchkeep_store::HistoryEntry;
 /// for the reason of `named`. Unless `force`, an object that changed again since is a conflict.
 #[must_use]
 pub fn request(entries: &[HistoryEntry], force: bool, named: Request) -> Request {
-    let mut request = named;
+    let mut request = Request { is_undo: true, ..named };
     for entry in entries {
         let expect = match &entry.after {
             _ if force => Expect::Any,

@@ -1,11 +1,13 @@
 //! `/api/v1/status`: the cluster as this node sees it.
 
+mod alerting;
 mod faults;
 mod lines;
 mod reach;
 
 pub(super) use faults::divergence;
 
+use axum::extract::State;
 use serde::{Deserialize, Serialize};
 use watchkeep_access::Policy;
 use watchkeep_model::{
@@ -14,7 +16,7 @@ use watchkeep_model::{
 };
 use watchkeep_scope::Owner;
 use watchkeep_store::RaftStatus;
-use watchkeep_web::{deps::Deps, extract::ScopedDeps, router::GuardedRouter, routes};
+use watchkeep_web::{AppState, deps::Deps, extract::ScopedDeps, router::GuardedRouter, routes};
 
 /// A quorum not heard of for so long is none.
 const QUORUM_AGE_MS: u64 = 5_000;
@@ -146,8 +148,10 @@ pub struct ConfigLine {
 /// The cluster: nodes, components, faults.
 #[utoipa::path(get, path = "/api/v1/status", tag = "cluster",
     responses((status = 200, description = "As this node sees it", body = Status)))]
-async fn status(ScopedDeps(deps): ScopedDeps) -> axum::Json<Status> {
-    let whole = of(&deps);
+async fn status(State(front): State<AppState>, ScopedDeps(deps): ScopedDeps) -> axum::Json<Status> {
+    let of_alerting = alerting::faults(&front, &deps).await;
+    let mut whole = of(&deps);
+    whole.faults.extend(of_alerting.iter().map(faults::line));
     axum::Json(if deps.seen.is_all() { whole } else { whole.confined(&deps.state()) })
 }
 

@@ -20,7 +20,9 @@ use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{Action, Put};
 use watchkeep_dashboard::{self as dashboard, PanelReport};
 use watchkeep_import::{self as import, FileKind, Source, Wishes};
-use watchkeep_model::{Kind, Resource, cluster::DeclaredState, resource::Key, spec::RoleName};
+use watchkeep_model::{
+    Kind, Resource, cluster::DeclaredState, label::Labels, resource::Key, spec::RoleName,
+};
 use watchkeep_web::{
     apply::{self, BATCH_LIMIT_BYTES, Received},
     change::action_text,
@@ -120,6 +122,9 @@ pub(crate) struct ImportedObject {
     name: String,
     /// Line that it begins in, where it has one.
     line: Option<u32>,
+    /// Its labels, if it has any.
+    #[serde(skip_serializing_if = "Labels::is_empty")]
+    labels: Labels,
     /// What it shall be.
     #[schema(value_type = Object)]
     spec: Value,
@@ -312,6 +317,7 @@ impl Planned {
             kind: kind.to_string(),
             name,
             line,
+            labels: put.declared.labels.clone(),
             spec,
             action: action_text(action).into(),
             diff,
@@ -326,6 +332,7 @@ fn value_alone(key: &Key, value: &NewValue, state: &DeclaredState) -> ImportedOb
         kind: key.kind.to_string(),
         name: key.name.to_string(),
         line: value.line,
+        labels: declared.map(|it| it.labels.clone()).unwrap_or_default(),
         spec: declared.map(|it| (*it.spec).clone()).unwrap_or_default(),
         action: action_text(Action::Update).into(),
         diff: value.diff(key),

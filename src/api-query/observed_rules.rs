@@ -20,6 +20,7 @@ use watchkeep_observe::rules::{
     log::FiredByRule,
     observed::{self, ExternalLabels},
 };
+use watchkeep_scope::Projects;
 use watchkeep_store::StoreError;
 use watchkeep_web::{
     AppState,
@@ -179,7 +180,7 @@ async fn observed_rules(
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
     let observation = observe(&front, &deps).await?;
     let state = deps.state();
-    let all = join(&state, &observation, &query);
+    let all = join(&state, &observation, &query, &deps.seen);
     let facets = order::facets(&all, &query);
     let mut items: Vec<ObservedRule> =
         all.into_iter().filter(|rule| order::holds(rule, &query)).collect();
@@ -231,7 +232,12 @@ async fn fired(deps: &Deps) -> Result<[FiredByRule; 2], Problem> {
         .map_err(|error: StoreError| error.into())
 }
 
-fn join(state: &DeclaredState, seen: &Observation, query: &RuleQuery) -> Vec<ObservedRule> {
+fn join(
+    state: &DeclaredState,
+    seen: &Observation,
+    query: &RuleQuery,
+    projects: &Projects,
+) -> Vec<ObservedRule> {
     let scope = Scope {
         department: query.department.clone(),
         project: query.project.clone(),
@@ -249,7 +255,7 @@ fn join(state: &DeclaredState, seen: &Observation, query: &RuleQuery) -> Vec<Obs
             continue;
         }
         let rules = group.rules.iter().enumerate();
-        let found = rules.map(|(index, rule)| item(object, &group, index, rule, seen));
+        let found = rules.map(|(index, rule)| item(object, &group, index, rule, seen, projects));
         items.extend(found.filter(|item| has_words(item, &group.rules[item.index], query)));
     }
     items
@@ -267,6 +273,7 @@ fn item(
     index: usize,
     rule: &spec::Rule,
     observation: &Observation,
+    projects: &Projects,
 ) -> ObservedRule {
     let name = rule.alert.as_deref().or(rule.record.as_deref()).unwrap_or_default();
     let group = object.name.as_str();
@@ -278,6 +285,9 @@ fn item(
     let [week, month] =
         [0, 1].map(|span| observation.fired[span].get(&of).copied().unwrap_or_default());
     let severity = rule.labels.get("severity").or_else(|| spec.labels.get("severity"));
+    // Such a group has alerts of other projects, too.
+    let is_visible =
+        |alert: &SeenAlert| !spec.read_all_projects || projects.holds_labels(&alert.labels);
     ObservedRule {
         group: group.to_owned(),
         index,
@@ -293,8 +303,8 @@ fn item(
         evaluation_seconds: seen
             .filter(|seen| seen.last_evaluation.is_some())
             .map(|seen| seen.evaluation_seconds),
-        active: seen.map_or_else(Vec::new, active),
-        n_active: seen.map_or(0, |seen| seen.active.len()),
+        active: seen.map_or_else(Vec::new, |seen| active(seen, is_visible)),
+        n_active: seen.map_or(0, |seen| seen.active.values().filter(|it| is_visible(it)).count()),
         fired_7d: week.times,
         fired_30d: month.times,
         noisy: is_noisy(week),
@@ -312,8 +322,8 @@ fn is_noisy(week: Fired) -> bool {
     week.times >= OFTEN && week.ended > 0 && week.lasted_ms / week.ended < SHORT_MS
 }
 
-fn active(seen: &SeenRule) -> Vec<ActiveAlert> {
-    let mut alerts: Vec<_> = seen.active.iter().collect();
+fn active(seen: &SeenRule, is_visible: impl Fn(&SeenAlert) -> bool) -> Vec<ActiveAlert> {
+    let mut alerts: Vec<_> = seen.active.iter().filter(|(_, alert)| is_visible(alert)).collect();
     let worst_and_oldest = |alert: &SeenAlert| (alert.state != State::Firing, alert.active_at);
     alerts.sort_by_key(|(fingerprint, alert)| (worst_and_oldest(alert), **fingerprint));
     let shown = alerts.into_iter().take(MAX_ACTIVE);

@@ -119,6 +119,23 @@ fn send(
     })
 }
 
+/// Applies one object, or with `dry_run` only plans it.
+pub(super) fn apply_one(
+    client: &Client,
+    object: &Value,
+    why: &str,
+    dry_run: bool,
+) -> Result<Value, Stop> {
+    let query: &[_] = if dry_run { &[("dry_run", "true")] } else { &[] };
+    let why = client::part(why);
+    client::run(async {
+        let fill = |request: reqwest::RequestBuilder| {
+            request.query(query).header("x-wk-why", &why).json(&[object])
+        };
+        Ok(client.send(Method::POST, "/api/v1/apply", fill).await?.json().await?)
+    })
+}
+
 /// Prints what a change does, or would do.
 pub(super) fn print(common: &Common, answer: &Value, with_diffs: bool) -> Result<(), Stop> {
     if common.output == Format::Json {
@@ -151,6 +168,9 @@ pub(super) fn print(common: &Common, answer: &Value, with_diffs: bool) -> Result
     }
     for warning in items("warnings") {
         output::talk(&format!("warning: {}", warning.as_str().unwrap_or_default()));
+    }
+    for line in items("unrouted") {
+        output::talk(&format!("warning: {}", text(&line, "message")));
     }
     for error in items("errors") {
         let line = error["line"].as_u64().map(|line| format!("line {line}: ")).unwrap_or_default();

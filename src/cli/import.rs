@@ -5,6 +5,7 @@ use super::{
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
+    terminal,
 };
 use anyhow::{Context as _, anyhow};
 use base64::Engine as _;
@@ -12,7 +13,7 @@ use clap::Args;
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::{
-    io::{IsTerminal as _, Read as _},
+    io::Read as _,
     path::{Path, PathBuf},
 };
 
@@ -89,7 +90,7 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
     let (created, updated) = (changes(&plan, "create"), changes(&plan, "update"));
     if updated > 0 && !args.yes {
         print(common, &plan)?;
-        if !agreed(updated)? {
+        if !terminal::confirm(&format!("Change {updated} existing objects?"))? {
             return Err(Stop::Failed(anyhow!(
                 "nothing was written: {updated} existing objects would change; confirm with `--yes`"
             )));
@@ -121,17 +122,6 @@ fn query(args: &ImportArgs) -> Vec<(&'static str, String)> {
         ("partial", args.partial.then(|| "true".to_owned())),
     ];
     texts.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
-}
-
-/// Asks the one at the terminal; without a terminal nobody is asked.
-fn agreed(updated: usize) -> Result<bool, Stop> {
-    if !std::io::stdin().is_terminal() || !std::io::stderr().is_terminal() {
-        return Ok(false);
-    }
-    output::talk(&format!("Change {updated} existing objects? [y/N]"));
-    let mut answer = String::new();
-    std::io::stdin().read_line(&mut answer).context("reading the answer")?;
-    Ok(["y", "yes"].contains(&answer.trim().to_lowercase().as_str()))
 }
 
 /// How many objects of files that are taken are to be changed so.

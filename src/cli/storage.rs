@@ -2,10 +2,11 @@
 
 use super::{
     Common,
-    apply::read_all,
+    apply::{apply_one, print, read_all},
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
+    terminal,
 };
 use clap::{Args, Subcommand};
 use reqwest::Method;
@@ -40,13 +41,45 @@ enum StorageCommand {
         #[arg(short, long, value_name = "FILE")]
         file: Option<PathBuf>,
     },
+    /// Stop using long-term storage; the blocks in it are not deleted
+    #[command(after_help = "Example:\n  watchkeep storage remove")]
+    Remove {
+        /// Do not ask
+        #[arg(long)]
+        yes: bool,
+    },
 }
 
 pub(super) fn run(common: &Common, args: &StorageArgs) -> Outcome {
     match &args.command {
         None => state(common),
         Some(StorageCommand::Try { file }) => attempt(common, file.as_ref()),
+        Some(StorageCommand::Remove { yes }) => remove(common, *yes),
     }
+}
+
+fn remove(common: &Common, yes: bool) -> Outcome {
+    let client = Client::new(common)?;
+    let found = client::run(client.get("/api/v1/settings", &[]))?;
+    let stored = &found["items"][0];
+    let mut spec = stored["spec"].clone();
+    if spec.as_object_mut().and_then(|spec| spec.remove("storage")).is_none() {
+        output::talk("the cluster has no long-term storage");
+        return Ok(Exit::Done);
+    }
+    let labels = stored.get("labels").cloned().unwrap_or_else(|| json!({}));
+    let settings = json!({"kind": "settings", "name": "default", "labels": labels, "spec": spec,
+        "if_match": stored["revision"]});
+    let why = "long-term storage removed";
+    if !yes {
+        print(common, &apply_one(&client, &settings, why, true)?, true)?;
+        if !terminal::confirm("Stop using long-term storage?")? {
+            let message = "nothing was changed: confirm with `--yes`";
+            return Err(Stop::Failed(anyhow::anyhow!(message)));
+        }
+    }
+    print(common, &apply_one(&client, &settings, why, false)?, false)?;
+    Ok(Exit::Done)
 }
 
 fn state(common: &Common) -> Outcome {

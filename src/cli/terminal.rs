@@ -1,13 +1,26 @@
-//! Questions to whoever sits in front of the terminal, whatever standard input is.
+//! Questions to whoever sits in front of the terminal.
 
+use super::output;
+use anyhow::Context as _;
 use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
 use std::{
     fs::File,
-    io::{self, BufRead as _, BufReader, Write as _},
+    io::{self, BufRead as _, BufReader, IsTerminal as _, Write as _},
 };
 use watchkeep_base::redact::Secret;
 
-/// Reads a line without showing it.
+/// Asks for a yes or no. Without a terminal it is no.
+pub(super) fn confirm(question: &str) -> anyhow::Result<bool> {
+    if !io::stdin().is_terminal() || !io::stderr().is_terminal() {
+        return Ok(false);
+    }
+    output::talk(&format!("{question} [y/N]"));
+    let mut answer = String::new();
+    io::stdin().read_line(&mut answer).context("reading the answer")?;
+    Ok(["y", "yes"].contains(&answer.trim().to_lowercase().as_str()))
+}
+
+/// Reads a line without showing it, whatever standard input is.
 ///
 /// # Errors
 /// There is no terminal.

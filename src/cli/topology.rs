@@ -2,13 +2,12 @@
 
 use super::{
     Common,
-    apply::print,
+    apply::{apply_one, print},
     client::{self, Client},
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
 use clap::{Args, Subcommand};
-use reqwest::Method;
 use serde_json::Value;
 
 /// Flags of `topology`.
@@ -25,7 +24,7 @@ pub(super) struct TopologyArgs {
 
 #[derive(Debug, Subcommand)]
 enum TopologyCommand {
-    /// Change the settings for another topology
+    /// Change the number of shards for another topology
     #[command(after_help = "Examples:
   watchkeep topology go sharded
   watchkeep topology go ha")]
@@ -52,15 +51,7 @@ pub(super) fn run(common: &Common, args: &TopologyArgs) -> Outcome {
 }
 
 fn go(client: &Client, common: &Common, state: &Value, wanted: &str, dry_run: bool) -> Outcome {
-    let change = change(state, wanted)?;
-    let query: &[_] = if dry_run { &[("dry_run", "true")] } else { &[] };
-    let why = client::part(&format!("topology {wanted}"));
-    let answer = client::run(async {
-        let fill = |request: reqwest::RequestBuilder| {
-            request.query(query).header("x-wk-why", &why).json(&[change])
-        };
-        Ok(client.send(Method::POST, "/api/v1/apply", fill).await?.json::<Value>().await?)
-    })?;
+    let answer = apply_one(client, change(state, wanted)?, &format!("topology {wanted}"), dry_run)?;
     print(common, &answer, dry_run)?;
     let is_bad = answer["errors"].as_array().is_some_and(|errors| !errors.is_empty());
     Ok(if is_bad { Exit::Problems } else { Exit::Done })
@@ -77,16 +68,12 @@ fn change<'a>(state: &'a Value, wanted: &str) -> Result<&'a Value, Stop> {
     if stage["change"].is_object() {
         return Ok(&stage["change"]);
     }
-    if state["here"] == wanted {
-        return Err(Stop::Failed(anyhow::anyhow!("the cluster is already there")));
+    let needs = needs(stage);
+    if state["here"] == wanted || needs.is_empty() {
+        let message = format!("nothing to change: the cluster already has what `{wanted}` needs");
+        return Err(Stop::Failed(anyhow::anyhow!(message)));
     }
-    Err(Stop::Usage(format!(
-        "no setting leads to `{wanted}`: {}",
-        match needs(stage) {
-            needs if needs.is_empty() => "see `watchkeep manual cluster`".to_owned(),
-            needs => format!("it needs {needs}"),
-        }
-    )))
+    Err(Stop::Usage(format!("no setting leads to `{wanted}`: it needs {needs}")))
 }
 
 fn needs(stage: &Value) -> String {

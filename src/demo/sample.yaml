@@ -51,6 +51,7 @@ kind: rule-group
 name: hosts
 spec:
   project: base
+  read_all_projects: true
   rules:
     - record: instance:cpu_busy:ratio_rate1m
       expr: 1 - avg by (instance, job, project, department, owner) (rate(node_cpu_seconds_total{mode="idle"}[1m]))

@@ -13,6 +13,7 @@ use std::{
 };
 use tokio::time::{Instant, timeout_at};
 use watchkeep_model::{NodeId, heartbeat, label::Labels};
+use watchkeep_render::routing::NOBODY;
 
 /// So long the first answer may take: ten thousand alerts are megabytes.
 const PATIENCE: Duration = Duration::from_secs(15);
@@ -117,13 +118,14 @@ impl From<Gettable> for KnownAlert {
             ("suppressed", true) => "inhibited",
             _ => "firing",
         };
+        let receivers = alert.receivers.into_iter().map(|receiver| receiver.name);
         Self {
             state: state.into(),
             annotations: alert.annotations,
             starts_at: alert.starts_at,
             updated_at: alert.updated_at,
             generator_url: alert.generator_url,
-            receivers: alert.receivers.into_iter().map(|receiver| receiver.name).collect(),
+            receivers: receivers.filter(|name| name != NOBODY).collect(),
             silenced_by: alert.status.silenced_by,
             inhibited_by: alert.status.inhibited_by,
             ..Self::with(alert.fingerprint, alert.labels)

@@ -29,6 +29,7 @@ pub mod replicas;
 pub mod targets;
 pub mod timeline;
 pub mod topology;
+pub mod unrouted;
 pub mod why;
 
 pub use replicas::Replicas;

@@ -1,7 +1,15 @@
 //! Who is told of a rule's alerts, as far as its own labels say.
 
-use watchkeep_model::{Kind, cluster::DeclaredState, spec};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    label::{DIMENSIONS, Labels},
+    spec,
+};
 use watchkeep_render::routing::{self, Matching};
+
+/// Receivers that are named for one rule.
+const NAMED: usize = 8;
 
 /// For each rule (group, place in it) the titles of the receivers, comma-separated; empty =
 /// nobody; none for a rule without alerts.
@@ -21,18 +29,27 @@ fn words(
     index: usize,
 ) -> Option<String> {
     let group: spec::RuleGroup = state.get(Kind::RuleGroup, group)?.spec_as().ok()?;
-    let rule = group.rules.get(index)?;
-    let mut labels = group.labels.clone();
+    let mut labels = alert_labels(&group, group.rules.get(index)?)?;
+    let is_general = group.project.is_empty();
     labels.extend(state.project_labels(&group.project));
-    labels.extend(rule.labels.clone());
-    labels.insert("alertname".to_owned(), rule.alert.clone()?);
-    let mut titles: Vec<String> = Vec::new();
-    for path in matching.paths(&labels) {
-        let receiver = path.last().and_then(|branch| branch.receiver.as_deref());
-        let title = receiver.map(|name| title(state, name));
-        titles.extend(title.filter(|title| !titles.contains(title)));
+    // Alerts of a rule for all projects have the dimensions of their series.
+    let is_unknown =
+        |name: &str| is_general && DIMENSIONS.contains(&name) && !labels.contains_key(name);
+    let receivers = matching.possible_receivers(&labels, &is_unknown);
+    let mut titles: Vec<String> = receivers.iter().map(|name| title(state, name)).collect();
+    if titles.len() > NAMED {
+        titles.truncate(NAMED);
+        titles.push("…".to_owned());
     }
     Some(titles.join(", "))
+}
+
+/// The labels that a rule and its group give to an alert; `None` for a recording rule.
+pub(super) fn alert_labels(group: &spec::RuleGroup, rule: &spec::Rule) -> Option<Labels> {
+    let mut labels = group.labels.clone();
+    labels.extend(rule.labels.clone());
+    labels.insert("alertname".to_owned(), rule.alert.clone()?);
+    Some(labels)
 }
 
 fn title(state: &DeclaredState, receiver: &str) -> String {

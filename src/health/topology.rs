@@ -159,26 +159,23 @@ fn has_regions(state: &DeclaredState) -> bool {
     state.of(Kind::Region).next().is_some()
 }
 
+/// The settings with the number of shards of a topology, and everything else as it is.
 fn settings(topology: Topology, state: &DeclaredState) -> Option<Value> {
-    let now =
-        state.get(Kind::Settings, "default").map_or_else(|| json!({}), |it| (*it.spec).clone());
     let n_shards = Shard::wanted(state);
-    let (shards, keeps_storage) = match topology {
-        Topology::Single | Topology::Alerting | Topology::Ha => (1, false),
-        Topology::Sharded => (n_shards.clamp(2, MOST), false),
+    let shards = match topology {
+        Topology::Single | Topology::Alerting | Topology::Ha => 1,
+        Topology::Sharded => n_shards.clamp(2, MOST),
         // Neither is a matter of settings alone.
-        Topology::Federated | Topology::Distributed => (n_shards, true),
+        Topology::Federated | Topology::Distributed => n_shards,
     };
-    let mut then = now.clone();
-    let fields = then.as_object_mut()?;
-    if !keeps_storage {
-        fields.remove("storage");
+    if shards == n_shards {
+        return None;
     }
-    if shards != n_shards {
-        let prometheus = fields.entry("prometheus").or_insert_with(|| json!({}));
-        prometheus["shards"] = shards.into();
-    }
-    (then != now).then_some(then)
+    let mut settings =
+        state.get(Kind::Settings, "default").map_or_else(|| json!({}), |it| (*it.spec).clone());
+    let prometheus = settings.as_object_mut()?.entry("prometheus").or_insert_with(|| json!({}));
+    prometheus["shards"] = shards.into();
+    Some(settings)
 }
 
 #[cfg(test)]
@@ -223,6 +220,20 @@ mod tests {
         let without_thanos = road(&state, false);
         assert!(without_thanos[3].needs.is_empty());
         assert_eq!(without_thanos[5].needs, [Needs::Thanos, Needs::Place]);
+    }
+
+    #[test]
+    fn changing_the_shards_keeps_long_term_storage() {
+        let mut state = cluster(3);
+        let storage = json!({"place": {"type": "directory", "directory": "/srv"}});
+        put(&mut state, Kind::Settings, "default", json!({ "storage": storage }));
+        assert_eq!(stage(&state, Topology::Ha).settings, None);
+        let sharded = stage(&state, Topology::Sharded).settings.unwrap();
+        assert_eq!(sharded, json!({"storage": storage, "prometheus": {"shards": 2}}));
+        put(&mut state, Kind::Settings, "default", sharded);
+        assert_eq!(stage(&state, Topology::Sharded).settings, None);
+        let back = stage(&state, Topology::Ha).settings.unwrap();
+        assert_eq!(back, json!({"storage": storage, "prometheus": {"shards": 1}}));
     }
 
     #[test]

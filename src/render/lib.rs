@@ -106,7 +106,8 @@ pub fn surely_same(old: &DeclaredState, new: &DeclaredState) -> bool {
 }
 
 /// Whether both have the very same objects of these kinds.
-fn shares(old: &DeclaredState, new: &DeclaredState, kinds: &[Kind]) -> bool {
+#[must_use]
+pub fn shares(old: &DeclaredState, new: &DeclaredState, kinds: &[Kind]) -> bool {
     kinds.iter().all(|kind| match (old.resources.get(kind), new.resources.get(kind)) {
         (Some(old), Some(new)) => old.ptr_eq(new),
         (old, new) => old.is_none() && new.is_none(),

@@ -1,14 +1,19 @@
 //! Rule groups as Prometheus' rule files: one file a group, named like it.
 
 use super::{Context, File, RenderError, spec, thanos, yaml};
+use promql_parser::parser::value::ValueType;
 use serde::Serialize;
+use serde_json::Value;
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 use watchkeep_model::{
     Kind, Resource,
     label::Labels,
+    matcher::Matcher,
+    promql, re2,
     spec::{Rule, RuleGroup},
 };
+use watchkeep_scope::Projects;
 
 /// Folder of the rule files, relative to `prometheus.yml`.
 pub(super) const DIR: &str = "rules";
@@ -69,7 +74,18 @@ pub(super) fn file(
             }
         }
     }
-    group.labels.extend(context.state.project_labels(&group.project));
+    let dimensions = context.state.project_labels(&group.project);
+    if group.read_all_projects {
+        group
+            .rules
+            .iter_mut()
+            .for_each(|rule| label_own_results(rule, &group.project, &dimensions));
+    } else {
+        group.labels.extend(dimensions);
+    }
+    if which == Which::All {
+        group.rules.iter_mut().for_each(|rule| select_test_series(rule, &group.project));
+    }
     if version < (3, 0) {
         for rule in &mut group.rules {
             let mut labels = group.labels.clone();
@@ -91,6 +107,29 @@ pub(super) fn file(
     };
     let bytes = yaml::file(&path, &document)?;
     Ok((path, File::new(bytes, Some(resource.key()))))
+}
+
+/// Puts a project's labels on results of that project or of none; those of another project keep
+/// theirs. It is done in the expression, since the labels of recording rules are no templates.
+fn label_own_results(rule: &mut Rule, project: &str, dimensions: &Labels) {
+    if promql::read(&rule.expr).is_ok_and(|tree| tree.value_type() == ValueType::Scalar) {
+        rule.labels.extend(dimensions.clone());
+        return;
+    }
+    let own = Value::from(format!("{}|", re2::quote(project)));
+    for (name, value) in dimensions {
+        let value = Value::from(value.replace('$', "$$"));
+        // The line break ends a comment at the end of the expression.
+        rule.expr =
+            format!("label_replace({}\n, \"{name}\", {value}, \"project\", {own})", rule.expr);
+    }
+}
+
+/// Input series of a test that name no project count as those of the group's project.
+fn select_test_series(rule: &mut Rule, project: &str) {
+    let Some(own) = Projects::only([project]).matcher() else { return };
+    let or_none = Matcher::new(&own.name, own.op, format!("{}|", own.value));
+    rule.expr = rule.expr.replace(&own.to_string(), &or_none.to_string());
 }
 
 /// A resource name as part of a file name. Names may be as long as a whole file name may be, and

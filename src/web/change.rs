@@ -4,6 +4,7 @@
 use crate::{
     deps::{Deps, WRITE_DEADLINE, off_runtime},
     error::Problem,
+    narrowing,
 };
 use axum::http::{HeaderMap, StatusCode, request::Parts};
 use sha2::{Digest as _, Sha256};
@@ -151,6 +152,7 @@ async fn judged(deps: &Deps, author: &Author, request: Request) -> Result<Outcom
     if !outcome.plan.errors.is_empty() && (!partial || nothing_good) {
         return Err(refused(&outcome.plan.errors));
     }
+    Box::pin(narrowing::add_warnings(deps, &mut outcome)).await;
     Ok(outcome)
 }
 
@@ -194,6 +196,7 @@ pub async fn foresee(deps: &Deps, author: &Author, request: Request) -> Result<O
     confine_errors(deps, &own, &mut outcome.plan.errors);
     outcome.plan.objects.extend(unseen.into_iter().map(not_there));
     outcome.plan.conflicts.first().map_or(Ok(()), |conflict| Err(conflicted(conflict)))?;
+    Box::pin(narrowing::add_warnings(deps, &mut outcome)).await;
     Ok(outcome)
 }
 

@@ -30,6 +30,7 @@ pub mod history;
 pub mod language;
 pub mod list;
 pub mod listener;
+mod narrowing;
 pub mod notified;
 pub mod origin;
 pub mod own_url;
@@ -42,6 +43,7 @@ pub mod silenced;
 pub mod socket;
 #[cfg(any(test, feature = "test-util"))]
 pub mod testing;
+pub mod unrouted;
 
 use deps::Deps;
 use error::Problem;

@@ -76,7 +76,9 @@ async fn every_alert_of_a_storm_is_told_though_the_leader_dies_or_is_cut_off() {
 async fn declare(machines: &Machines, storms: &[(&str, &[Robot])]) {
     let all = storms.iter().flat_map(|(_, robots)| *robots);
     let allow: Vec<String> = all.map(|robot| robot.addr.to_string()).collect();
-    machines.put("settings", "settings", "default", json!({"outgoing": {"allow": allow}})).await;
+    let settings =
+        json!({"outgoing": {"allow": allow}, "alertmanager": {"default_receiver": null}});
+    machines.put("settings", "settings", "default", settings).await;
     for (name, value) in [("token", TOKEN), ("sign", SECRET)] {
         machines.put("secrets", "secret", name, json!({})).await;
         let path = format!("/api/v1/secrets/{name}/value");

@@ -111,6 +111,7 @@ impl Site {
         let settings = json!({
             "outgoing": {"allow": [self.inbox.addr.to_string()]},
             "prometheus": {"evaluation_interval": "2s"},
+            "alertmanager": {"default_receiver": null},
             "heartbeat": {"address_secret": "outside", "method": "post"},
         });
         self.put("settings/default", settings).await;

@@ -73,7 +73,7 @@ impl Story {
         let often =
             json!({"scrape_interval": "2s", "scrape_timeout": "1s", "evaluation_interval": "2s"});
         let told = json!({"group_by": ["project"], "group_wait": "1s", "group_interval": "7s",
-            "repeat_interval": format!("{REPEAT_S}s")});
+            "repeat_interval": format!("{REPEAT_S}s"), "default_receiver": null});
         let allow = json!({"allow": [self.inbox.addr.to_string()]});
         let settings = json!({"prometheus": often, "alertmanager": told, "outgoing": allow});
         self.put("settings/default", settings).await;

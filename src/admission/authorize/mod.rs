@@ -87,6 +87,7 @@ impl Authorizer {
         let state = self.store.state();
         let sight =
             Visibility::new(self.identity.access.clone(), state.clone(), self.parts.clone());
+        request.by_admin = !depends_on_owner(Kind::Settings, &self.identity);
         let mut unseen = Vec::new();
         for mut delete in std::mem::take(&mut request.deletes) {
             if self.check_delete(&state, &sight, &mut delete)? {
@@ -213,6 +214,17 @@ impl<'a> Batch<'a> {
         if key.kind == Kind::Target && !identity.access.within(RoleName::Operator).is_all() {
             let of_author = || Confinement::of(self.state, &own_projects(Kind::Target, identity));
             invalid.extend(self.confinement.get_or_init(of_author).check(&put.declared));
+        }
+        // Results of such a group keep the labels of any project, so even a confined rule in it
+        // could speak for another one.
+        if key.kind == Kind::RuleGroup
+            && put.declared.spec["read_all_projects"] == true
+            && !identity.access.within(RoleName::Operator).is_all()
+            && stored.is_none_or(|stored| *stored.spec != put.declared.spec)
+        {
+            return Err(Denial::Forbidden(format!(
+                "{key} has `read_all_projects`: writing it requires the role operator everywhere"
+            )));
         }
         if is_confined(key.kind, identity) {
             invalid.extend(rules::confine(&mut put.declared, stored.map(|it| &*it.spec)));

@@ -2,8 +2,8 @@
 //! claim, expressions that see its series alone, templates that ask for none. Called by `authorize`
 //! for those authors only.
 //!
-//! What stands in the object already stays as it is, letter by letter: somebody who could declared
-//! it, and its author has not touched it.
+//! What stands in the object already is not checked again: its author has not touched it.
+//! `rules::confinement` then confines all expressions of a changed group, for every author.
 
 use crate::template_asks;
 use serde_json::Value;

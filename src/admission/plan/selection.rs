@@ -244,7 +244,7 @@ fn referrers(state: &DeclaredState, targets: &BTreeSet<&Key>) -> BTreeMap<Key, V
 }
 
 /// Puts the place of what an error is about into it.
-pub(super) fn locate(error: &mut FieldError, put: &Put) {
+pub(crate) fn locate(error: &mut FieldError, put: &Put) {
     let below = error.path.strip_prefix(&put.key().to_string()).unwrap_or_default();
     if let Some((line, column)) = put.places.at(below.trim_start_matches('/')) {
         (error.line, error.column) = (Some(line), Some(column));

@@ -4,6 +4,7 @@
 //! Pure but for running a test, for which [`super::Admission`] asks the checker.
 
 pub mod check;
+pub mod confinement;
 pub mod export;
 pub mod import;
 pub mod unit_test;

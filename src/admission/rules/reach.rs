@@ -1,7 +1,7 @@
 //! Which series a rule is about.
 
 use promql_parser::{
-    label::MatchOp,
+    label::{MatchOp, Matcher},
     parser::{Expr, VectorSelector},
     util::{ExprVisitor, walk_expr},
 };
@@ -15,36 +15,31 @@ pub(super) fn keeps_to(expression: &str, project: &str) -> bool {
 
 /// Whether there are selectors and all of them ask for this value of a label.
 pub(super) fn all_have(tree: &Expr, label: &str, value: &str) -> bool {
-    let mut selectors = Selectors { label, value, all: 0, of_it: 0 };
+    let is_it = |it: &Matcher| it.name == label && it.op == MatchOp::Equal && it.value == value;
+    let has_it = |selector: &VectorSelector| {
+        selector.matchers.or_matchers.is_empty() && selector.matchers.matchers.iter().any(is_it)
+    };
+    let selectors = selectors(tree);
+    !selectors.is_empty() && selectors.iter().all(has_it)
+}
+
+/// The selectors of an expression.
+pub(super) fn selectors(tree: &Expr) -> Vec<VectorSelector> {
+    let mut selectors = Selectors(Vec::new());
     let _ = walk_expr(&mut selectors, tree);
-    selectors.all > 0 && selectors.all == selectors.of_it
+    selectors.0
 }
 
-struct Selectors<'a> {
-    label: &'a str,
-    value: &'a str,
-    all: usize,
-    of_it: usize,
-}
+struct Selectors(Vec<VectorSelector>);
 
-impl ExprVisitor for Selectors<'_> {
+impl ExprVisitor for Selectors {
     type Error = std::convert::Infallible;
 
     fn pre_visit(&mut self, expr: &Expr) -> Result<bool, Self::Error> {
-        let selector: &VectorSelector = match expr {
-            Expr::VectorSelector(selector) => selector,
-            Expr::MatrixSelector(matrix) => &matrix.vs,
-            _ => return Ok(true),
-        };
-        self.all += 1;
-        let is_it = |matcher: &promql_parser::label::Matcher| {
-            matcher.name == self.label
-                && matcher.op == MatchOp::Equal
-                && matcher.value == self.value
-        };
-        let matchers = &selector.matchers;
-        if matchers.or_matchers.is_empty() && matchers.matchers.iter().any(is_it) {
-            self.of_it += 1;
+        match expr {
+            Expr::VectorSelector(selector) => self.0.push(selector.clone()),
+            Expr::MatrixSelector(matrix) => self.0.push(matrix.vs.clone()),
+            _ => {}
         }
         Ok(true)
     }

@@ -30,7 +30,7 @@ impl Checker for Newer {
 
 fn group(name: &str, expr: &str) -> String {
     format!(
-        "kind: rule-group\nname: {name}\nspec: {{project: web, rules: [{{alert: A, expr: '{expr}'}}]}}\n---\n"
+        "kind: rule-group\nname: {name}\nspec: {{rules: [{{alert: A, expr: '{expr}'}}]}}\n---\n"
     )
 }
 
@@ -46,5 +46,12 @@ async fn what_prometheus_reads_is_taken_although_our_parser_does_not_know_it() {
     let written = admission.submit(partial, PATIENCE).await.unwrap().written.unwrap();
     assert_eq!(written.changed.len(), 1);
     assert!(store.state().get(Kind::RuleGroup, "newer").is_some());
+
+    // What we cannot parse, we cannot confine to a project.
+    let of_project = group("own", "rate(x[2 * 5m]) > 0").replace("{rules", "{project: web, rules");
+    let outcome = admission.dry_run(request(&of_project)).await.unwrap();
+    assert_eq!(messages(&outcome.plan), ["rule-group/own/spec/rules/0/expr: WK-1020"]);
+    assert!(outcome.plan.errors[0].message.contains("read_all_projects"));
+    assert_eq!(outcome.plan.command, None);
     store.close().await.unwrap();
 }

@@ -97,7 +97,7 @@ async fn a_change_that_fails_a_test_is_refused_in_promtools_words() {
     assert_eq!(written.iter().map(ToString::to_string).collect::<Vec<_>>(), ["contact/bob"]);
     let stored = store.state();
     let rules = &stored.get(Kind::RuleGroup, "disks").unwrap().spec["rules"];
-    assert_eq!(rules[0]["expr"], "free < 10");
+    assert_eq!(rules[0]["expr"], r#"free{project=~"web"} < 10"#);
 
     let test = TEST.replace("eval_time: 1m", "eval_time: 2m");
     let outcome = admission.dry_run(Request { request: 10, ..request(&test) }).await.unwrap();
@@ -172,5 +172,68 @@ async fn each_alert_of_a_rule_for_everybody_has_the_project_of_its_series() {
     let admission = Admission::new(store.clone(), Arc::new(Trying { programs }));
     let outcome = admission.dry_run(request(FOR_EVERYBODY)).await.unwrap();
     assert_eq!((messages(&outcome.plan), outcome.warnings), (vec![], vec![]));
+    store.close().await.unwrap();
+}
+
+/// The same rules in a group that is confined, and in one that reads all projects.
+const CONFINED_AND_WIDE: &str = r#"
+kind: rule-group
+name: confined
+spec:
+  project: web
+  rules:
+  - {alert: Down, expr: up == 0}
+  - {record: "confined:up", expr: sum by (job) (up)}
+---
+kind: rule-group
+name: wide
+spec:
+  project: web
+  read_all_projects: true
+  rules:
+  - {alert: AnyDown, expr: "up == 0 # a comment"}
+  - {record: "project:up", expr: sum by (project) (up)}
+  - {record: "all:up", expr: sum(up)}
+  - {record: "constant", expr: "7"}
+---
+kind: rule-test
+name: both
+spec:
+  rule_groups: [confined, wide]
+  tests:
+  - interval: 1m
+    input_series:
+    - {series: 'up{job="vault", project="bank", department="finance"}', values: '0 0'}
+    - {series: 'up{job="shop", project="web"}', values: '0 0'}
+    - {series: 'up{job="shop", project="bank"}', values: '1 1'}
+    alert_rule_test:
+    - eval_time: 1m
+      alertname: Down
+      exp_alerts:
+      - exp_labels: {job: shop, project: web, department: retail, owner: ann, environment: production}
+    - eval_time: 1m
+      alertname: AnyDown
+      exp_alerts:
+      - exp_labels: {job: shop, project: web, department: retail, owner: ann, environment: production}
+      - exp_labels: {job: vault, project: bank, department: finance}
+    promql_expr_test:
+    - eval_time: 1m
+      expr: 'sum by (__name__, project, department) ({__name__=~".*:up|constant"})'
+      exp_samples:
+      - {labels: 'confined:up{project="web", department="retail"}', value: 0}
+      - {labels: 'project:up{project="web", department="retail"}', value: 0}
+      - {labels: 'project:up{project="bank"}', value: 1}
+      - {labels: 'all:up{project="web", department="retail"}', value: 1}
+      - {labels: 'constant{project="web", department="retail"}', value: 7}
+"#;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_group_reads_its_project_only_and_a_widened_one_keeps_the_labels_of_others() {
+    let programs = checkers::programs();
+    let dir = tempfile::tempdir().unwrap();
+    let store = store(dir.path()).await;
+    let admission = Admission::new(store.clone(), Arc::new(Trying { programs }));
+    let outcome = admission.dry_run(request(CONFINED_AND_WIDE)).await.unwrap();
+    assert_eq!((outcome.plan.errors, outcome.warnings), (vec![], vec![]));
     store.close().await.unwrap();
 }

@@ -222,7 +222,10 @@ async fn an_update_that_lost_the_race_is_a_conflict_and_not_an_overwrite() {
     assert_ne!(outcome.plan.conflicts[0].found, Some(seen));
     assert!(outcome.written.is_none());
     let stored = store.state();
-    assert_eq!(stored.get(Kind::RuleGroup, "web").unwrap().spec["rules"][0]["expr"], "up > 0");
+    assert_eq!(
+        stored.get(Kind::RuleGroup, "web").unwrap().spec["rules"][0]["expr"],
+        r#"up{project=~"web"} > 0"#
+    );
     store.close().await.unwrap();
 }
 

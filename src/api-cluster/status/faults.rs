@@ -33,7 +33,7 @@ pub(super) fn of(
     faults
 }
 
-fn line(fault: &Fault) -> FaultLine {
+pub(super) fn line(fault: &Fault) -> FaultLine {
     FaultLine {
         code: fault.code.clone(),
         object: fault.object.clone(),

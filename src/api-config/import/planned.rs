@@ -8,12 +8,16 @@ use sha2::{Digest as _, Sha256};
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use watchkeep_admission::{Action, Expect, ObjectPlan, Put, Request};
 use watchkeep_import::{FileKind, FileRead};
-use watchkeep_model::{cluster::DeclaredState, resource::Key};
+use watchkeep_model::{
+    cluster::DeclaredState,
+    resource::{Declared, Key},
+};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{
     change::{self, Author, action_text},
     deps::{Deps, off_runtime},
     error::Problem,
+    unrouted,
 };
 
 /// Files on their way into the store.
@@ -65,6 +69,14 @@ impl Planned {
 
     /// Leaves out what cannot be, and then what needs it, until the rest is good.
     pub(super) async fn settle(&mut self, deps: &Deps, author: &Author) -> Result<(), Problem> {
+        // Files of other systems have no labels of objects, so importing them again removes none.
+        let state = deps.state();
+        for put in self.files.iter_mut().flat_map(|file| &mut file.puts) {
+            let Declared { kind, name, labels, .. } = &mut put.declared;
+            if let Some(stored) = state.get(*kind, name.as_str()).filter(|_| labels.is_empty()) {
+                labels.clone_from(&stored.labels);
+            }
+        }
         loop {
             let puts = self.puts();
             if puts.is_empty() {
@@ -83,9 +95,14 @@ impl Planned {
             if let Some(outcome) = outcome
                 && before == (self.bad.len(), self.left_out())
             {
-                self.warnings = outcome.warnings;
-                let objects = outcome.plan.objects;
-                self.outcome = off_runtime(move || objects.into_iter().map(told).collect()).await?;
+                let deps = deps.clone();
+                (self.warnings, self.outcome) = off_runtime(move || {
+                    let unrouted = unrouted::lines(&deps, &outcome);
+                    let mut warnings = outcome.warnings;
+                    warnings.extend(unrouted.into_iter().map(|line| line.message));
+                    (warnings, outcome.plan.objects.into_iter().map(told).collect())
+                })
+                .await?;
                 return Ok(());
             }
         }

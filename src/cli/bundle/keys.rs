@@ -131,7 +131,9 @@ async fn add_to_settings(client: &Client, key: &PublicKey, remove: bool) -> Resu
         return Ok(false);
     }
     spec["bundles"]["trusted_keys"] = keys.into();
-    let body = json!({"kind": "settings", "name": "default", "spec": spec});
+    let labels =
+        object.and_then(|object| object.get("labels")).cloned().unwrap_or_else(|| json!({}));
+    let body = json!({"kind": "settings", "name": "default", "labels": labels, "spec": spec});
     let guard = match object.and_then(|object| object["revision"].as_str()) {
         Some(revision) => ("if-match", format!("\"{revision}\"")),
         None => ("if-none-match", "*".to_owned()),

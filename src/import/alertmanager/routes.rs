@@ -50,9 +50,8 @@ impl Converter<'_> {
             "group_interval": or(&timing.group_interval, "5m"),
             "repeat_interval": or(&timing.repeat_interval, "4h"),
         });
-        if let Some(receiver) = self.receivers.object(&root.receiver) {
-            alertmanager["default_receiver"] = json!(receiver);
-        }
+        // Null where the root notifies nobody: left out, the cluster would keep or choose a receiver.
+        alertmanager["default_receiver"] = json!(self.receivers.object(&root.receiver));
         spec["alertmanager"] = alertmanager;
         if let Ok(name) = "default".parse() {
             self.puts.push(put(Kind::Settings, name, spec));

@@ -341,8 +341,7 @@ fn warnings(wish: &PreviewRequest, all: &[Series], grid: Grid) -> Vec<Warning> {
     warnings
 }
 
-/// Whose alerts a rule of `project` would have, if not its own alone: they all carry its name, and its people
-/// are told of them.
+/// Warns of series that the preview shows and that a rule of `project` would not read.
 fn of_others(project: &str, all: &[Series]) -> Option<Warning> {
     let is_own = |series: &&Series| series.metric.get("project").is_some_and(|own| own == project);
     let n_own = all.iter().filter(is_own).count();
@@ -353,16 +352,16 @@ fn of_others(project: &str, all: &[Series]) -> Option<Warning> {
         0 => (
             "foreign",
             format!(
-                "none of the series belongs to project {project}: its alerts will carry that name \
-                 anyway"
+                "none of the series belongs to project {project}: a rule of that project does not \
+                 read them"
             ),
         ),
         _ => (
             "mixed",
             format!(
-                "{} of {} series do not belong to project {project}: their alerts will carry that \
-                 name, too, and notify its people; {{project=\"{project}\"}} in the expression \
-                 leaves them out",
+                "{} of {} series do not belong to project {project}: a rule of that project does \
+                 not read them; {{project=\"{project}\"}} in the expression leaves them out here, \
+                 too",
                 all.len() - n_own,
                 all.len()
             ),

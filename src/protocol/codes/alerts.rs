@@ -58,4 +58,15 @@ pub(super) const PAGES: &[Page] = &[
         "接收人或 webhook 的模板无法用于某个告警。告警仍已发出，使用的是默认文字。已通知其负责人一次。",
         "改正提示中指出的那一行。并非每个告警都有的标签，请写成 `{{ labels.NAME|default(\"-\") }}`。修改模板后，此故障会消失。",
     ),
+    p(
+        "WK-5020",
+        "Alerts reach nobody",
+        "No policy, route or team leads from these alerts to a receiver, and there is no default receiver. They are shown, but nobody is notified.",
+        "Add a policy or route for them, or set `alertmanager.default_receiver` in the settings. Give an alert that is meant for no person the label `severity: none`.",
+    )
+    .zh(
+        "告警无人接收",
+        "没有任何策略、路由或团队把这些告警交给接收人，也没有默认接收人。告警会显示出来，但不会通知任何人。",
+        "为这些告警添加策略或路由，或者在设置中指定 `alertmanager.default_receiver`。不需要通知任何人的告警，请加上标签 `severity: none`。",
+    ),
 ];

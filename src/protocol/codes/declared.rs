@@ -290,6 +290,28 @@ pub(super) const PAGES: &[Page] = &[
         "保留该标签：`sum by (project) (…)`。如果规则针对整个站点，就保持不变，并确认有未指定项目的路由会通知到人。",
     ),
     p(
+        "WK-1046",
+        "Rule selects series outside of its project",
+        "A rule group with a project reads only the series of that project. This one selects others, and does not get them. This is a warning: it is saved.",
+        "If the rule is about this project alone, nothing needs to be done. For a rule about all projects, remove `project` from the group, or have an operator for all projects set `read_all_projects: true`.",
+    )
+    .zh(
+        "规则选择了项目之外的序列",
+        "属于某个项目的规则组只读取该项目的序列。这个规则组还选择了其他序列，但读不到它们。这只是警告，修改会保存。",
+        "如果规则只针对本项目，则无需处理。如果规则针对所有项目，请从规则组中去掉 `project`，或者请所有项目的运维人员设置 `read_all_projects: true`。",
+    ),
+    p(
+        "WK-1047",
+        "Rule group reads other projects",
+        "An earlier version stored this group without confining it to its project. It reads the series of all projects and labels the results as its own, so this project's people see them and the other projects get no alert.",
+        "Any change of the group confines it, for example `read_all_projects: false`. To let it read all projects, set `read_all_projects: true`: results then keep the project of their series.",
+    )
+    .zh(
+        "规则组读取了其他项目",
+        "旧版本保存这个规则组时没有把它限制在所属项目内。它会读取所有项目的序列，并把结果标记为本项目的，因此本项目的人能看到这些结果，而其他项目收不到告警。",
+        "对规则组的任何修改都会把它限制在项目内，例如 `read_all_projects: false`。如果需要读取所有项目，请设置 `read_all_projects: true`，结果将保留其序列所属的项目。",
+    ),
+    p(
         "WK-1050",
         "Not supported yet",
         "The imported file has a part that Watchkeep does not support. It is left out; the rest can be imported.",

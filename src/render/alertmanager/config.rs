@@ -7,7 +7,7 @@ use super::CONFIG;
 use crate::{
     Context, RenderError, heartbeat,
     process::socket,
-    routing::{self, Timing},
+    routing::{self, NOBODY, Timing},
     spec, yaml,
 };
 use serde::Serialize;
@@ -18,10 +18,6 @@ use watchkeep_model::{
     matcher::{Matcher, Op},
     spec::{Inhibition, TimeInterval},
 };
-
-/// Takes alerts that no branch takes when there is no default receiver; no declared receiver can
-/// have this name.
-const NOBODY: &str = "_nobody";
 
 #[derive(Serialize)]
 struct Config<'a> {

@@ -10,7 +10,8 @@ use watchkeep_model::{
 #[derive(Debug)]
 pub struct Matching<'a> {
     branch: &'a Branch,
-    tests: Vec<Test>,
+    /// Each with the name of its label.
+    tests: Vec<(String, Test)>,
     children: Vec<Self>,
 }
 
@@ -20,7 +21,10 @@ impl<'a> Matching<'a> {
     /// # Errors
     /// A matcher that is none; never for a tree of objects that admission has let through.
     pub fn of(branch: &'a Branch) -> Result<Self, MatcherError> {
-        let test = |text: &String| Ok(Matcher::parse(text)?.test()?);
+        let test = |text: &String| {
+            let matcher = Matcher::parse(text)?;
+            Ok((matcher.name.clone(), matcher.test()?))
+        };
         Ok(Self {
             branch,
             tests: branch.matchers.iter().map(test).collect::<Result<_, MatcherError>>()?,
@@ -35,11 +39,47 @@ impl<'a> Matching<'a> {
         self.paths_given(labels, &[])
     }
 
-    /// The same for an alert of which also the matchers `given` hold, written as in the tree:
+    /// The receivers that an alert may reach, if the labels for which `is_unknown` holds can have any
+    /// value. Empty only if it certainly reaches nobody.
+    #[must_use]
+    pub fn possible_receivers(
+        &self,
+        labels: &Labels,
+        is_unknown: &dyn Fn(&str) -> bool,
+    ) -> Vec<&'a str> {
+        let mut found = Vec::new();
+        self.collect_receivers(labels, is_unknown, &mut found);
+        found
+    }
+
+    /// Returns whether this branch certainly takes the alert.
+    fn collect_receivers(
+        &self,
+        labels: &Labels,
+        is_unknown: &dyn Fn(&str) -> bool,
+        found: &mut Vec<&'a str>,
+    ) -> bool {
+        if !self.tests.iter().all(|(name, test)| is_unknown(name) || test.holds(labels)) {
+            return false;
+        }
+        let mut is_taken = false;
+        for child in &self.children {
+            let by_child = child.collect_receivers(labels, is_unknown, found);
+            is_taken |= by_child;
+            if by_child && !child.branch.continue_ {
+                break;
+            }
+        }
+        let own = self.branch.receiver.as_deref();
+        found.extend(own.filter(|own| !is_taken && !found.contains(own)));
+        self.tests.iter().all(|(name, _)| !is_unknown(name))
+    }
+
+    /// [`Self::paths`] for an alert of which also the matchers `given` hold, written as in the tree:
     /// there are patterns of which nobody can say a value that fits.
     pub(super) fn paths_given(&self, labels: &Labels, given: &[&str]) -> Vec<Vec<&'a Branch>> {
         let mut tests = self.branch.matchers.iter().zip(&self.tests);
-        if !tests.all(|(text, test)| test.holds(labels) || given.contains(&text.as_str())) {
+        if !tests.all(|(text, (_, test))| test.holds(labels) || given.contains(&text.as_str())) {
             return Vec::new();
         }
         let mut taken = Vec::new();

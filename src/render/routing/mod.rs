@@ -30,6 +30,10 @@ pub use words::{matchers_in_words, phrase};
 
 use watchkeep_model::{Kind, Name, spec::PolicyStep};
 
+/// Takes alerts that no branch takes when there is no default receiver; no declared receiver can
+/// have this name.
+pub const NOBODY: &str = "_nobody";
+
 /// One branch of the tree with what is below it.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Branch {

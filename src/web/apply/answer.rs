@@ -5,6 +5,7 @@ use crate::{
     deps::{Deps, off_runtime},
     error::Problem,
     notified::{self, NotifiedLine},
+    unrouted::{self, UnroutedLine},
 };
 use serde::Serialize;
 use watchkeep_admission::{Affected, Effect, FileChange, ObjectPlan, Outcome};
@@ -25,6 +26,9 @@ pub struct Applied {
     affected: Vec<AffectedLine>,
     /// Alerts of which others are notified than before; only in a dry run.
     notified: Vec<NotifiedLine>,
+    /// Alerts that the batch sets up and that would reach nobody.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    unrouted: Vec<UnroutedLine>,
     /// What is wrong: in a dry run, and what `partial` left out.
     errors: Vec<ProblemItem>,
     /// What could not be checked.
@@ -94,6 +98,10 @@ fn told(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) ->
         action: action_text(object.action).into(),
         diff: object.diff(),
     };
+    // Most warnings speak of metrics and objects of everybody.
+    let is_visible = |warning: &&String| {
+        deps.seen.is_all() || outcome.narrowings.iter().any(|it| it.warning == **warning)
+    };
     Applied {
         dry_run,
         index,
@@ -101,8 +109,8 @@ fn told(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) ->
         affected: outcome.affected.iter().map(|it| affected_line(it, &deps.seen)).collect(),
         notified: notified::lines(deps, outcome),
         errors: outcome.plan.errors.iter().map(change::item).collect(),
-        // They speak of metrics and objects of everybody.
-        warnings: outcome.warnings.iter().filter(|_| deps.seen.is_all()).cloned().collect(),
+        unrouted: unrouted::lines(deps, outcome),
+        warnings: outcome.warnings.iter().filter(is_visible).cloned().collect(),
     }
 }
 

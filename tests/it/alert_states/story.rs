@@ -130,7 +130,7 @@ async fn happen(fault: Fault, machines: &mut Machines, rng: &mut Rng) {
 
 async fn declare(machines: &Machines, inbox: &Inbox, values: &Values) {
     let settings = json!({
-        "alertmanager": {"group_wait": "1s", "group_interval": "7s"},
+        "alertmanager": {"group_wait": "1s", "group_interval": "7s", "default_receiver": null},
         "prometheus": {
             "scrape_interval": "3s", "scrape_timeout": "3s", "evaluation_interval": "3s",
         },

@@ -43,7 +43,8 @@ impl Steady {
 
     /// Has a cluster scrape it, judge and tell; returns once people have heard of the alert.
     pub async fn declare(&self, node: &Node, token: &str) {
-        let settings = json!({"alertmanager": {"group_wait": "1s", "group_interval": "7s"},
+        let settings = json!({
+            "alertmanager": {"group_wait": "1s", "group_interval": "7s", "default_receiver": null},
             "prometheus": {"evaluation_interval": "2s"},
             "outgoing": {"allow": [self.inbox.addr.to_string()]}});
         let hook = json!({"type": "webhook", "url": format!("{}/hook/people", self.inbox.url())});

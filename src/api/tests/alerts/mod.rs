@@ -9,3 +9,4 @@ mod on_call;
 mod routing;
 mod told;
 mod tries;
+mod unrouted;

@@ -203,3 +203,18 @@ async fn who_may_change_nothing_imports_nothing() {
     assert_eq!(answer.status, StatusCode::FORBIDDEN);
     assert_eq!(site.store.state().of(Kind::Target).count(), 0);
 }
+
+#[tokio::test]
+async fn importing_again_keeps_the_labels_of_objects() {
+    let (site, olga) = shop().await;
+    let job = json!({"kind": "scrape-job", "name": "app", "labels": {"team": "web"}, "spec": {}});
+    super::applied(&site, &olga, "", job).await;
+    let file = b"scrape_configs:\n- job_name: app\n  metrics_path: /own\n";
+    let plan = bring(&site, &olga, &format!("{PATH}&dry_run=true"), file).await.json();
+    assert_eq!(plan["files"][0]["objects"][0]["labels"], json!({"team": "web"}), "{plan}");
+    let agreed = format!("{PATH}&plan={}", plan["plan"].as_str().unwrap());
+    assert_eq!(bring(&site, &olga, &agreed, file).await.status, StatusCode::OK);
+    let state = site.store.state();
+    let job = state.get(Kind::ScrapeJob, "app").unwrap();
+    assert_eq!((job.spec["metrics_path"].as_str(), job.labels.len()), (Some("/own"), 1));
+}

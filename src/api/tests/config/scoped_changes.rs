@@ -83,9 +83,9 @@ async fn a_developer_changes_what_is_in_scope_and_nothing_else() {
 }
 
 #[tokio::test]
-async fn a_developer_changes_one_rule_of_a_group_and_no_other() {
+async fn a_developers_change_confines_the_whole_group_and_keeps_its_other_fields() {
     let tenants = Tenants::new().await;
-    // An operator may say more than a developer: `up` of everybody, a dimension, a question.
+    // An earlier release let an operator read `up` of all projects, also in a template.
     let theirs = json!([
         {"alert": "Own", "expr": "up{job=\"node\", project=\"shop\"} == 1\n"},
         {"alert": "Wide", "expr": "up   ==   0", "labels": {"environment": "night"},
@@ -97,10 +97,16 @@ async fn a_developer_changes_one_rule_of_a_group_and_no_other() {
     let added = json!({"alert": "Mine", "expr": "load{project=\"shop\"} > up"});
     rules.as_array_mut().unwrap().push(added);
     let path = "/api/v1/rule-groups/both";
+    let refused = tenants.put(path, group(&rules)).await;
+    let errors = refused.json()["errors"].clone();
+    assert_eq!(errors.as_array().map(Vec::len), Some(1), "{errors}");
+    assert_eq!(errors[0]["path"], "rule-group/both/spec/rules/1/annotations/summary");
+    rules[1]["annotations"]["summary"] = json!("down");
     let made = tenants.put(path, group(&rules)).await;
     assert_eq!(made.status, 200, "{}", String::from_utf8_lossy(&made.body));
     let stored = made.json()["spec"]["rules"].clone();
-    assert_eq!([&stored[0], &stored[1]], [&theirs[0], &theirs[1]], "not touched, not changed");
+    assert_eq!((&stored[0], &stored[1]["labels"]), (&theirs[0], &theirs[1]["labels"]));
+    assert_eq!(stored[1]["expr"], r#"up{project=~"shop"} == 0"#);
     assert_eq!(stored[2]["expr"], r#"load{project="shop"} > up{project=~"shop"}"#);
     // What is touched has to keep to the scope.
     rules[1]["annotations"]["summary"] = json!("{{ query `down` }}");

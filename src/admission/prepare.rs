@@ -1,0 +1,47 @@
+//! What admission changes in a request before it is planned, whoever sends it. Pure.
+
+use super::{
+    field_error::FieldError,
+    plan::locate,
+    request::Request,
+    rules::confinement::{self, Narrowing},
+    settings,
+};
+use watchkeep_model::{Kind, cluster::DeclaredState, resource::Key};
+
+/// What preparing a request has found.
+#[derive(Default)]
+pub(super) struct Prepared {
+    /// With `partial`, the objects that have them were taken out of the request.
+    pub(super) errors: Vec<FieldError>,
+    /// Warnings, each with the object that it is about.
+    pub(super) warnings: Vec<(Key, String)>,
+    pub(super) narrowings: Vec<Narrowing>,
+}
+
+pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> Prepared {
+    let mut prepared = Prepared::default();
+    if request.is_undo {
+        return prepared;
+    }
+    let (partial, newer) = (request.partial, &request.newer_promql);
+    request.puts.retain_mut(|put| {
+        match put.declared.kind {
+            Kind::Settings => {
+                let warnings = settings::keep_omitted(state, put);
+                prepared.warnings.extend(warnings.into_iter().map(|text| (put.key(), text)));
+            }
+            Kind::RuleGroup => match confinement::confine_change(state, &mut put.declared, newer) {
+                Ok(narrowing) => prepared.narrowings.extend(narrowing),
+                Err(mut errors) => {
+                    errors.iter_mut().for_each(|error| locate(error, put));
+                    prepared.errors.append(&mut errors);
+                    return !partial;
+                }
+            },
+            _ => {}
+        }
+        true
+    });
+    prepared
+}
