@@ -3722,6 +3722,8 @@ export interface components {
             index?: string | null;
             /** @description Alerts of which others are notified than before; only in a dry run. */
             notified: components["schemas"]["NotifiedLine"][];
+            /** @description Alerts that the batch sets up and that would reach nobody. */
+            unrouted?: components["schemas"]["UnroutedLine"][];
             /** @description What could not be checked. */
             warnings: string[];
         };
@@ -4304,6 +4306,8 @@ export interface components {
             diff?: string;
             /** @description Its kind. */
             kind: string;
+            /** @description Its labels, if it has any. */
+            labels?: components["schemas"]["BTreeMap"];
             /**
              * Format: int32
              * @description Line that it begins in, where it has one.
@@ -6497,6 +6501,15 @@ export interface components {
          * @enum {string}
          */
         Tried: "document" | "keys" | "secret" | "connect" | "bind" | "search";
+        /** @description Alerts of one project that would reach nobody. */
+        UnroutedLine: {
+            /** @description Names of the alerts; empty = any critical alert. */
+            alerts: string[];
+            /** @description The warning, in English. */
+            message: string;
+            /** @description Name of the project; empty = no project. */
+            project: string;
+        };
         /** @description A critical alert that fires, is neither silenced nor inhibited, and that nobody was told of. */
         Untold: {
             /** @description Alertmanager's. */

@@ -106,7 +106,7 @@ const alerts = createRoute({
 const alertOne = createRoute({
   getParentRoute: () => alerts,
   path: "$fingerprint",
-  component: screen(() => import("../screens/alerts/AlertOne"), "AlertOne"),
+  component: screen(() => import("../screens/alerts/AlertOne"), "AlertOne", "notifications"),
 });
 const pastAlerts = createRoute({
   getParentRoute: () => root,

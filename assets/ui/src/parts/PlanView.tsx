@@ -11,6 +11,7 @@ import { Fold } from "./Fold";
 import { useKindWords } from "./kindWords";
 import { notifiedWords } from "./notifiedWords";
 import { byEffect } from "./planWords";
+import { Unrouted } from "./Unrouted";
 
 /** So many objects are shown with their diff open. */
 const OPEN = 3;
@@ -32,6 +33,7 @@ export function PlanView({ plan, words }: { plan: Plan; words?: readonly string[
   return (
     <Stack gap="sm">
       <Refused plan={plan} />
+      <Unrouted plan={plan} />
       {changes.length + plan.errors.length === 0 ? <Text c="dimmed">{t("review.nothing")}</Text> : null}
       {named.length > 0 && changes.length > 0 ? (
         <List size="sm">

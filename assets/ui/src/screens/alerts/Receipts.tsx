@@ -21,6 +21,7 @@ import type { Alert, TimelineEntry, TimelineEvent } from "../../api/types";
 import { Ago } from "../../parts/Ago";
 import { answerWords, receiverWords } from "../../parts/receipt";
 import style from "./Alerts.module.css";
+import { NotNotified } from "./NotNotified";
 
 const looks: Record<TimelineEvent, [TablerIcon, "ok" | "bad" | "wait" | undefined]> = {
   pending: [IconHourglass, "wait"],
@@ -53,7 +54,7 @@ export function Receipts({ alert }: { alert: Alert }) {
       ))}
       {told || alert.state === "pending" ? null : (
         <Step icon={IconUserOff} head={t("receipt.none")}>
-          {t(alert.receivers.length === 0 ? "receipt.none_route" : "receipt.none_yet")}
+          <NotNotified key={alert.fingerprint} alert={alert} />
         </Step>
       )}
     </ol>

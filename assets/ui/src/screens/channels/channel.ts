@@ -91,7 +91,8 @@ export function documentOf(kind: Way, draft: Draft, existing: Objects["channel"]
   const before: Record<string, unknown> = { ...existing?.spec };
   const fields = fieldsOf(kind);
   const spec = { ...before };
-  for (const name of ["title", "project", "daily_limit", ...fields.map(({ name }) => name)]) delete spec[name];
+  for (const name of ["title", "project", "daily_limit", ...fields.map(({ name }) => name)])
+    delete spec[name];
   for (const field of fields) {
     const value = said(field, draft[field.name]);
     const usual = field.as === "language" ? "en" : said(field, startOf(field));

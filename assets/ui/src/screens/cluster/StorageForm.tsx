@@ -132,7 +132,8 @@ function Form({ existing, nNodes, close }: FormProps) {
       {asked ? (
         <ApplyDialog
           title={t("cluster.storage.save_title")}
-          documents={[document]}
+          // Without the revision, the plan would keep the storage that this form removes.
+          documents={[existing ? { ...document, if_match: existing.revision } : document]}
           said={t("cluster.storage.saved")}
           write={(why) =>
             existing

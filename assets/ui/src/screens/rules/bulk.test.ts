@@ -45,3 +45,10 @@ test("moved rules arrive where they were sent, and stay where they are there alr
 test("what moved since it was shown is not touched", () => {
   expect(bulkChange(groups, [at("hosts", 0, "Slow")], "delete")).toBeUndefined();
 });
+
+test("a moved rule is no longer confined to the project that it leaves", () => {
+  const from = group("shop", "Errors");
+  from.spec.rules = [{ alert: "Errors", expr: 'a{project=~"shop"} / b{project=~"shop",job="x"}' }];
+  const documents = bulkChange([from, group("bank")], [at("shop", 0, "Errors")], "move", "bank");
+  expect(documents?.[1]).toMatchObject({ spec: { rules: [{ expr: 'a / b{job="x"}' }] } });
+});

@@ -27,7 +27,11 @@ export function bulkChange(
   if (picked.some(({ group, index, rule }) => nameOf(found.get(group)?.spec.rules[index]) !== rule))
     return undefined;
   const taken = picked.filter(({ group }) => act !== "move" || group !== target);
-  const arriving = taken.flatMap(({ group, index }) => found.get(group)?.spec.rules[index] ?? []);
+  const arriving = taken.flatMap(({ group, index }) => {
+    const spec = found.get(group)?.spec;
+    const rule = spec?.rules[index];
+    return spec && rule ? [{ ...rule, expr: withoutConfinement(rule.expr, spec.project) }] : [];
+  });
   const touched = new Set(taken.map(({ group }) => group));
   if (act === "move" && target !== undefined && arriving.length > 0) touched.add(target);
   return [...touched].flatMap((name): (Declared | Removed)[] => {
@@ -49,4 +53,10 @@ function rulesAfter(rules: readonly Rule[], own: ReadonlySet<number>, act: BulkA
     const { disabled: _, ...rest } = rule;
     return act === "disable" ? { ...rest, disabled: true } : rest;
   });
+}
+
+/** Takes out the matcher that the server has put into each selector; it adds that of the new group. */
+function withoutConfinement(expr: string, project: string): string {
+  const matcher = `project=~${JSON.stringify(project.replaceAll(".", "\\."))}`;
+  return expr.replaceAll(`{${matcher}}`, "").replaceAll(`{${matcher},`, "{");
 }

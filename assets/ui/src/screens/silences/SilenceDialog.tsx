@@ -1,7 +1,9 @@
 /** What is done about one silence, shown before it is done. */
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import { apply } from "../../api/changes";
+import { apply, type Declared, plan } from "../../api/changes";
+import { get } from "../../api/http";
+import type { Objects } from "../../api/objects";
 import { expireSilence, type ObservedSilence } from "../../api/told";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { absolute } from "../../parts/time";
@@ -41,11 +43,18 @@ export function SilenceDialog({ act, close }: { act: SilenceAct; close: () => vo
       words={[t("silences.extend_words", { end: absolute(Date.parse(endsAt), i18n.language) })]}
       documents={[document]}
       said={t("silences.extended", { what: whatOf(silence.matchers) })}
-      write={(why) => apply([document], why)}
+      foresee={async () => plan([await withLabels(document)])}
+      write={async (why) => apply([await withLabels(document)], why)}
       close={close}
       done={close}
     />
   );
+}
+
+/** The list of silences does not have the labels of their objects. */
+async function withLabels(document: Declared): Promise<Declared> {
+  const stored = await get<Objects["silence"]>(`/api/v1/silences/${encodeURIComponent(document.name)}`);
+  return { ...document, labels: stored.labels };
 }
 
 /** What ending comes to, for the diff: the server takes its own clock. */

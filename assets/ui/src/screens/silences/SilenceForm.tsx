@@ -27,6 +27,8 @@ import { WouldHide } from "./WouldHide";
 
 interface SilenceFormProps {
   name: string;
+  /** Those of the object that is edited. */
+  labels?: Declared["labels"];
   start: SilenceDraft;
   title: string;
   /** Said when it is done. */
@@ -35,7 +37,7 @@ interface SilenceFormProps {
   close: () => void;
 }
 
-export function SilenceForm({ name, start, title, said, write, close }: SilenceFormProps) {
+export function SilenceForm({ name, labels = {}, start, title, said, write, close }: SilenceFormProps) {
   const { t, i18n } = useTranslation();
   const fields = useFields(start, faultsOf);
   const { draft, set, field } = fields;
@@ -43,7 +45,7 @@ export function SilenceForm({ name, start, title, said, write, close }: SilenceF
   const [matchers] = useDebouncedValue(draft.matchers, 250);
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (fields.settle()) setAsked(documentOf(name, draft, Date.now()));
+    if (fields.settle()) setAsked({ ...documentOf(name, draft, Date.now()), labels });
   };
   const project = draft.matchers
     .map(parseMatcher)

@@ -19,6 +19,7 @@ export function SilenceOne() {
         existing === undefined ? null : (
           <SilenceForm
             name={name}
+            labels={existing.labels}
             start={{
               matchers: textsOf(existing.spec.matchers),
               comment: existing.spec.comment,

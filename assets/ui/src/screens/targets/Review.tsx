@@ -9,6 +9,7 @@ import { Diff } from "../../parts/Diff";
 import { FieldErrors } from "../../parts/FieldErrors";
 import { useKindWords } from "../../parts/kindWords";
 import { ProblemBox } from "../../parts/Problem";
+import { Unrouted } from "../../parts/Unrouted";
 
 interface ReviewProps {
   plan: Plan;
@@ -53,6 +54,7 @@ export function Review({ plan, fresh, save, back }: ReviewProps) {
           <FieldErrors errors={plan.errors} />
         </Alert>
       ) : null}
+      <Unrouted plan={plan} />
       {changes.length + plan.errors.length === 0 ? <Text c="dimmed">{t("review.nothing")}</Text> : null}
       {changes.map((change) => (
         <div key={`${change.kind}/${change.name}`}>

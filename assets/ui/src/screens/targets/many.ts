@@ -62,8 +62,8 @@ export function documentsOf(answer: Imported): Declared[] {
   return objects.filter((object) => object.action !== "unchanged").map(documentOf);
 }
 
-function documentOf({ kind, name, spec }: ImportedObject): Declared {
-  return { kind, name, spec };
+function documentOf({ kind, name, labels, spec }: ImportedObject): Declared {
+  return { kind, name, ...(labels ? { labels } : {}), spec };
 }
 
 /** Further things that somebody should know of the list, each once. */

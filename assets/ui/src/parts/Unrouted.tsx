@@ -1,0 +1,24 @@
+/** Warns of alerts that a change sets up and that would reach nobody. */
+import { Alert, List } from "@mantine/core";
+import { useTranslation } from "react-i18next";
+import type { Plan } from "../api/types";
+
+export function Unrouted({ plan }: { plan: Pick<Plan, "unrouted"> }) {
+  const { t } = useTranslation();
+  if (!plan.unrouted?.length) return null;
+  return (
+    <Alert color="yellow" variant="outline" role="status" title={t("review.unrouted.title")}>
+      <List size="sm" mb="xs">
+        {plan.unrouted.map(({ project, alerts }) => (
+          <List.Item key={project}>
+            {t("review.notified.which", {
+              severities: alerts.join(", ") || t("review.unrouted.critical"),
+              of: project || t("review.notified.no_project"),
+            })}
+          </List.Item>
+        ))}
+      </List>
+      {t("review.unrouted.advice")}
+    </Alert>
+  );
+}

@@ -1,0 +1,24 @@
+import { cleanup, screen } from "@testing-library/react";
+import { afterEach, expect, it, vi } from "vitest";
+import type { Alert } from "../../api/types";
+import { sampleAlert } from "../../testing/samples";
+import { showAt } from "../../testing/shown";
+import { Receipts } from "./Receipts";
+
+afterEach(cleanup);
+
+const route = { what: "route", name: "ops", more: "" };
+const cases: [Partial<Alert>, object, RegExp][] = [
+  [{ state: "firing", receivers: [] }, { what: "nobody" }, /No route leads to a receiver/],
+  [{ state: "firing", receivers: ["ops"] }, route, /still collecting/],
+  [{ state: "firing", receivers: ["ops"] }, { what: "outside", name: "ops", more: "day" }, /only.*day/],
+  [{ state: "silenced", receivers: ["ops"] }, route, /It is silenced/],
+];
+
+it.each(cases)("says why nobody was notified: %j %j", async (change, step, reason) => {
+  vi.stubGlobal("scrollTo", vi.fn());
+  vi.stubGlobal("fetch", async () => Response.json({ steps: [step] }));
+  const alert = sampleAlert({ ...change, labels: { alertname: "RedisDown" }, timeline: [] });
+  showAt("/", () => <Receipts alert={alert} />);
+  expect(await screen.findByText(reason)).toBeVisible();
+});
