@@ -11,6 +11,7 @@ use std::{
 };
 use watchkeep_bundle::Installed;
 use watchkeep_model::process::{Probe, ProcessSpec, RunAs};
+use watchkeep_render::node_exporter::{self, Sources, TEXTFILE_DIRECTORY};
 
 const MEMORY: u64 = 128 << 20;
 /// Those that people declare may have much to say of a large database.
@@ -29,8 +30,30 @@ pub(super) fn address(port: u16) -> SocketAddr {
     SocketAddr::from((Ipv4Addr::LOCALHOST, port))
 }
 
-/// The process; `None` when the build lacks the program.
-pub(super) fn process(
+/// What this machine offers to `node_exporter`.
+pub(super) fn sources() -> Sources {
+    let systemd = ["/run/systemd/system", "/run/dbus/system_bus_socket"];
+    Sources {
+        has_textfiles: Path::new(TEXTFILE_DIRECTORY).is_dir(),
+        has_systemd: systemd.iter().all(|path| Path::new(path).exists()),
+    }
+}
+
+/// The process of the `node_exporter` that every host runs; `None` when the build lacks the program.
+pub(super) fn of_machine(
+    name: &str,
+    installed: &Installed,
+    port: u16,
+    run_as: Option<RunAs>,
+    sources: Sources,
+) -> Option<ProcessSpec> {
+    let run_as = run_as.map(|own| if sources.has_systemd { NOBODY } else { own });
+    let args = node_exporter::arguments(&address(port).to_string(), sources);
+    Some(ProcessSpec { args, ..process(name, installed, port, run_as)? })
+}
+
+/// What the processes of all exporters share; `None` when the build lacks the program.
+fn process(
     name: &str,
     installed: &Installed,
     port: u16,
@@ -40,7 +63,7 @@ pub(super) fn process(
     Some(ProcessSpec {
         name: name.replace('_', "-"),
         exe: installed.programs.get(name)?.clone(),
-        args: vec![format!("--web.listen-address={listen}"), "--log.format=json".to_owned()],
+        args: Vec::new(),
         env: BTreeMap::from([("GOMEMLIMIT".to_owned(), (MEMORY / 10 * 9).to_string())]),
         cwd: installed.dir.clone(),
         run_as: run_as.map(|own| if name == ON_THE_BUS { NOBODY } else { own }),
@@ -194,6 +217,19 @@ mod tests {
         assert_eq!(user("redis_exporter", Some(own)), Some(own));
         assert_eq!(user("systemd_exporter", Some(own)), Some(NOBODY));
         assert_eq!(user("systemd_exporter", None), None, "we are no root");
+    }
+
+    #[test]
+    fn node_exporter_queries_systemd_where_it_runs_as_a_user_that_the_bus_accepts() {
+        let (name, own) = ("node_exporter", RunAs { uid: 7, gid: 7 });
+        for (has_systemd, flag, user) in
+            [(true, "--collector.systemd", NOBODY), (false, "--no-collector.systemd", own)]
+        {
+            let sources = Sources { has_systemd, ..Sources::default() };
+            let spec = of_machine(name, &installed(name), 9100, Some(own), sources).unwrap();
+            assert!(spec.args.iter().any(|argument| argument == flag), "{:?}", spec.args);
+            assert_eq!(spec.run_as, Some(user));
+        }
     }
 
     #[test]

@@ -145,7 +145,8 @@ impl Programs {
         for (name, item) in &plan.exporters {
             let (Some(item), Some(port)) = (item, ports.get(name)) else { continue };
             let installed = self.installed(item).await?;
-            let spec = exporter::process(name, &installed, *port, self.run_as);
+            let spec =
+                exporter::of_machine(name, &installed, *port, self.run_as, exporter::sources());
             let spec = spec.with_context(|| format!("the build of {name} lacks its program"))?;
             let place = Place {
                 process: spec.name.clone(),

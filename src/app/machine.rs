@@ -165,6 +165,11 @@ pub fn disk_bytes(path: &Path) -> u64 {
     rustix::fs::statvfs(path).map_or(10 << 30, |fs| fs.f_blocks.saturating_mul(fs.f_frsize))
 }
 
+/// Whether `node_exporter`'s textfile directory exists.
+pub fn has_textfiles() -> bool {
+    Path::new(watchkeep_render::node_exporter::TEXTFILE_DIRECTORY).is_dir()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

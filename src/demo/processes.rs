@@ -13,6 +13,7 @@ use std::{
 };
 use watchkeep_bundle::Installed;
 use watchkeep_model::process::{Probe, ProcessSpec};
+use watchkeep_render::node_exporter::{self, Sources};
 
 /// The sample hosts: an exporter each, on an address of its own.
 pub(super) fn sample_hosts(
@@ -31,7 +32,7 @@ pub(super) fn sample_hosts(
             Ok(ProcessSpec {
                 name,
                 exe: exe.clone(),
-                args: vec![format!("--web.listen-address={listen}")],
+                args: node_exporter::arguments(&listen.to_string(), Sources::default()),
                 env: BTreeMap::new(),
                 cwd,
                 run_as: None,

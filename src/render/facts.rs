@@ -40,6 +40,8 @@ pub struct NodeFacts {
     pub memory_bytes: u64,
     /// Size (not free space) of the file system with the data directory, or this node's share.
     pub disk_bytes: u64,
+    /// Whether the machine has `node_exporter`'s textfile directory.
+    pub has_textfiles: bool,
 }
 
 impl NodeFacts {

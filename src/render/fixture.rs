@@ -47,6 +47,7 @@ pub fn facts() -> NodeFacts {
         listen: Ipv4Addr::UNSPECIFIED.into(),
         memory_bytes: 8 << 30,
         disk_bytes: 100 << 30,
+        has_textfiles: false,
     }
 }
 

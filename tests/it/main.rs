@@ -37,6 +37,7 @@ mod join;
 mod machines;
 #[path = "move.rs"]
 mod moving;
+mod node_exporter;
 mod package;
 mod past;
 mod power_cut;

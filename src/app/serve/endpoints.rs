@@ -86,6 +86,7 @@ impl Node {
             listen: self.options.listen,
             memory_bytes: machine::memory_bytes(),
             disk_bytes: machine::disk_bytes(&self.data.path),
+            has_textfiles: machine::has_textfiles(),
         })
     }
 

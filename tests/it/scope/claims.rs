@@ -111,6 +111,7 @@ fn facts(home: &Path) -> NodeFacts {
         listen: Ipv4Addr::LOCALHOST.into(),
         memory_bytes: 1 << 30,
         disk_bytes: 1 << 34,
+        has_textfiles: false,
     }
 }
 
