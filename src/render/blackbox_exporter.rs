@@ -13,7 +13,7 @@ use super::{
     process::{Frame, MIB, Process, socket},
     web_config, yaml,
 };
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_model::{Kind, cluster::DeclaredState};
 
@@ -22,6 +22,13 @@ const CONFIG: &str = "blackbox.yml";
 const RECORDS: [&str; 10] = ["A", "AAAA", "CNAME", "MX", "NS", "PTR", "SOA", "SRV", "TXT", "CAA"];
 
 const NAME: &str = "blackbox_exporter";
+
+/// From this version on the exporter percent-decodes its parameter `target` a second time.
+const DECODES_TWICE: (u32, u32) = (0, 29);
+/// Label of a target whose address would be changed by that: the address, encoded once more. Relabelling cannot
+/// replace every occurrence of a character, so the target list brings it.
+pub(super) const ENCODED_ADDRESS: &str = "__encoded_address__";
+const TARGET: &str = "__param_target";
 
 /// One on every node where a bundle brought it.
 pub(super) static BLACKBOX_EXPORTER: Known = Known {
@@ -71,6 +78,40 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
     web_config::guard(context, frame, &mut component)?;
     component.reload = Some(Reload::at(&listen, NAME));
     Ok(component)
+}
+
+fn decodes_twice(context: &Context<'_>) -> bool {
+    context.facts.builds.get(NAME).is_some_and(|build| build.minor_version() >= DECODES_TWICE)
+}
+
+/// The value of [`ENCODED_ADDRESS`]; `None` where the address arrives unchanged.
+pub(super) fn encoded_address(context: &Context<'_>, address: &str) -> Option<String> {
+    let is_changed = address.contains(['%', '+']) && decodes_twice(context);
+    is_changed.then(|| address.replace('%', "%25").replace('+', "%2B"))
+}
+
+/// Has a job send [`ENCODED_ADDRESS`] if it passes its targets' addresses, as they are, to this node's exporter at
+/// `prober`. The step comes last, so that `instance` keeps the declared address.
+pub(super) fn send_encoded(context: &Context<'_>, prober: &str, job: &mut Map<String, Value>) {
+    let Some(rules) = job.get_mut("relabel_configs").and_then(Value::as_array_mut) else { return };
+    let last = |label: &str| rules.iter().rfind(|rule| rule["target_label"] == label);
+    let is_own = last("__address__").is_some_and(|rule| rule["replacement"] == prober);
+    if is_own && last(TARGET).is_some_and(copies_address) && decodes_twice(context) {
+        rules.push(
+            json!({"regex": "(.+)", "source_labels": [ENCODED_ADDRESS], "target_label": TARGET}),
+        );
+    }
+}
+
+/// Whether a relabelling step only copies the address. Imported jobs spell out Prometheus' defaults.
+fn copies_address(rule: &Value) -> bool {
+    let is_default = |field: &str, defaults: &[&str]| {
+        rule[field].as_str().is_none_or(|value| defaults.contains(&value))
+    };
+    rule["source_labels"] == json!(["__address__"])
+        && is_default("action", &["replace"])
+        && is_default("regex", &["(.*)", "(.+)"])
+        && is_default("replacement", &["$1", "${1}"])
 }
 
 fn config(state: &DeclaredState) -> Result<Vec<u8>, RenderError> {

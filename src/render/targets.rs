@@ -4,8 +4,12 @@
 //! Prometheus watches these files: a new target needs no reload and works without us.
 
 use super::{
-    CENTRAL_JOB, Context, EXPORTERS_JOB, File, HOSTS_JOB, OWN_JOB, RenderError, claims::Claims,
-    known, process::socket, rules, share, spec,
+    CENTRAL_JOB, Context, EXPORTERS_JOB, File, HOSTS_JOB, OWN_JOB, RenderError,
+    blackbox_exporter::{ENCODED_ADDRESS, encoded_address},
+    claims::Claims,
+    known,
+    process::socket,
+    rules, share, spec,
 };
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -65,10 +69,24 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
         if let Some(of_job) = entries.get_mut(&claims.pool_of(&job, &project)) {
             labels.extend(projects.labels(&project).clone());
             labels.extend(shard.map(|shard| (share::NAMED.to_owned(), shard.to_string())));
-            of_job.push(Entry { targets, labels });
+            of_job.extend(declared(context, targets, labels));
         }
     }
     entries.into_iter().map(|(job, entries)| write(&job, &entries)).collect()
+}
+
+/// The entries of a declared target: one for all its addresses, except those that need a label of their own.
+fn declared(context: &Context<'_>, mut targets: Vec<String>, labels: Labels) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    targets.retain(|address| {
+        let Some(encoded) = encoded_address(context, address) else { return true };
+        let mut labels = labels.clone();
+        labels.insert(ENCODED_ADDRESS.to_owned(), encoded);
+        entries.push(Entry { targets: vec![address.clone()], labels });
+        false
+    });
+    entries.extend((!targets.is_empty()).then_some(Entry { targets, labels }));
+    entries
 }
 
 /// The dimension labels of each project, looked up once instead of once a target.

@@ -3,8 +3,8 @@
 
 use super::regions;
 use crate::{
-    CENTRAL_JOB, Context, EXPORTERS_JOB, HOSTS_JOB, OWN_JOB, RenderError, claims::Claims,
-    process::socket, secrets, share::Share, spec, targets, web_config, yaml,
+    CENTRAL_JOB, Context, EXPORTERS_JOB, HOSTS_JOB, OWN_JOB, RenderError, blackbox_exporter,
+    claims::Claims, process::socket, secrets, share::Share, spec, targets, web_config, yaml,
 };
 use serde_json::{Map, Value, json};
 use std::path::{Path, PathBuf};
@@ -51,12 +51,14 @@ pub(super) fn jobs(
             config.extend(declared.clone());
             pool.settle(&mut config);
             web_config::let_prober_in(context, &prober, &mut config);
+            blackbox_exporter::send_encoded(context, &prober, &mut config);
             configs.extend(share.part_of(config));
         }
         if is_one {
             let mut config = head(name, live_dir);
             config.extend(declared);
             web_config::let_prober_in(context, &prober, &mut config);
+            blackbox_exporter::send_encoded(context, &prober, &mut config);
             configs.extend(share.part_of(config));
         }
     }

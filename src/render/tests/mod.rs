@@ -3,6 +3,7 @@
 mod checkers;
 mod golden;
 mod off;
+mod probes;
 mod properties;
 mod routing;
 mod scoped_requests;
