@@ -100,9 +100,9 @@ shared:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary:
-              en: "MySQL on {{ $labels.instance }} has {{ $value | humanize }} slow queries per second"
-              zh: "{{ $labels.instance }} 上的 MySQL 每秒有 {{ $value | humanize }} 个慢查询"
+            summary: &mysql_slow_queries
+              en: 'MySQL on {{ $labels.instance }} has {{ $value | printf "%.1f" }} slow queries per second'
+              zh: '{{ $labels.instance }} 上的 MySQL 每秒有 {{ $value | printf "%.1f" }} 个慢查询'
   - kind: dashboard
     name: mysqld
     spec:
@@ -218,6 +218,15 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (rate(mysql_global_status_innodb_buffer_pool_reads{project=~"$project",instance=~"$instance"}[$__rate_interval])) / sum by (instance) (rate(mysql_global_status_innodb_buffer_pool_read_requests{project=~"$project",instance=~"$instance"}[$__rate_interval]))'}
 
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 8
+    replaces:
+      - old:
+          en: "MySQL on {{ $labels.instance }} has {{ $value | humanize }} slow queries per second"
+          zh: "{{ $labels.instance }} 上的 MySQL 每秒有 {{ $value | humanize }} 个慢查询"
+        new: *mysql_slow_queries
+
 tests:
   - name: nothing fires where all is well
     interval: 1m
@@ -270,7 +279,7 @@ tests:
         alertname: MysqlSlowQueries
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-6}
-            exp_annotations: {summary: MySQL on db-6 has 2 slow queries per second}
+            exp_annotations: {summary: MySQL on db-6 has 2.0 slow queries per second}
 
 manual:
   en: |

@@ -54,9 +54,9 @@ shared:
           for: 5m
           labels: {severity: critical}
           annotations:
-            summary:
-              en: "NGINX on {{ $labels.instance }} drops {{ $value | humanize }} connections per second"
-              zh: "{{ $labels.instance }} 上的 NGINX 每秒丢弃 {{ $value | humanize }} 个连接"
+            summary: &nginx_drops_connections
+              en: 'NGINX on {{ $labels.instance }} drops {{ $value | printf "%.1f" }} connections per second'
+              zh: '{{ $labels.instance }} 上的 NGINX 每秒丢弃 {{ $value | printf "%.1f" }} 个连接'
   - kind: dashboard
     name: nginx
     spec:
@@ -141,6 +141,15 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (rate(nginx_connections_accepted{project=~"$project",instance=~"$instance"}[$__rate_interval]) - rate(nginx_connections_handled{project=~"$project",instance=~"$instance"}[$__rate_interval]))'}
 
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 8
+    replaces:
+      - old:
+          en: "NGINX on {{ $labels.instance }} drops {{ $value | humanize }} connections per second"
+          zh: "{{ $labels.instance }} 上的 NGINX 每秒丢弃 {{ $value | humanize }} 个连接"
+        new: *nginx_drops_connections
+
 tests:
   - name: nothing fires where all is well
     interval: 1m
@@ -166,7 +175,7 @@ tests:
         alertname: NginxDropsConnections
         exp_alerts:
           - exp_labels: {severity: critical, instance: web-2}
-            exp_annotations: {summary: NGINX on web-2 drops 2 connections per second}
+            exp_annotations: {summary: NGINX on web-2 drops 2.0 connections per second}
 
 manual:
   en: |

@@ -1,4 +1,4 @@
-# Metrics: node_exporter, which every host with an agent runs.
+# Metrics: node_exporter. A machine is any target that has its metrics, with or without an agent.
 name: node
 title: {en: Linux machines, zh: Linux 主机}
 about:
@@ -23,7 +23,14 @@ own:
       title: {en: Linux machines, zh: Linux 主机}
       rules:
         - alert: HostDown
-          expr: up{job="node_exporter"} == 0
+          # A machine that is down has no metrics to tell it by. So it is known by the jobs that hosts and pasted lists
+          # get, by its metrics of the last day, and after that day by this alert. Nodes have WatchkeepNodeDown.
+          expr: &host_down >-
+            up{job!="watchkeep"} == 0 and on (job, instance) (
+            up{job=~"node|node_exporter"}
+            or last_over_time(node_uname_info{job!~"node|node_exporter"}[1d])
+            or last_over_time(ALERTS{alertname="HostDown", job!~"node|node_exporter"}[1d])
+            )
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -36,9 +43,9 @@ own:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary:
-              en: "{{ $labels.mountpoint }} on {{ $labels.instance }} has {{ $value | humanize }}% free"
-              zh: "{{ $labels.instance }} 的 {{ $labels.mountpoint }} 仅剩 {{ $value | humanize }}%"
+            summary: &host_disk_almost_full
+              en: '{{ $labels.mountpoint }} on {{ $labels.instance }} has {{ $value | printf "%.1f" }} % free'
+              zh: '{{ $labels.instance }} 的 {{ $labels.mountpoint }} 仅剩 {{ $value | printf "%.1f" }}%'
         - alert: HostDiskFullSoon
           # A disk that is used as a cache grows, too: only one that is more than half full counts.
           expr: >-
@@ -56,17 +63,17 @@ own:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary:
-              en: "{{ $labels.instance }} has {{ $value | humanize }}% of its memory available"
-              zh: "{{ $labels.instance }} 的可用内存仅剩 {{ $value | humanize }}%"
+            summary: &host_memory_short
+              en: '{{ $labels.instance }} has {{ $value | printf "%.1f" }} % of its memory available'
+              zh: '{{ $labels.instance }} 的可用内存仅剩 {{ $value | printf "%.1f" }}%'
         - alert: HostCpuBusy
           expr: (1 - avg without (cpu, mode) (rate(node_cpu_seconds_total{mode="idle"}[5m]))) * 100 > ${cpu}
           for: 30m
           labels: {severity: warning}
           annotations:
-            summary:
-              en: "The processors of {{ $labels.instance }} are {{ $value | humanize }}% busy"
-              zh: "{{ $labels.instance }} 的 CPU 使用率为 {{ $value | humanize }}%"
+            summary: &host_cpu_busy
+              en: 'The processors of {{ $labels.instance }} are {{ $value | printf "%.0f" }} % busy'
+              zh: '{{ $labels.instance }} 的 CPU 使用率为 {{ $value | printf "%.0f" }}%'
         - alert: HostOutOfMemory
           expr: increase(node_vmstat_oom_kill[10m]) > 0
           labels: {severity: warning}
@@ -75,7 +82,36 @@ own:
               en: "{{ $labels.instance }} ran out of memory and ended a program"
               zh: "{{ $labels.instance }} 内存耗尽，内核终止了程序"
 
+shared:
+  - kind: inhibition
+    name: node-host-down
+    spec:
+      title: {en: No warnings about a machine that is down, zh: 主机失联时不再通知它的警告}
+      source_matchers: ['alertname="HostDown"']
+      # A critical alert may have another receiver, and HostDown also fires if only node_exporter has stopped.
+      target_matchers: ['severity=~"warning|info"']
+      equal: [instance]
+
 dashboard: machines
+
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 8
+    adds: [node-host-down]
+    replaces:
+      - {old: 'up{job="node_exporter"} == 0', new: *host_down}
+      - old:
+          en: "{{ $labels.mountpoint }} on {{ $labels.instance }} has {{ $value | humanize }}% free"
+          zh: "{{ $labels.instance }} 的 {{ $labels.mountpoint }} 仅剩 {{ $value | humanize }}%"
+        new: *host_disk_almost_full
+      - old:
+          en: "{{ $labels.instance }} has {{ $value | humanize }}% of its memory available"
+          zh: "{{ $labels.instance }} 的可用内存仅剩 {{ $value | humanize }}%"
+        new: *host_memory_short
+      - old:
+          en: "The processors of {{ $labels.instance }} are {{ $value | humanize }}% busy"
+          zh: "{{ $labels.instance }} 的 CPU 使用率为 {{ $value | humanize }}%"
+        new: *host_cpu_busy
 
 tests:
   - name: nothing fires where all is well
@@ -99,7 +135,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="node_exporter",instance="db-1"}', values: "0x200"}
-      - {series: 'node_filesystem_avail_bytes{instance="db-2",mountpoint="/",fstype="ext4"}', values: "50x200"}
+      - {series: 'node_filesystem_avail_bytes{instance="db-2",mountpoint="/",fstype="ext4"}', values: "1.738x200"}
       - {series: 'node_filesystem_size_bytes{instance="db-2",mountpoint="/",fstype="ext4"}', values: "1000x200"}
       - {series: 'node_filesystem_readonly{instance="db-2",mountpoint="/",fstype="ext4"}', values: "0x200"}
       - {series: 'node_filesystem_avail_bytes{instance="db-3",mountpoint="/srv",fstype="xfs"}', values: "400-1x200"}
@@ -120,7 +156,7 @@ tests:
         alertname: HostDiskAlmostFull
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-2, mountpoint: /, fstype: ext4}
-            exp_annotations: {summary: "/ on db-2 has 5% free"}
+            exp_annotations: {summary: "/ on db-2 has 0.2 % free"}
       - eval_time: 2h
         alertname: HostDiskFullSoon
         exp_alerts:
@@ -130,17 +166,35 @@ tests:
         alertname: HostMemoryShort
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-4}
-            exp_annotations: {summary: "db-4 has 5% of its memory available"}
+            exp_annotations: {summary: "db-4 has 5.0 % of its memory available"}
       - eval_time: 2h
         alertname: HostCpuBusy
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-5}
-            exp_annotations: {summary: "The processors of db-5 are 100% busy"}
+            exp_annotations: {summary: "The processors of db-5 are 100 % busy"}
       - eval_time: 2h
         alertname: HostOutOfMemory
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-6}
             exp_annotations: {summary: db-6 ran out of memory and ended a program}
+  - name: a machine is down whatever its job is called, for as long as it lasts
+    interval: 5m
+    input_series:
+      # Pasted, and never reached.
+      - {series: 'up{job="node",instance="10.0.0.5:9100"}', values: "0x320"}
+      - {series: 'up{job="linux",instance="10.0.0.6:9100"}', values: "1 1 0x320"}
+      - {series: 'node_uname_info{job="linux",instance="10.0.0.6:9100"}', values: "1 1 stale"}
+      # An application, and a node of the cluster.
+      - {series: 'up{job="shop",instance="10.0.0.6:8080"}', values: "1 1 0x320"}
+      - {series: 'up{job="watchkeep",component="node_exporter",instance="10.0.0.1:8422"}', values: "1 1 0x320"}
+      - {series: 'node_uname_info{job="watchkeep",component="node_exporter",instance="10.0.0.1:8422"}', values: "1 1 stale"}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="HostDown",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{job="node"}', value: 1}, {labels: '{job="linux"}', value: 1}]
+      - expr: count by (job) (ALERTS{alertname="HostDown",alertstate="firing"})
+        eval_time: 26h
+        exp_samples: [{labels: '{job="node"}', value: 1}, {labels: '{job="linux"}', value: 1}]
 
 manual:
   en: |
@@ -154,8 +208,13 @@ manual:
     watchkeep monitor node --set disk=5 --set memory=8
     ```
 
-    They are an ordinary rule group, which you change under *Rules*. Machines without an agent that run
-    node_exporter are covered as well, except by `HostDown`: add them as [targets](monitor.md#add-targets).
+    They are an ordinary rule group, which you change under *Rules*. They also cover machines without an agent that run
+    node_exporter: add these as [targets](monitor.md#add-targets). In a job that is not called `node` or
+    `node_exporter`, `HostDown` knows a machine once it has been scraped.
+
+    A machine that is down is one alert. While `HostDown` is pending or firing, its exporters raise no
+    `WatchkeepExporterDown`, and the inhibition `node-host-down` holds back its other warnings. Both apply within one
+    project: an exporter that belongs to another project than its host still alerts that project.
   zh: |
     # Linux 主机
 
@@ -166,4 +225,6 @@ manual:
     watchkeep monitor node --set disk=5 --set memory=8
     ```
 
-    它们是一个普通的规则组，可以在 *规则* 页面修改。没有 agent 但运行着 node_exporter 的机器也适用（`HostDown` 除外）：请把它们添加为[采集目标](monitor.md#添加采集目标)。
+    它们是一个普通的规则组，可以在 *规则* 页面修改。没有 agent 但运行着 node_exporter 的机器也适用：请把它们添加为[采集目标](monitor.md#添加采集目标)。如果任务名不是 `node` 或 `node_exporter`，机器至少被成功采集一次后，`HostDown` 才会覆盖它。
+
+    一台主机失联只产生一条告警。`HostDown` 处于等待或触发状态时，该主机上的 exporter 不会触发 `WatchkeepExporterDown`，抑制规则 `node-host-down` 也会拦下它的其他警告。两者都只在同一项目内生效：exporter 与主机属于不同项目时，仍会向它所属的项目告警。

@@ -58,9 +58,9 @@ shared:
           for: 30m
           labels: {severity: warning}
           annotations:
-            summary:
-              en: "{{ $value | humanize }} messages wait at {{ $labels.instance }}, and there are more and more"
-              zh: "{{ $labels.instance }} 上积压了 {{ $value | humanize }} 条消息，并且还在增加"
+            summary: &rabbitmq_messages_wait
+              en: '{{ $value | printf "%.0f" }} messages wait at {{ $labels.instance }}, and there are more and more'
+              zh: '{{ $labels.instance }} 上积压了 {{ $value | printf "%.0f" }} 条消息，并且还在增加'
         - alert: RabbitmqMessagesLost
           expr: sum without (protocol) (rate(rabbitmq_global_messages_unroutable_dropped_total[5m])) > 0
           for: 5m
@@ -164,6 +164,15 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (rabbitmq_process_resident_memory_bytes{project=~"$project",instance=~"$instance"})'}
 
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 8
+    replaces:
+      - old:
+          en: "{{ $value | humanize }} messages wait at {{ $labels.instance }}, and there are more and more"
+          zh: "{{ $labels.instance }} 上积压了 {{ $value | humanize }} 条消息，并且还在增加"
+        new: *rabbitmq_messages_wait
+
 tests:
   - name: nothing fires where all is well
     interval: 1m
@@ -214,7 +223,7 @@ tests:
         alertname: RabbitmqMessagesWait
         exp_alerts:
           - exp_labels: {severity: warning, instance: "d:15692"}
-            exp_annotations: {summary: "3k messages wait at d:15692, and there are more and more"}
+            exp_annotations: {summary: "3000 messages wait at d:15692, and there are more and more"}
       - eval_time: 100m
         alertname: RabbitmqMessagesLost
         exp_alerts:

@@ -67,9 +67,9 @@ shared:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary:
-              en: "Port {{ $labels.ifName }} of {{ $labels.instance }} has {{ $value | humanize }} errors per second"
-              zh: "{{ $labels.instance }} 的端口 {{ $labels.ifName }} 每秒有 {{ $value | humanize }} 个错误包"
+            summary: &port_errors
+              en: 'Port {{ $labels.ifName }} of {{ $labels.instance }} has {{ $value | printf "%.1f" }} errors per second'
+              zh: '{{ $labels.instance }} 的端口 {{ $labels.ifName }} 每秒有 {{ $value | printf "%.1f" }} 个错误包'
         - alert: PortFull
           expr: >-
             (rate(ifHCInOctets[10m]) > rate(ifHCOutOctets[10m]) or rate(ifHCOutOctets[10m]))
@@ -147,6 +147,15 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}} {{ifName}}', expr: 'topk(10, max by (instance, ifName) (rate(ifInErrors{project=~"$project",instance=~"$instance"}[$__rate_interval]) + rate(ifOutErrors{project=~"$project",instance=~"$instance"}[$__rate_interval])))'}
 
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 8
+    replaces:
+      - old:
+          en: "Port {{ $labels.ifName }} of {{ $labels.instance }} has {{ $value | humanize }} errors per second"
+          zh: "{{ $labels.instance }} 的端口 {{ $labels.ifName }} 每秒有 {{ $value | humanize }} 个错误包"
+        new: *port_errors
+
 tests:
   - name: nothing fires where all is well
     interval: 1m
@@ -190,7 +199,7 @@ tests:
         alertname: PortErrors
         exp_alerts:
           - exp_labels: {severity: warning, instance: 10.0.9.3, ifName: ge-1}
-            exp_annotations: {summary: Port ge-1 of 10.0.9.3 has 3 errors per second}
+            exp_annotations: {summary: Port ge-1 of 10.0.9.3 has 3.0 errors per second}
       - eval_time: 1h
         alertname: PortFull
         exp_alerts:

@@ -29,10 +29,7 @@ pub fn of(
     metrics.view(own_process);
     let (supervisor, reports) = source.parts();
     metrics.view(move || processes(supervisor.statuses().borrow().values()));
-    metrics.view(move || {
-        let reports = reports.all();
-        configs(reports.values().map(|report| &report.config))
-    });
+    metrics.view(move || configs(reports.configs().iter()));
     let (_, refused) = source.parts();
     metrics.view(move || vec![refusals(refused.refusals())]);
     metrics.view(move || machine.families());

@@ -121,6 +121,15 @@ mod tests {
     }
 
     #[test]
+    fn every_summary_says_where_in_one_line_and_has_no_prefix_for_small_numbers() {
+        for summary in templates().iter().map(|it| &it.rule.annotations["summary"]) {
+            assert!(summary.contains("$labels.") && !summary.contains('\n'), "{summary}");
+            // `humanize` writes 0.17 as "170m".
+            assert!(!summary.contains("humanize "), "{summary}");
+        }
+    }
+
+    #[test]
     fn each_uses_the_parameters_and_metrics_it_names_and_no_others() {
         for it in templates() {
             let text = serde_json::to_string(&it.rule).unwrap();

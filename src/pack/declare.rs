@@ -49,13 +49,11 @@ impl Pack {
         language: Language,
     ) -> Result<Declaration, NameError> {
         answers.set(NAME, service.as_str());
-        let labels = |service: Option<&Name>| -> Labels {
-            let service = service.map(|name| (SERVICE.to_owned(), name.to_string()));
-            [(PACK.to_owned(), self.name.to_string())].into_iter().chain(service).collect()
-        };
-        let mut made = Declaration { own: Vec::new(), shared: Vec::new(), values: Vec::new() };
+        let shared = self.shared(language)?;
+        let mut made = Declaration { own: Vec::new(), shared, values: Vec::new() };
         for template in &self.own {
-            let Some(declared) = template.declare(&answers, labels(Some(service)), language)?
+            let Some(declared) =
+                template.declare(&answers, self.labels(Some(service)), language)?
             else {
                 continue;
             };
@@ -68,11 +66,21 @@ impl Pack {
             made.values.extend(value.map(|value| (declared.name.clone(), Secret::new(value))));
             made.own.push(declared);
         }
-        for Template { kind, name, spec, .. } in &self.shared {
-            let (labels, spec) = (labels(None), language.spoken(spec));
-            made.shared.push(Declared { kind: *kind, name: name.parse()?, labels, spec });
-        }
         Ok(made)
+    }
+
+    /// The objects that its services share.
+    pub(super) fn shared(&self, language: Language) -> Result<Vec<Declared>, NameError> {
+        let declare = |Template { kind, name, spec, .. }: &Template| {
+            let (labels, spec) = (self.labels(None), language.spoken(spec));
+            Ok(Declared { kind: *kind, name: name.parse()?, labels, spec })
+        };
+        self.shared.iter().map(declare).collect()
+    }
+
+    fn labels(&self, service: Option<&Name>) -> Labels {
+        let service = service.map(|name| (SERVICE.to_owned(), name.to_string()));
+        [(PACK.to_owned(), self.name.to_string())].into_iter().chain(service).collect()
     }
 }
 

@@ -11,7 +11,8 @@
 //! What is declared are ordinary objects: people change them like any other, and a label says what goes
 //! together. Rules and dashboards are there once, for all that a pack monitors, so that a threshold is
 //! changed in one place. Their tests stay with the product: as objects they would refuse every changed
-//! threshold.
+//! threshold. A release that changes a pack's rules lists the changes under `updates`, for clusters that have them
+//! already.
 //!
 //! Pure. `web` declares with it, `cli` prints its pages.
 
@@ -20,11 +21,13 @@ mod fill;
 mod find;
 mod form;
 mod monitored;
+mod update;
 
 pub use declare::{Declaration, PACK, SERVICE};
 pub use find::{Found, Product, found, is_packaged};
 pub use form::{Answers, Field, FieldKind, Given, Wrong};
 pub use monitored::Monitored;
+pub use update::Update;
 
 use find::Finds;
 use serde::Deserialize;
@@ -66,6 +69,9 @@ pub struct Pack {
     /// Objects that its services share, as they are.
     #[serde(default)]
     shared: Vec<Template>,
+    /// What clusters get that declared the pack with an earlier release.
+    #[serde(default)]
+    pub updates: Vec<Update>,
     /// Name of the dashboard that comes with the product, for packs that declare none.
     #[serde(default)]
     pub dashboard: Option<String>,

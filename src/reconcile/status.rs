@@ -11,6 +11,9 @@ use std::{
 use tokio::sync::watch;
 use watchkeep_model::observed::{ConfigStatus, Fault};
 
+/// Fault of a component whose build is not on this node, as while a new node fetches it.
+pub(super) const NO_BUILD: &str = "WK-3014";
+
 /// State of one component's configuration on this node.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ComponentReport {
@@ -105,6 +108,14 @@ impl Reports {
     #[must_use]
     pub fn all(&self) -> BTreeMap<String, ComponentReport> {
         self.by_component.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// The configurations of the components that have a build. The others can neither take nor refuse one.
+    #[must_use]
+    pub fn configs(&self) -> Vec<ConfigStatus> {
+        let has_build =
+            |report: &ComponentReport| report.faults.iter().all(|it| it.code != NO_BUILD);
+        self.all().into_values().filter(has_build).map(|report| report.config).collect()
     }
 
     /// How many configurations each component has refused since start; those that refused none

@@ -6,7 +6,7 @@ use super::{
     aside::{Aside, Look},
     component::{ComponentTask, Parts, Wanted},
     secret_files,
-    status::ComponentReport,
+    status::{ComponentReport, NO_BUILD},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -239,7 +239,7 @@ impl Worker {
             if !reported.contains(&missing.name) {
                 self.parts.reports.publish(
                     &missing.name,
-                    fault_report(&missing.name, index, "WK-3014", missing.reason.clone()),
+                    fault_report(&missing.name, index, NO_BUILD, missing.reason.clone()),
                 );
             }
         }
@@ -277,5 +277,22 @@ fn fault_report(name: &str, index: u64, code: &str, message: String) -> Componen
             since: UnixMs(now_unix_ms()),
         }],
         version: String::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::status::Reports;
+
+    #[test]
+    fn a_component_without_a_build_has_refused_no_configuration() {
+        let reports = Reports::default();
+        for (name, code) in [("prometheus", NO_BUILD), ("render", "WK-3015")] {
+            reports.publish(name, fault_report(name, 7, code, String::new()));
+        }
+        let measured: Vec<String> = reports.configs().into_iter().map(|it| it.component).collect();
+        assert_eq!(measured, ["render"]);
+        assert_eq!(reports.refusals()["prometheus"], 0);
     }
 }

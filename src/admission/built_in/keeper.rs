@@ -1,6 +1,7 @@
-//! Delivers the built-in rules: once to a new cluster, and what is newer to one that upgrades. Runs
-//! on every node and writes on the leader. One command guarded by what it was judged by: however
-//! many try, and whenever one is killed, the group and the note of what was delivered agree.
+//! Delivers the built-in rules: once to a new cluster, and what is newer to one that upgrades,
+//! together with the updates of the packs that it has declared. Runs on every node and writes on the
+//! leader. One command guarded by what it was judged by: however many try, and whenever one is
+//! killed, the objects and the note of what was delivered agree.
 
 use super::{EDITION, GROUP, ORIGIN, merge::merged, shipped};
 use bytes::Bytes;
@@ -13,7 +14,7 @@ use watchkeep_model::{
     audit::{Note, Verb},
     cluster::DeclaredState,
     label::Labels,
-    resource::Key,
+    resource::{Declared, Key},
     spec::RuleGroup,
 };
 use watchkeep_store::{
@@ -93,9 +94,13 @@ impl Keeper {
 /// Brings a cluster from what it was given before to this release's rules.
 fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<Command> {
     let name: Name = GROUP.parse()?;
-    let key = Key { kind: Kind::RuleGroup, name: name.clone() };
     let there = state.get(Kind::RuleGroup, GROUP);
+    let mut preconditions = vec![unchanged(state, Kind::RuleGroup, &name)];
     let mut changes = Vec::new();
+    for Declared { kind, name, labels, spec } in pack_updates(state, before)? {
+        preconditions.push(unchanged(state, kind, &name));
+        changes.push(Change::Put { kind, name, labels, spec });
+    }
     let put = match (before, there) {
         (None, None) => Some((shipped().clone(), labels())),
         (Some(before), Some(there)) => {
@@ -111,16 +116,14 @@ fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<
     if let Some((group, labels)) = put {
         let spec = serde_json::to_value(group)?;
         changes.push(Change::Put { kind: Kind::RuleGroup, name, labels, spec });
+    }
+    if !changes.is_empty() {
         let note = Note { why: why.clone(), ..Note::done(at, ACTOR, Verb::Change) };
         changes.push((&note).into());
     }
     let delivered = Delivered { edition: EDITION, group: serde_json::to_value(shipped())? };
     let row = serde_json::to_vec(&delivered)?;
     changes.push(Change::PutRow(Space::Cluster, Bytes::from_static(ROW), row.into()));
-    let as_judged = match there {
-        None => Precondition::Absent(key),
-        Some(there) => Precondition::Revision(key, there.revision),
-    };
     let mut request = [0u8; 16];
     getrandom::fill(&mut request)?;
     Ok(Command {
@@ -128,9 +131,33 @@ fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<
         actor: ACTOR.into(),
         why,
         at,
-        preconditions: vec![as_judged],
+        preconditions,
         changes,
     })
+}
+
+/// The objects of packs that have changed since the edition that was delivered.
+fn pack_updates(
+    state: &DeclaredState,
+    before: Option<&Delivered>,
+) -> anyhow::Result<Vec<Declared>> {
+    let edition = before.map_or(0, |before| before.edition);
+    let settings = watchkeep_render::settings(state).ok();
+    let language = settings.and_then(|settings| settings.language).unwrap_or_default();
+    let mut puts = Vec::new();
+    for pack in watchkeep_pack::all() {
+        puts.extend(pack.updated(state, edition, language)?);
+    }
+    Ok(puts)
+}
+
+/// Holds while an object is as `state` has it.
+fn unchanged(state: &DeclaredState, kind: Kind, name: &Name) -> Precondition {
+    let key = Key { kind, name: name.clone() };
+    match state.get(kind, name.as_str()) {
+        None => Precondition::Absent(key),
+        Some(there) => Precondition::Revision(key, there.revision),
+    }
 }
 
 fn labels() -> Labels {

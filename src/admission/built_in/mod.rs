@@ -20,8 +20,9 @@ pub const GROUP: &str = "watchkeep";
 /// Label of the object that says where it came from.
 pub const ORIGIN: (&str, &str) = ("origin", "watchkeep");
 
-/// Grows with every change of [`RULES`]: an older release in the cluster takes nothing back.
-const EDITION: u32 = 7;
+/// Grows with every change of [`RULES`] and every update of a pack: an older release in the cluster takes nothing
+/// back.
+const EDITION: u32 = 8;
 const RULES: &str = include_str!("rules.yml");
 
 /// What became of a rule that came with the product.

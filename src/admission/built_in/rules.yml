@@ -39,8 +39,13 @@ groups:
             `watchkeep logs {{ $labels.component }} --node {{ $labels.node }}` says why.
 
       - alert: WatchkeepExporterDown
-        # Those that hosts run because somebody declared them.
-        expr: up{exporter!=""} == 0
+        # Declared exporters, unless HostDown is pending or firing for their host. An inhibition alone would let this
+        # alert through before HostDown fires and after it ends. One that fires already goes on, since it is not resolved.
+        expr: >-
+          up{exporter!=""} == 0 unless (
+          up{exporter!=""} and on (instance, project) ALERTS{alertname="HostDown"}
+          unless on (instance, exporter) ALERTS{alertname="WatchkeepExporterDown", alertstate="firing"}
+          )
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -157,9 +162,11 @@ groups:
             cannot be asked, and what it said last.
 
       - alert: WatchkeepConfigurationRefused
-        # A refused change is undone within seconds: the counter remembers it.
+        # A refused change is undone within seconds: the counter remembers it. The gauge is also 0 for a moment while
+        # a node waits to restart a program, so it counts after two minutes.
         expr: >-
-          watchkeep_config_last_apply_successful{job="watchkeep"} == 0
+          watchkeep_config_last_apply_successful{job="watchkeep"} offset 2m == 0
+          and max_over_time(watchkeep_config_last_apply_successful{job="watchkeep"}[2m]) == 0
           or increase(watchkeep_config_refusals_total{job="watchkeep"}[10m]) > 0
         labels: {severity: warning}
         annotations:
@@ -206,7 +213,7 @@ groups:
         expr: sum by (job) (increase(watchkeep_credentials_refused_total{job="watchkeep"}[10m])) > 20
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanize }} requests with wrong credentials within 10 minutes"
+          summary: '{{ $value | printf "%.0f" }} requests with wrong credentials within 10 minutes'
           description: >-
             Somebody tries passwords, or a program has a token that was revoked: an Alertmanager
             elsewhere then delivers nothing. The audit says who it claims to be and from where.

@@ -167,6 +167,14 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{alertname="WatchkeepConfigurationRefused", node="b"}', value: 1}]
 
+  - name: a configuration that is not live for a moment was not refused
+    interval: 30s
+    input_series:
+      - {series: 'watchkeep_config_last_apply_successful{job="watchkeep",node="joins",exported_component="prometheus"}', values: _x4 0 0 1x20}
+      - {series: 'watchkeep_config_last_apply_successful{job="watchkeep",node="waits",exported_component="prometheus"}', values: 1x6 0 1x20}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS[10m])', eval_time: 10m, exp_samples: []}
+
   - name: a remote storage that does not answer, first late and then with losses, and one that refuses
     interval: 1m
     input_series:

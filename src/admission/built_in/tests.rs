@@ -3,7 +3,7 @@ use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, time::Duration};
 use watchkeep_base::{atomic_file, shutdown::Shutdown};
-use watchkeep_model::{Kind, UnixMs, fixture, process::RunOnce, resource::Key};
+use watchkeep_model::{Kind, UnixMs, fixture, language::Language, process::RunOnce, resource::Key};
 use watchkeep_render::checkers;
 use watchkeep_store::{
     Store,
@@ -16,7 +16,7 @@ const DEADLINE: Duration = testing::PATIENCE;
 #[test]
 fn a_change_of_the_rules_comes_with_a_new_edition() {
     let hash = data_encoding::HEXLOWER.encode(&Sha256::digest(RULES)[..8]);
-    let known = (7, "5ae41b43ee172ce7");
+    let known = (8, "84cd01d0f04a35cc");
     assert_eq!((EDITION, hash.as_str()), known, "count EDITION up and write the new hash here");
 }
 
@@ -147,4 +147,62 @@ async fn a_newer_release_changes_what_nobody_here_has_changed() {
     site.keep().await;
     assert_eq!(site.group().unwrap().rules, []);
     site.store.close().await.unwrap();
+}
+
+#[test]
+fn every_update_of_a_pack_has_an_edition_that_is_delivered() {
+    for pack in watchkeep_pack::all() {
+        assert!(pack.updates.iter().all(|update| update.edition <= EDITION), "{}", pack.name);
+    }
+}
+
+#[tokio::test]
+async fn a_pack_of_an_earlier_release_is_updated_once_and_keeps_what_was_changed_here() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut site = Site::open(dir.path()).await;
+    let inhibition = Key { kind: Kind::Inhibition, name: "node-host-down".parse().unwrap() };
+    let is_inhibited =
+        |site: &Site| site.store.state().get(inhibition.kind, inhibition.name.as_str()).is_some();
+    site.keep().await;
+    assert!(!is_inhibited(&site), "the pack is not in use");
+
+    let rule = |alert: &str, expr: &str, summary: &str| json!({"alert": alert, "expr": expr, "annotations": {"summary": summary}});
+    let disk = "{{ $labels.instance }} 的 {{ $labels.mountpoint }} 仅剩 {{ $value | humanize }}%";
+    let old = json!({"project": "", "rules": [
+        rule("HostDown", r#"up{job="node_exporter"} == 0"#, "mine"),
+        rule("HostDiskAlmostFull", "free < 3", disk),
+    ]});
+    for (name, label) in [("node", "pack"), ("copy", "from")] {
+        let labels = BTreeMap::from([(label.to_owned(), "node".to_owned())]);
+        let (kind, name) = (Kind::RuleGroup, name.parse().unwrap());
+        site.write(Change::Put { kind, name, labels, spec: old.clone() }).await;
+    }
+    site.delivered(7, &json!([])).await;
+    site.keep().await;
+
+    let state = site.store.state();
+    let spec = |name: &str| (*state.get(Kind::RuleGroup, name).unwrap().spec).clone();
+    let mut expected = old.clone();
+    let expr = spec("node")["rules"][0]["expr"].clone();
+    assert!(expr.as_str().unwrap().contains("node_uname_info"), "{expr}");
+    expected["rules"][0]["expr"] = expr;
+    expected["rules"][1]["annotations"]["summary"] =
+        disk.replace("humanize", r#"printf "%.1f""#).into();
+    assert_eq!((spec("node"), spec("copy")), (expected, old));
+    assert!(is_inhibited(&site));
+
+    site.write(Change::Delete(inhibition.clone())).await;
+    let pack = watchkeep_pack::get("node").unwrap();
+    let later = pack.updated(&site.store.state(), 8, Language::En).unwrap();
+    assert!(later.is_empty(), "a later edition brings back nothing that was removed");
+    site.store.close().await.unwrap();
+}
+
+#[test]
+fn no_summary_has_a_prefix_for_small_numbers_or_a_second_line() {
+    // `humanize` writes 0.17 as "170m".
+    let summaries = shipped().rules.iter().map(|rule| &rule.annotations["summary"]);
+    for summary in summaries {
+        assert!(!summary.contains("humanize ") && !summary.contains('\n'), "{summary}");
+    }
 }

@@ -150,35 +150,62 @@ fn every_alert_is_tested() {
 }
 
 #[test]
+fn every_summary_says_where_in_one_line_and_has_no_prefix_for_small_numbers() {
+    for rule in all().iter().flat_map(rules) {
+        let summary = rule["annotations"]["summary"].as_str().unwrap();
+        assert!(summary.contains("$labels.instance") && !summary.contains('\n'), "{summary}");
+        // `humanize` writes 0.17 as "170m".
+        assert!(!summary.contains("humanize "), "{summary}");
+    }
+}
+
+/// Has the real promtool check `groups` and run `tests` on them.
+fn promtool(name: &str, groups: &Value, interval: &str, tests: &Value) {
+    let dir = tempfile::tempdir().unwrap();
+    // JSON is YAML.
+    let write = |file: &str, content: Value| {
+        atomic_file::write(&dir.path().join(file), content.to_string().as_bytes(), 0o644).unwrap();
+    };
+    write("rules.yml", json!({"groups": groups}));
+    let order: Vec<&Value> = groups.as_array().unwrap().iter().map(|it| &it["name"]).collect();
+    write(
+        "rules_test.yml",
+        json!({"rule_files": ["rules.yml"], "evaluation_interval": interval,
+            "group_eval_order": order, "tests": tests}),
+    );
+    for args in [["check", "rules", "rules.yml"], ["test", "rules", "rules_test.yml"]] {
+        let output = checkers::run(&RunOnce {
+            exe: checkers::programs().join("promtool"),
+            args: args.map(str::to_owned).to_vec(),
+            env: BTreeMap::new(),
+            cwd: dir.path().to_owned(),
+            binds: Vec::new(),
+            run_as: None,
+            timeout: Duration::from_secs(180),
+            stdin: Vec::new(),
+        });
+        let words = [output.stdout, output.stderr].concat();
+        assert!(output.status.success(), "{name}: {}", String::from_utf8_lossy(&words));
+    }
+}
+
+#[test]
 fn the_real_promtool_finds_that_the_rules_do_what_they_should() {
-    let programs = checkers::programs();
     for pack in all() {
-        let dir = tempfile::tempdir().unwrap();
-        // JSON is YAML.
-        let write = |file: &str, content: Value| {
-            atomic_file::write(&dir.path().join(file), content.to_string().as_bytes(), 0o644)
-                .unwrap();
-        };
-        write("rules.yml", json!({"groups": [{"name": pack.name, "rules": rules(pack)}]}));
-        write(
-            "rules_test.yml",
-            json!({"rule_files": ["rules.yml"], "evaluation_interval": "1m", "tests": pack.tests}),
-        );
-        for args in [["check", "rules", "rules.yml"], ["test", "rules", "rules_test.yml"]] {
-            let output = checkers::run(&RunOnce {
-                exe: programs.join("promtool"),
-                args: args.map(str::to_owned).to_vec(),
-                env: BTreeMap::new(),
-                cwd: dir.path().to_owned(),
-                binds: Vec::new(),
-                run_as: None,
-                timeout: Duration::from_secs(180),
-                stdin: Vec::new(),
-            });
-            let words = [output.stdout, output.stderr].concat();
-            let words = String::from_utf8_lossy(&words);
-            assert!(output.status.success(), "{}: {words}", pack.name);
-        }
+        let groups = json!([{"name": pack.name, "rules": rules(pack)}]);
+        promtool(pack.name.as_str(), &groups, "1m", &json!(pack.tests));
+    }
+}
+
+#[test]
+fn a_dead_host_is_one_alert_from_its_first_failed_scrape_to_its_last() {
+    let built_in: Value = serde_saphyr::from_str(include_str!("../built_in/rules.yml")).unwrap();
+    let built_in = &built_in["groups"][0];
+    let node = json!({"name": "node", "rules": rules(get("node").unwrap())});
+    let tests: Value = serde_saphyr::from_str(include_str!("dead_host.yml")).unwrap();
+    // Prometheus evaluates the two groups at different moments.
+    for groups in [json!([built_in, node]), json!([node, built_in])] {
+        promtool("dead_host.yml", &groups, "15s", &tests);
     }
 }
 

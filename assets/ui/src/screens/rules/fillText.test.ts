@@ -8,6 +8,7 @@ it("fills labels and the value into a text, and leaves what it does not know", (
     "12.35% of /var",
   );
   expect(fillText("{{ $value | humanizeDuration }}", labels, 5400)).toBe("1h 30m");
+  expect(fillText('{{ $value | printf "%.1f" }} % free', labels, 0.1738)).toBe("0.2 % free");
   expect(fillText('{{ printf "%.1f" $value }} {{ $value }}', labels, null)).toBe(
     '{{ printf "%.1f" $value }} {{ $value }}',
   );

@@ -14,8 +14,9 @@ export function fillText(text: string, labels: Labels, value: number | null | un
   return text.replace(/\{\{-?\s*([^{}]*?)\s*-?\}\}/g, (whole, inside: string) => {
     const label = /^(?:\$labels|\.Labels)\.([a-zA-Z_][a-zA-Z0-9_]*)$/.exec(inside);
     if (label) return labels[label[1] ?? ""] ?? "";
-    const shown = /^(?:\$value|\.Value)(?:\s*\|\s*([a-zA-Z0-9]+))?$/.exec(inside);
+    const shown = /^(?:\$value|\.Value)(?:\s*\|\s*(?:([a-zA-Z0-9]+)|printf "%\.(\d)f"))?$/.exec(inside);
     if (!shown || value === null || value === undefined) return whole;
+    if (shown[2] !== undefined) return value.toFixed(Number(shown[2]));
     if (shown[1] === undefined) return String(value);
     return formats[shown[1]]?.(value) ?? whole;
   });
