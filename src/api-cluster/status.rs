@@ -103,7 +103,7 @@ pub struct ComponentLine {
     /// Version that runs in its place then.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub running: Option<String>,
-    /// `starting`, `ready`, `unhealthy`, `back_off`, `stopping` or `stopped`.
+    /// `starting`, `ready`, `unhealthy`, `back_off`, `stopping` or `stopped`; `unknown` while its node is silent.
     pub state: String,
     /// Process id while there is one.
     pub pid: Option<u32>,

@@ -8,6 +8,7 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{Delete, Expect, Put, Request, authorize::may_touch};
@@ -106,9 +107,15 @@ async fn monitor(
         batch.rows.extend(rows);
     }
     let shared = shared(&deps.whole(), pack, declaration.shared, identity)?;
+    let unknown = unknown_hosts(&deps.whole(), &declaration.own);
     let own = declaration.own.into_iter().map(Put::new);
     let own = own.map(|put| Put { expect: Expect::Absent, ..put });
     batch.puts = own.chain(shared).collect();
+    if !unknown.is_empty() {
+        // Authorization comes first: only who may declare the exporter learns which hosts exist.
+        change::foresee(&deps, &author, batch).await?;
+        return Err(Problem::invalid(unknown));
+    }
     let outcome = match dry_run {
         true => change::foresee(&deps, &author, batch).await?,
         false => change::submit(&deps, &author, batch).await?,
@@ -150,6 +157,19 @@ fn declared(
     let service: Name = named.parse().map_err(bad_name)?;
     let declaration = pack.declare(&service, answers, language).map_err(bad_name)?;
     Ok((service, declaration))
+}
+
+/// The hosts that exporters are to run on and that do not exist: nothing would be monitored there.
+fn unknown_hosts(state: &DeclaredState, own: &[Declared]) -> Vec<ProblemItem> {
+    let exporters = own.iter().filter(|it| it.kind == Kind::Exporter);
+    let hosts = exporters.filter_map(|it| it.spec["hosts"].as_array()).flatten();
+    let unknown = hosts.filter_map(Value::as_str).filter(|it| state.get(Kind::Host, it).is_none());
+    let item = |name: &str| {
+        let shown: String = name.chars().take(80).collect();
+        let message = format!("there is no host `{shown}`: check the name, or add the host first");
+        ProblemItem::new("values/hosts", "WK-1010", message)
+    };
+    unknown.map(item).collect()
 }
 
 /// The rows with the values of the secrets that are declared at the time `at`, and notes that they were set.

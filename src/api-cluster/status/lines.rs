@@ -40,7 +40,15 @@ pub(super) fn node(member: &Member, raft: &RaftStatus, seen: Option<&ObservedNod
 }
 
 pub(super) fn components(node: &ObservedNode) -> impl Iterator<Item = ComponentLine> {
-    node.status.components.iter().map(move |component| component_line(component, node))
+    let lines = node.status.components.iter().map(move |component| component_line(component, node));
+    lines.map(move |line| {
+        if node.age_ms < SILENT_AGE_MS {
+            return line;
+        }
+        // The last report of a silent node says nothing about now.
+        let since = UnixMs(now().0.saturating_sub(node.age_ms)).to_string();
+        ComponentLine { state: "unknown".into(), since, ..line }
+    })
 }
 
 /// What is shown is the state of the wanted version: that the one before runs on is no reason to

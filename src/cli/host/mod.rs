@@ -1,6 +1,7 @@
 //! `watchkeep host`.
 
 mod over_ssh;
+mod state;
 mod targets;
 
 use super::{
@@ -14,7 +15,8 @@ use futures_util::StreamExt as _;
 use over_ssh::{Installation, Installed};
 use reqwest::Method;
 use serde_json::{Value, json};
-use std::path::PathBuf;
+use state::State;
+use std::{collections::BTreeMap, path::PathBuf};
 use targets::Target;
 
 /// Tokens for hosts that are added this very moment end after so long.
@@ -126,7 +128,17 @@ async fn put_on_all(
 
 fn list(common: &Common) -> Outcome {
     let client = Client::new(common)?;
-    let page = client::run(client.all("/api/v1/hosts", &[]))?;
+    let mut page = client::run(client.all("/api/v1/hosts", &[]))?;
+    let states = client::run(state::all(&client)).unwrap_or_else(|_| {
+        output::talk(
+            "warning: Prometheus cannot be queried for which hosts are up; see `watchkeep status`",
+        );
+        BTreeMap::new()
+    });
+    for host in page["items"].as_array_mut().into_iter().flatten() {
+        let state = host["name"].as_str().and_then(|name| states.get(name)).copied();
+        add_state(host, state);
+    }
     if common.output == Format::Json {
         output::json(&page)?;
         return Ok(Exit::Done);
@@ -136,9 +148,21 @@ fn list(common: &Common) -> Outcome {
         output::talk("there is no host yet; add one with `watchkeep host add`");
         return Ok(Exit::Done);
     }
-    let headings = ["name", "address", "system", "agent", "wrong", "not monitored"];
+    let headings = ["name", "address", "state", "system", "agent", "wrong", "not monitored"];
     output::line(&output::table(&headings, &rows))?;
     Ok(Exit::Done)
+}
+
+/// Adds `state`, and `down_since` where that is known.
+fn add_state(host: &mut Value, state: Option<State>) {
+    host["state"] = json!(match state {
+        Some(State::Up) => "up",
+        Some(State::Down(_)) => "down",
+        None => "unknown",
+    });
+    if let Some(State::Down(Some(since))) = state {
+        host["down_since"] = json!(since.to_string());
+    }
 }
 
 fn row(host: &Value) -> Vec<String> {
@@ -150,7 +174,11 @@ fn row(host: &Value) -> Vec<String> {
     let found: Vec<String> = found.map(service).collect();
     let [name, address] = [&host["name"], &host["spec"]["address"]].map(text);
     let (system, agent) = (text(&seen["os"]), text(&seen["version"]));
-    vec![name, address, system, agent, wrong.join("; "), found.join(", ")]
+    let state = match host["down_since"].as_str() {
+        Some(since) => format!("down since {since}"),
+        None => text(&host["state"]),
+    };
+    vec![name, address, state, system, agent, wrong.join("; "), found.join(", ")]
 }
 
 /// Something that runs on a host, as `watchkeep monitor` takes it, and what it is: `mysqld (MariaDB 11.8.3)`.
@@ -172,12 +200,26 @@ mod tests {
             {"pack": "mysqld", "product": "MariaDB", "version": "11.8.3", "port": 3306},
             {"pack": "nginx", "port": 80},
         ]);
-        let host = json!({"name": "db-1", "spec": {"address": "10.0.0.7"},
+        let host = json!({"name": "db-1", "spec": {"address": "10.0.0.7"}, "state": "up",
             "observed": {"os": "Debian", "version": "1.0.0", "found": found}});
         assert_eq!(
             row(&host),
-            ["db-1", "10.0.0.7", "Debian", "1.0.0", "", "mysqld (MariaDB 11.8.3), nginx"]
+            ["db-1", "10.0.0.7", "up", "Debian", "1.0.0", "", "mysqld (MariaDB 11.8.3), nginx"]
         );
-        assert_eq!(row(&json!({"name": "db-2"})), ["db-2", "", "", "", "", ""]);
+        assert_eq!(row(&json!({"name": "db-2"})), ["db-2", "", "", "", "", "", ""]);
+    }
+
+    #[test]
+    fn a_host_that_is_down_is_listed_with_the_time_if_that_is_known() {
+        let since = watchkeep_model::UnixMs(60_000);
+        for (state, shown) in [
+            (Some(State::Down(Some(since))), format!("down since {since}")),
+            (Some(State::Down(None)), "down".to_owned()),
+            (None, "unknown".to_owned()),
+        ] {
+            let mut host = json!({"name": "db-1"});
+            add_state(&mut host, state);
+            assert_eq!(row(&host)[2], shown);
+        }
     }
 }

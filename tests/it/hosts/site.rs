@@ -20,6 +20,9 @@ use std::{
 
 pub const PATIENCE: Duration = Duration::from_secs(300);
 
+/// For tests without alerts: an upgrade waits until an Alertmanager knows its alerts again.
+const NO_ALERTMANAGER: &str = "[components]\noff = [\"alertmanager\"]\n";
+
 /// The one service, as systemd starts and ends it.
 const SYSTEMCTL: &str = r#"#!/bin/sh
 pid=/run/watchkeep-agent.pid
@@ -118,16 +121,21 @@ pub fn run(machine: &Machine, programs: &Path, script: &str) -> String {
 impl Site {
     /// A node that answers.
     pub async fn up(name: &str) -> Self {
-        Self::start(name, 1, link_program).await
+        Self::start(name, 1, link_program, NO_ALERTMANAGER).await
+    }
+
+    /// The same with its Alertmanager.
+    pub async fn with_alertmanager(name: &str) -> Self {
+        Self::start(name, 1, link_program, "").await
     }
 
     /// The same for many hosts, with so many nodes: 10.0.0.1 and up. Each host gets a copy of the program that its
     /// node runs, and has it in memory.
     pub async fn for_many(name: &str, n_nodes: usize) -> Self {
-        Self::start(name, n_nodes, strip_program).await
+        Self::start(name, n_nodes, strip_program, NO_ALERTMANAGER).await
     }
 
-    async fn start(name: &str, n_nodes: usize, put_program: fn(&Path)) -> Self {
+    async fn start(name: &str, n_nodes: usize, put_program: fn(&Path), settings: &str) -> Self {
         let wire = Wire::lay();
         let dir = tempfile::Builder::new().prefix(name).tempdir().unwrap();
         fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
@@ -150,9 +158,8 @@ impl Site {
             more = format!("--cluster {} --token-file {}", all.join(","), token.display());
         }
         let start = |(node, address): (&Machine, &String)| {
-            // Nobody is notified here, and an upgrade waits until an Alertmanager knows its alerts again.
             let conf = node.home.join("watchkeep.toml");
-            fs::write(&conf, "[components]\noff = [\"alertmanager\"]\n").unwrap();
+            fs::write(&conf, settings).unwrap();
             let (bundle, conf) = (bundle(), conf.display());
             let up = format!("watchkeep up --conf {conf} --advertise {address}");
             let from = format!("--bundle {} --allow-unsigned", bundle.display());

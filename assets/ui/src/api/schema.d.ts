@@ -3939,7 +3939,7 @@ export interface components {
             running?: string | null;
             /** @description When `state` last changed. */
             since: string;
-            /** @description `starting`, `ready`, `unhealthy`, `back_off`, `stopping` or `stopped`. */
+            /** @description `starting`, `ready`, `unhealthy`, `back_off`, `stopping` or `stopped`; `unknown` while its node is silent. */
             state: string;
             /** @description Its version. Where the wanted one does not stay up, it is that one, as is `state`. */
             version: string;

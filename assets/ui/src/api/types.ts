@@ -142,7 +142,14 @@ export type Receipts = ListOf<"Receipts", Receipt>;
 export type TemplateDraft = Schemas["TemplateDraft"];
 export type TemplatePreview = Schemas["TemplatePreview"];
 
-export type ProcessState = "starting" | "ready" | "unhealthy" | "back_off" | "stopping" | "stopped";
+export type ProcessState =
+  | "starting"
+  | "ready"
+  | "unhealthy"
+  | "back_off"
+  | "stopping"
+  | "stopped"
+  | "unknown";
 export type NodeState = "ready" | "degraded" | "silent" | "gone";
 export type ClusterNode = Of<"NodeLine", { state: NodeState }>;
 export type Component = Of<"ComponentLine", { state: ProcessState }>;

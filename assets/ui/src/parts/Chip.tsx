@@ -95,6 +95,7 @@ const processes: Record<ProcessState, [Tone, TablerIcon]> = {
   back_off: ["critical", IconCircleX],
   stopping: ["muted", IconPlayerPause],
   stopped: ["muted", IconPlayerPause],
+  unknown: ["unknown", IconQuestionMark],
 };
 
 export function ProcessChip({ state }: { state: ProcessState }) {

@@ -4,6 +4,7 @@ mod first_steps;
 mod level;
 mod remote_storages;
 mod shards;
+mod status;
 mod storage;
 mod streams;
 mod upgrade;

@@ -14,6 +14,13 @@ fn form(host: &str) -> Value {
     json!({"values": {"hosts": host}, "secrets": {"password": PASSWORD_OF_DB}})
 }
 
+async fn add_hosts(site: &Site) {
+    for n in 1..=2 {
+        let spec = json!({"agent": n.to_string().repeat(32), "address": format!("10.0.0.{n}")});
+        site.put(Kind::Host, &format!("db-{n}"), spec).await;
+    }
+}
+
 /// The objects that packs have declared, each with the labels that say so.
 fn declared(site: &Site) -> Vec<String> {
     let state = site.store.state();
@@ -34,6 +41,7 @@ fn text(answer: &Answer) -> String {
 #[tokio::test]
 async fn one_call_declares_everything_together_and_another_takes_it_back() {
     let site = site().await;
+    add_hosts(&site).await;
     let olga = site.cookie("olga").await;
     let foreseen =
         site.call(&olga, "POST", &format!("{SERVICES}?dry_run=true"), form("db-1")).await;
@@ -90,6 +98,7 @@ async fn one_call_declares_everything_together_and_another_takes_it_back() {
 #[tokio::test]
 async fn what_services_share_stays_as_people_made_it_and_where_it_is_used() {
     let site = site().await;
+    add_hosts(&site).await;
     let olga = site.cookie("olga").await;
     assert_eq!(site.call(&olga, "POST", SERVICES, form("db-1")).await.status, StatusCode::OK);
     let path = "/api/v1/rule-groups/mysqld";
@@ -149,6 +158,7 @@ async fn it_takes_the_role_and_another_may_take_over_a_name_that_is_free() {
     let confined = site.bearer(&tenants.developer, "POST", SERVICES, form("db-1")).await;
     assert_eq!(confined.status, StatusCode::FORBIDDEN, "{}", text(&confined));
 
+    add_hosts(site).await;
     let olga = site.cookie("olga").await;
     let other = made_token(site, "op", RoleName::Operator, &[]).await;
     assert_eq!(site.call(&olga, "POST", SERVICES, form("db-1")).await.status, StatusCode::OK);
@@ -159,4 +169,31 @@ async fn it_takes_the_role_and_another_may_take_over_a_name_that_is_free() {
     // The value of the deleted secret may still be there.
     let taken = site.bearer(&other, "POST", SERVICES, form("db-1")).await;
     assert_eq!(taken.status, StatusCode::OK, "{}", text(&taken));
+}
+
+#[tokio::test]
+async fn a_host_that_does_not_exist_is_refused_by_name() {
+    let site = site().await;
+    add_hosts(&site).await;
+    let olga = site.cookie("olga").await;
+    for path in [SERVICES.to_owned(), format!("{SERVICES}?dry_run=true")] {
+        let refused = site.call(&olga, "POST", &path, form("db-1, db-9")).await;
+        assert_eq!(refused.status, StatusCode::UNPROCESSABLE_ENTITY, "{}", text(&refused));
+        let errors = refused.json()["errors"].clone();
+        assert_eq!(errors.as_array().unwrap().len(), 1, "{errors}");
+        assert_eq!(errors[0]["code"], "WK-1010");
+        assert!(errors[0]["message"].as_str().unwrap().contains("no host `db-9`"), "{errors}");
+    }
+    assert_eq!(declared(&site), [""; 0]);
+}
+
+#[tokio::test]
+async fn the_pack_for_machines_brings_its_inhibition_and_takes_it_along() {
+    let site = site().await;
+    let (olga, path) = (site.cookie("olga").await, "/api/v1/packs/node/services");
+    let made = site.call(&olga, "POST", path, json!({})).await;
+    assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+    assert_eq!(declared(&site), ["inhibition/node-host-down node ", "rule-group/node node node"]);
+    site.call(&olga, "DELETE", &format!("{path}/node"), Value::Null).await;
+    assert_eq!(declared(&site), [""; 0]);
 }
