@@ -75,7 +75,7 @@ impl Site {
         let settings = json!({
             "outgoing": {"allow": [self.inbox.addr.to_string()]},
             "prometheus": {"scrape_interval": "2s", "scrape_timeout": "2s", "evaluation_interval": "2s"},
-            "alertmanager": {"group_wait": "1s", "group_interval": "2s"},
+            "alertmanager": {"default_receiver": null, "group_wait": "1s", "group_interval": "2s"},
         });
         self.put("settings/default", settings).await;
         self.put("projects/shop", json!({})).await;

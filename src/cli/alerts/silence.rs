@@ -41,7 +41,7 @@ struct AddArgs {
     /// Matchers that the alerts must all satisfy: =, !=, =~ or !~
     #[arg(value_name = "MATCHER", required = true, value_parser = matcher)]
     matchers: Vec<Matcher>,
-    /// Duration: 30m, 2h, 1d
+    /// Duration: 30m, 1h30m, 1d
     #[arg(long = "for", value_name = "DURATION", value_parser = duration, required_unless_present = "until")]
     for_: Option<u64>,
     /// End, RFC 3339

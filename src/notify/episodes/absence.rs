@@ -127,11 +127,16 @@ impl Whereabouts {
 
     /// Whether this node's replica has not scraped and evaluated everything since it started, or came back.
     pub(crate) fn are_unsettled(&self, state: &DeclaredState) -> bool {
+        self.get().is_unsettled(UnixMs(now_unix_ms()), timing::settle_ms(state))
+            || self.is_starting(state)
+    }
+
+    /// The same for its start alone.
+    pub(crate) fn is_starting(&self, state: &DeclaredState) -> bool {
         let (now, settle_ms) = (UnixMs(now_unix_ms()), timing::settle_ms(state));
-        let is_starting = |programs: &Programs| {
+        self.programs.get().is_some_and(|programs| {
             programs.borrow().values().any(|status| is_catching_up(status, now, settle_ms))
-        };
-        self.get().is_unsettled(now, settle_ms) || self.programs.get().is_some_and(is_starting)
+        })
     }
 
     pub(crate) fn set(&self, absence: Absence) {

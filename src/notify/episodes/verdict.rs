@@ -239,7 +239,7 @@ mod tests {
         assert_eq!(again(12_000, Some(&sight(&[]))), Verdict::Believe);
         let blind = ReplicaAlerts { is_blind: true, ..sight(&[(A, None)]) };
         assert_eq!(again(12_000, Some(&blind)), Verdict::Wait);
-        assert_eq!(again(70_000, None), Verdict::Believe, "it began after that");
+        assert_eq!(again(170_000, None), Verdict::Believe, "it began after that");
     }
 
     #[test]

@@ -51,7 +51,15 @@ fn concerned(state: &DeclaredState, is_broken: &dyn Fn(&str) -> bool, now: UnixM
     let receivers: Vec<&str> = receivers.map(|receiver| receiver.name.as_str()).collect();
     let ways = admins::notice_ways(state, &receivers, now, &broken).into_iter();
     // Warnings bypass the queue, so they cannot wait for the end of quiet hours.
-    ways.filter(|way| way.quiet.is_none()).map(|way| vec![way]).collect()
+    let ways = ways.filter(|way| way.quiet.is_none());
+    // The warning names all broken channels, and a project must not learn of another's.
+    let may_know = |way: &Destination| {
+        let owner = Owner::of_declared(state, Kind::Channel, &way.channel).unwrap_or(Owner::Shared);
+        let mut named =
+            state.of(Kind::Channel).map(|it| it.name.as_str()).filter(|it| is_broken(it));
+        owner == Owner::Shared || named.all(|name| owner.may_use(state, Kind::Channel, name))
+    };
+    ways.filter(may_know).map(|way| vec![way]).collect()
 }
 
 /// Names of all channels over which an alert may go at `now`.
@@ -127,6 +135,12 @@ mod tests {
         let all = ["chat", "default", "phone", "slow", "unrelated", "first > second"];
         assert_eq!(channels(&Trouble::Alertmanager), all);
         assert!(channels_in_use(&site(), NOW).contains("second"));
+    }
+
+    #[test]
+    fn the_person_on_call_is_warned_over_their_next_channel() {
+        let late = Trouble::Late { channel: "first".into(), title: "first".into() };
+        assert_eq!(channels(&late), ["unrelated", "second", "admin", "default"]);
     }
 
     #[test]

@@ -134,8 +134,10 @@ impl WarningSender {
         let mut chains = audience::of(&state, &notice.trouble, UnixMs(now_unix_ms()));
         if notice.over.is_some() {
             // The end is worth waking no second person.
-            chains.iter_mut().for_each(|chain| chain.truncate(1));
-            chains.retain(|chain| chain.iter().all(|way| way.send_resolved));
+            for chain in &mut chains {
+                let first = chain.first().and_then(Destination::on_call).map(str::to_owned);
+                chain.retain(|way| way.send_resolved && way.on_call() == first.as_deref());
+            }
         }
         let sent = chains.into_iter().map(|chain| self.along(&state, notice, number, chain));
         let deliveries = join_all(sent).await.concat();

@@ -145,7 +145,8 @@ impl Intake {
             let left = self.hold.saturating_sub(lost);
             let left = left.min(until.saturating_duration_since(Instant::now()));
             if left.is_zero() {
-                let spooled = self.spool.clone().accept(self.cluster.clone(), part).await;
+                let is_blind = self.whereabouts.is_starting(&self.cluster.state());
+                let spooled = self.spool.clone().accept(self.cluster.clone(), part, is_blind).await;
                 return spooled
                     .map(|()| IntakeResult::Spooled)
                     .map_err(|error| SubmitError::Unavailable(format!("no quorum, and {error}")));

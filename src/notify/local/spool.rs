@@ -91,18 +91,20 @@ impl Spool {
         Ok(Arc::new(spool))
     }
 
-    /// Keeps one part of a webhook and queues what is to be told of it. Synced once it returns.
+    /// Keeps one part of a webhook and queues what is to be told of it. Synced once it returns. While
+    /// `is_blind`, ends are left for the leader to decide.
     pub(crate) async fn accept(
         self: Arc<Self>,
         main: Arc<dyn Cluster>,
         submission: Submission,
+        is_blind: bool,
     ) -> Result<(), StoreError> {
         blocking(move || {
             let _deciding = self.deciding.blocking_lock();
             let overlay = Overlay { spool: &self, main: &*main };
             let mut draft = Draft::default();
             // Nobody else can be asked.
-            let sight = ReplicaAlerts::default();
+            let sight = ReplicaAlerts { is_blind, ..ReplicaAlerts::default() };
             let asked = DraftInput { submission: &submission, sight: Some(&sight), kept: None };
             draft.add(&overlay, &main.state(), [asked])?;
             let (_, changes) = draft.changes(true);
@@ -323,7 +325,7 @@ mod tests {
         let part = submission::split("ops", webhook, now()).remove(0);
         let spool = Spool::open(&path).unwrap();
         assert!(spool.is_empty().unwrap());
-        spool.clone().accept(main, part.clone()).await.unwrap();
+        spool.clone().accept(main, part.clone(), false).await.unwrap();
         drop(spool);
         let spool = Spool::open(&path).unwrap();
         let entries = spool.entries().unwrap();

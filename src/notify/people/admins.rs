@@ -1,17 +1,22 @@
 //! Who hears of it when a channel does not deliver: the receiver concerned and the admins, never everybody.
 
-use super::on_call;
-use crate::sending::{destination::Destination, fallback, recipients};
+use super::{on_call, updates};
+use crate::episodes::table::Episode;
+use crate::sending::{
+    delivery::Delivery,
+    destination::{Destination, OnCallChoice},
+    fallback, recipients,
+};
 use std::collections::BTreeSet;
-use watchkeep_channel as channel;
+use watchkeep_channel::{self as channel, message::NotificationKind};
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
     spec::{RoleName, Settings, User},
 };
 
-/// In place of a receiver's name, in messages to the admins and notices about channels. Nothing follows when one of
-/// these fails, so failures cannot feed each other.
+/// In place of a receiver's name, in messages to the admins and notices about channels. When one of these
+/// fails, only the same person's next channel follows, so failures cannot feed each other.
 pub(crate) const ADMINS: &str = "role/admin";
 
 /// For each admin the first `usable` channel of the contact with their name, and the `usable` ways of the default
@@ -48,9 +53,36 @@ pub(crate) fn notice_ways(
     let of_receiver = |receiver: &&str| {
         let fallback = fallback::channels(state, receiver).into_iter();
         let fallback = fallback.flat_map(|name| recipients::channel_ways(state, &name, now));
-        recipients::ways(state, receiver, now).into_iter().chain(fallback)
+        let or_next = |way: Destination| match way.on_call() {
+            Some(contact) => on_call::own_ways(state, contact, now).into_iter().find(usable),
+            None => Some(way),
+        };
+        recipients::ways(state, receiver, now).into_iter().filter_map(or_next).chain(fallback)
     };
-    distinct(receivers.iter().flat_map(of_receiver).filter(usable).chain(ways(state, now, &usable)))
+    // A notice that fails is not passed on to whoever is next on call.
+    let unladdered = |mut way: Destination| {
+        way.person.iter_mut().for_each(|person| person.rotation.clear());
+        Destination { chosen: OnCallChoice::Always, ..way }
+    };
+    let all =
+        receivers.iter().flat_map(of_receiver).filter(usable).chain(ways(state, now, &usable));
+    distinct(all.map(unladdered))
+}
+
+/// A message for [`ADMINS`] that has failed, over the next channel of the same contact.
+pub(crate) fn pass_on(
+    state: &DeclaredState,
+    failed: &Delivery,
+    episodes: &[Episode],
+    now: UnixMs,
+) -> Option<Delivery> {
+    let own = on_call::own_ways(state, &failed.person.as_ref()?.contact, now).into_iter();
+    let mut later = own.skip_while(|way| failed.lane() != (&way.channel, &way.to)).skip(1);
+    let is_notice = episodes.iter().all(updates::is_line);
+    let is_end = failed.about == NotificationKind::Resolved;
+    let way = later
+        .find(|way| !(is_notice && channel::pages(&way.kind)) && (way.send_resolved || !is_end))?;
+    way.following(failed, episodes, now)
 }
 
 /// Each once, and none cut short for a fallback that [`ADMINS`] does not have.

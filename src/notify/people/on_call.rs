@@ -10,15 +10,15 @@
 
 use super::in_person::{InPerson, NotNotified, Quiet, WhyNot};
 use crate::{
-    episodes::{plan::expiry, table::Episode},
+    episodes::table::Episode,
     sending::{
-        delivery::{Delivery, DeliveryId},
+        delivery::Delivery,
         destination::{Destination, OnCallChoice},
         fallback::NEXT_AFTER_MS,
     },
 };
 use std::collections::{BTreeMap, BTreeSet};
-use watchkeep_channel::{alert::Severity, message::NotificationKind};
+use watchkeep_channel::{self as channel, alert::Severity, message::NotificationKind};
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
@@ -187,11 +187,9 @@ pub(crate) fn pass_on(
     // Without it somebody has changed their channels meanwhile: it begins anew.
     let next = ladder.iter().position(is_failed).map_or(0, |place| place + 1);
     let way = ladder.into_iter().nth(next)?;
-    let worst = episodes.iter().map(|episode| Severity::of(&episode.alert.labels)).min()?;
-    let expires_at = episodes.iter().map(|episode| expiry(&episode.alert, now)).max()?;
-    // A delivery is passed on at its first soft refusal and again at its end: the same id makes that one message.
-    let id = DeliveryId::of(UnixMs(failed.created.0.saturating_add(1)), &failed.id.key());
-    Some(way.in_person(Delivery { id, ..way.in_place_of(failed, expires_at, now) }, worst))
+    // Nobody is woken for what is over.
+    let is_over = episodes.iter().all(|episode| episode.span.ends_at.is_some());
+    way.following(failed, episodes, now).filter(|_| !(is_over && channel::pages(&way.kind)))
 }
 
 #[cfg(test)]

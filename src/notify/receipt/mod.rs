@@ -263,6 +263,8 @@ impl Receipts {
                         return Ok(page);
                     }
                 }
+                // It has ended between the two reads.
+                pending.pop_if(|waiting| waiting.id == receipt.id);
                 let id = receipt.id;
                 if page.take(filter, receipt, limit) {
                     return Ok(page);

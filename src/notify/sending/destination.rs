@@ -2,7 +2,10 @@
 
 use super::delivery::{Delivery, DeliveryId};
 use crate::{
-    episodes::table::EpisodeTable,
+    episodes::{
+        plan::expiry,
+        table::{Episode, EpisodeTable},
+    },
     people::in_person::{InPerson, Quiet},
 };
 use watchkeep_channel::{
@@ -112,6 +115,20 @@ impl Destination {
             attempts: Vec::new(),
             ..failed.clone()
         }
+    }
+
+    /// `failed` over this way, as the next for the same person or rotation. A delivery is passed on at its first soft
+    /// refusal and again at its end: the same id makes that one message.
+    pub(crate) fn following(
+        &self,
+        failed: &Delivery,
+        episodes: &[Episode],
+        now: UnixMs,
+    ) -> Option<Delivery> {
+        let worst = episodes.iter().map(|episode| Severity::of(&episode.alert.labels)).min()?;
+        let expires_at = episodes.iter().map(|episode| expiry(&episode.alert, now)).max()?;
+        let id = failed.id.successor();
+        Some(self.in_person(Delivery { id, ..self.in_place_of(failed, expires_at, now) }, worst))
     }
 
     /// A message that these fire, tried once; the schedule is for whoever queues it.

@@ -10,7 +10,10 @@ use super::{
 use crate::{
     content::compose::told_resolved,
     episodes::table::{Episode, decode, encode, episode_key},
-    people::{admins::ADMINS, on_call},
+    people::{
+        admins::{self, ADMINS},
+        on_call,
+    },
     receipt::{Receipt, State},
 };
 use std::{collections::HashSet, time::Duration};
@@ -112,20 +115,19 @@ async fn fail_over(
     // Of two that fail at once the second has to see what became of the first.
     let mut guard = sending.passing_on.turn().await;
     let mut whole = own.clone();
-    let (next, noted) = match (pass_on(sending, &mut guard, failed, episodes).await, final_reason) {
-        (Some(next), _) => {
-            let noted = next.first().map_or(Ok(()), |next| note_heard(sending, next, &mut whole));
-            (next, noted)
+    let passed_on = pass_on(sending, &mut guard, failed, episodes).await;
+    let has_fallback = passed_on.is_some();
+    let mut next = passed_on.unwrap_or_default();
+    let mut noted = next.first().map_or(Ok(()), |next| note_heard(sending, next, &mut whole));
+    // A fallback with nothing to add may have failed already, too.
+    if let Some(reason) = final_reason.filter(|_| next.is_empty() && failed.receiver != ADMINS) {
+        let (cluster, now) = (&*sending.cluster, UnixMs(now_unix_ms()));
+        let others = guard.others(&sending.cluster, failed).await;
+        next = undelivered::forward(&cluster.state(), others, failed, episodes, now);
+        if !has_fallback || !next.is_empty() {
+            noted = undelivered::report(cluster, failed, reason, &next, &mut whole);
         }
-        (None, Some(reason)) if failed.receiver != ADMINS => {
-            let (cluster, now) = (&*sending.cluster, UnixMs(now_unix_ms()));
-            let others = guard.others(&sending.cluster, failed).await;
-            let next = undelivered::forward(&cluster.state(), others, failed, episodes, now);
-            let noted = undelivered::report(cluster, failed, reason, &next, &mut whole);
-            (next, noted)
-        }
-        (None, _) => (Vec::new(), Ok(())),
-    };
+    }
     if let Err(error) = noted {
         tracing::warn!(%error, "what follows a failed delivery is incomplete");
     }
@@ -175,6 +177,9 @@ async fn pass_on(
     let (state, now) = (sending.cluster.state(), UnixMs(now_unix_ms()));
     if failed.person.as_ref().is_some_and(|person| !person.rotation.is_empty()) {
         return on_call::pass_on(&state, failed, episodes, now).map(|next| vec![next]);
+    }
+    if failed.receiver == ADMINS {
+        return admins::pass_on(&state, failed, episodes, now).map(|next| vec![next]);
     }
     if !fallback::is_followed(&state, failed) {
         return None;

@@ -172,6 +172,15 @@ impl Others {
         self.reaching(failed, |it| it.channel == way.channel && it.to == way.to)
     }
 
+    /// Whether `way` has failed with alerts of `failed`, too.
+    pub(crate) fn has_failed(&self, failed: &Delivery, way: &Destination) -> bool {
+        self.all.iter().any(|it| {
+            matches!(it.became, DeliveryState::Failed(_))
+                && (&it.channel, &it.to) == (&way.channel, &way.to)
+                && it.items.iter().any(|item| failed.items.contains(item))
+        })
+    }
+
     fn reaching(&self, failed: &Delivery, is_wanted: impl Fn(&Other) -> bool) -> HashSet<Item> {
         let counts = |it: &&Other| {
             let has_failed = it.id == failed.id || matches!(it.became, DeliveryState::Failed(_));

@@ -123,9 +123,11 @@ impl Queue {
             return;
         }
         self.remove(delivery.id);
-        let key = self.budget_key(&lane_of(&delivery));
+        let (own, rate_limit) = (lane_of(&delivery), channel::rate_limit(&delivery.kind));
+        // A channel that has become a webhook no longer draws on the account that it had.
+        let key = if rate_limit.is_some() { self.budget_key(&own) } else { own };
         let budget = self.budgets.entry(key.clone()).or_default();
-        budget.rate_limit = channel::rate_limit(&delivery.kind);
+        budget.rate_limit = rate_limit;
         if delivery.last_outcome().is_some_and(|outcome| outcome.class == Class::Limited) {
             budget.blocked_until = budget.blocked_until.max(delivery.next_at);
         }

@@ -64,7 +64,8 @@ pub(super) fn forward(
         let whole = way.in_place_of(failed, expires_at, now);
         in_parts(&way, &Delivery { receiver: ADMINS.to_owned(), items, ..whole }, worst)
     };
-    admins::ways(state, now, &|way| !is_way_of(failed, way)).into_iter().flat_map(over).collect()
+    let usable = |way: &Destination| !is_way_of(failed, way) && !others.has_failed(failed, way);
+    admins::ways(state, now, &usable).into_iter().flat_map(over).collect()
 }
 
 /// Adds to `write` that the admins are notified when the `forwarded` alerts end, and the notice about the channel.
@@ -87,6 +88,10 @@ pub(super) fn report(
         let Some(mut episode) = episode else { continue };
         // As for a step: Alertmanager does not know this receiver, so the end is sent from here.
         episode.told.insert(ADMINS.to_owned(), Notified { by_step: true, ..Notified::at(now) });
+        let people = forwarded.iter().filter_map(|it| it.person.as_deref());
+        for person in people.filter(|person| !person.rotation.is_empty()) {
+            episode.hear(ADMINS, &person.contact);
+        }
         write.conditions.push(Precondition::Row(Space::Episode, key.clone(), Some(revision)));
         write.changes.push(Change::PutRow(Space::Episode, key, encode(&episode)));
     }

@@ -82,6 +82,7 @@ proptest! {
         cases: 24,
         rng_seed: prop::test_runner::RngSeed::Fixed(1),
         max_shrink_iters: 0,
+        failure_persistence: None,
         ..ProptestConfig::default()
     })]
 

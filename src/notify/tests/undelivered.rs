@@ -7,7 +7,7 @@ use crate::{
     testing::Shared,
 };
 use serde_json::{Value, json};
-use std::{sync::Arc, time::Duration};
+use std::{net::SocketAddr, sync::Arc, time::Duration};
 use watchkeep_channel::testing::faulty::{FakeResponse, Faulty};
 use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::{Kind, fixture::Declared};
@@ -23,7 +23,17 @@ struct Site {
 }
 
 impl Site {
-    async fn new(mut vendor: Value, response: FakeResponse, receiver: Value) -> Self {
+    async fn new(vendor: Value, response: FakeResponse, receiver: Value) -> Self {
+        Self::with(vendor, response, receiver, |_| Vec::new()).await
+    }
+
+    /// `more` returns further addresses that may be reached.
+    async fn with(
+        mut vendor: Value,
+        response: FakeResponse,
+        receiver: Value,
+        more: impl FnOnce(&mut Declared) -> Vec<SocketAddr>,
+    ) -> Self {
         let service = Faulty::start(vec![response]).await;
         let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
         let hook = |name| (name, format!("{}/hook/{name}", inbox.url()));
@@ -37,6 +47,8 @@ impl Site {
         declared.put(Kind::Receiver, "others", json!({"channels": ["unrelated"]}));
         declared.put(Kind::User, "root", json!({"role": "admin"}));
         declared.put(Kind::Contact, "root", json!({"channels": ["admin"]}));
+        let allow = [more(&mut declared), vec![service.addr, inbox.addr]].concat();
+        declared.put(Kind::Settings, "default", json!({"outgoing": {"allow": allow}}));
         Self { shared: Shared::new(declared), inbox, service }
     }
 
@@ -137,6 +149,34 @@ async fn a_receiver_with_another_channel_and_the_admins_get_one_notice_and_nobod
     }
     let (admin, chat) = (format!("admin: {NOTICE}"), format!("chat: {NOTICE}"));
     assert_eq!(site.messages(4).await, [&admin, &chat, "chat: X firing", "chat: Y firing"]);
+}
+
+#[tokio::test]
+async fn the_admins_get_an_alert_whose_fallback_has_failed_before_its_last_channel() {
+    let slow = Faulty::start(vec![FakeResponse::status(200, UNKNOWN_CODE)]).await;
+    let receiver = json!({"channels": ["robot"], "fallback": ["vendor"]});
+    let site = Site::with(
+        json!({"type": "webhook"}),
+        FakeResponse::status(404, ""),
+        receiver,
+        |declared| {
+            let mut robot = robot();
+            robot["url"] = format!("http://{}", slow.addr).into();
+            declared.put(Kind::Channel, "robot", robot);
+            // The admin's preferred channel is the broken one.
+            declared.put(Kind::Contact, "root", json!({"channels": ["vendor", "admin"]}));
+            vec![slow.addr]
+        },
+    )
+    .await;
+    let node = site.start(SHORT).await;
+    for (status, n_failed) in [("firing", 2), ("resolved", 5)] {
+        assert_eq!(node.post(&[("X", status, 1_000)], "").await, 200);
+        node.receipts(is_idle(n_failed)).await;
+    }
+    let mut alerts = site.messages(2).await;
+    alerts.retain(|line| !line.contains("did not deliver"));
+    assert_eq!(alerts, ["admin: X firing", "admin: X resolved"]);
 }
 
 #[tokio::test]

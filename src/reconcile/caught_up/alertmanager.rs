@@ -90,6 +90,13 @@ mod tests {
     }
 
     #[test]
+    fn every_alert_has_been_resent_ninety_seconds_after_its_start() {
+        let started =
+            |ago_s: u64| format!("process_start_time_seconds {}\n", now_unix_ms() / 1_000 - ago_s);
+        assert!(!is_old_enough(&started(60)) && is_old_enough(&started(90)) && !is_old_enough(""));
+    }
+
+    #[test]
     fn one_that_looks_for_its_peers_has_not_caught_up() {
         let status = |word: &str| json!({"cluster": {"status": word}}).to_string();
         assert!(!has_settled(&status("settling")) && !has_settled(""));

@@ -3,6 +3,7 @@
 
 mod down;
 mod many;
+mod night;
 mod site;
 
 use crate::harness::{machine::Machine, program, wait::eventually};

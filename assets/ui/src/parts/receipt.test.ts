@@ -32,6 +32,7 @@ test("what has no such words is told as the server has it", () => {
 });
 
 test("whoever was told has no prefix of the API", () => {
-  const words = ["ops", "rotation/night", "contact/li", ""].map((name) => receiverWords(i18next.t, name));
-  expect(words).toEqual(["ops", "On call · night", "li", ""]);
+  const receivers = ["ops", "rotation/night", "contact/li", "role/admin", ""];
+  const words = receivers.map((name) => receiverWords(i18next.t, name));
+  expect(words).toEqual(["ops", "On call · night", "li", "The admins", ""]);
 });

@@ -28,11 +28,12 @@ export const sentAt = (receipt: Receipt) => receipt.ended ?? receipt.attempts.at
 
 /**
  * Whom it went to: a receiver by its name, `rotation/night` as whoever was on call there, `contact/li` as that
- * person.
+ * person, `role/admin` as the admins.
  */
 export function receiverWords(t: TFunction, receiver: string): string {
   const [kind, name] = receiver.split("/");
   if (name === undefined) return receiver;
+  if (kind === "role") return t("receipt.admins");
   return kind === "rotation" ? `${t("nav.on_call")} · ${name}` : name;
 }
 

@@ -34,6 +34,13 @@ impl DeliveryId {
         Self::new(at, hash.iter().take(16).fold(0, |id, byte| (id << 8) | u128::from(*byte)))
     }
 
+    /// That of the one delivery which takes over from this one; it sorts after it.
+    #[must_use]
+    pub fn successor(self) -> Self {
+        let at = u64::try_from(self.0 >> 80).unwrap_or_default();
+        Self::of(UnixMs(at + 1), &self.key())
+    }
+
     /// Key of its row in the queue: in order of time.
     #[must_use]
     pub fn key(self) -> Bytes {

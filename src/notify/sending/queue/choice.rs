@@ -6,7 +6,9 @@ use crate::sending::{
     delivery::{Delivery, DeliveryId},
     schedule::{Tuning, is_followed},
 };
-use watchkeep_channel::{alert::Status, message::MAX_ITEMS, rate_limit::RateLimit};
+use watchkeep_channel::{
+    self as channel, alert::Status, message::MAX_ITEMS, rate_limit::RateLimit,
+};
 use watchkeep_model::UnixMs;
 
 /// Most deliveries merged at once.
@@ -30,7 +32,7 @@ impl Queue {
         }
         let part = self.part;
         let lane = self.lanes.get(key)?;
-        let budget = self.budgets.get_mut(&lane.budget)?;
+        let budget = self.budgets.entry(lane.budget.clone()).or_default();
         // A failing channel is tried with one message at a time.
         let is_full = lane.busy >= tuning.per_channel || lane.failing && lane.busy > 0;
         if is_full || budget.closed_until() > now {
@@ -151,7 +153,10 @@ impl Queue {
             let new = self.entries.get(id).map(|entry| &entry.delivery);
             new.filter(|it| it.changes.is_none()).is_some_and(|it| {
                 let followed = is_followed(it).then_some(it.receiver.as_str());
-                let group = (followed, it.was_soft_refused(), it.receiver == ADMINS);
+                // A paid message has few attempts, and is dropped when its alerts end: no other shares that.
+                let is_paid_retry = channel::is_paid(&it.kind) && it.n_attempts > 0;
+                let paid_retry = is_paid_retry.then(|| it.status());
+                let group = (followed, it.was_soft_refused(), it.receiver == ADMINS, paid_retry);
                 *first.get_or_insert(group) == group
             })
         };
