@@ -57,6 +57,8 @@ export default defineConfig({
     setupFiles: ["./src/testing/setup.ts"],
     include: ["src/**/*.test.{ts,tsx}"],
     restoreMocks: true,
+    // Each file gets a context of its own, but jsdom is loaded once for each worker: a third of the time.
+    pool: "vmThreads",
     // By default one core stays idle, which is half of a small machine.
     maxWorkers: "100%",
     // A busy machine takes its time.

@@ -15,6 +15,7 @@ window.ResizeObserver = class {
   disconnect() {}
 };
 Element.prototype.scrollIntoView = () => undefined;
+performance.mark = (name) => ({ name }) as PerformanceMark;
 
 await startLanguages("en");
 const areas = Object.keys(import.meta.glob(["../locales/en/*.json", "!../locales/en/core.json"]));
