@@ -91,14 +91,9 @@ pub fn sample() -> Json {
 pub fn check(template: &str, content_type: &str) -> Result<(), Fault> {
     allowed(template, LONGEST, Some(ALERTS))?;
     let known = sample();
-    let asked = environment(Writing::of(content_type))
-        .template_from_str(template)?
-        .undeclared_variables(false);
-    if let Some(name) = asked.iter().filter(|name| known.get(name.as_str()).is_none()).min() {
-        let before = template.split(name.as_str()).next().unwrap_or_default();
-        let line = before.matches('\n').count() + 1;
-        return Err(Fault { line, reason: format!("there is no `{name}`") });
-    }
+    let environment = environment(Writing::of(content_type));
+    let is_known = |name: &str| known.get(name).is_some();
+    jinja::check_variables(&environment.template_from_str(template)?, is_known)?;
     fill(template, content_type, &known).map(drop)
 }
 

@@ -4,7 +4,7 @@
 //! it in. So templates have no variables of their own, nothing that repeats a text, few filters, and at most
 //! loops over alerts, none within another: what comes out is there at once.
 
-use minijinja::{Environment, Error, UndefinedBehavior, filters};
+use minijinja::{Environment, Error, Template, UndefinedBehavior, filters};
 
 /// What is wrong with a template, or with what it is filled with.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -57,6 +57,11 @@ pub(super) fn allowed(template: &str, longest: usize, over: Option<&str>) -> Res
                     return fault(at + bad, format!("`{c}` is not allowed between braces"));
                 }
             };
+            if is_go(inside) {
+                let reason = "this is Go's syntax, as in Alertmanager; templates here are Jinja: \
+                              write `labels.instance` for `.Labels.instance`, and `{% if … %}`";
+                return fault(at, reason.to_owned());
+            }
             if rest.starts_with("{%")
                 && let Err(reason) = statement(inside, over, &mut is_in_loop)
             {
@@ -68,6 +73,27 @@ pub(super) fn allowed(template: &str, longest: usize, over: Option<&str>) -> Res
         }
     }
     Ok(())
+}
+
+/// Whether a word outside of strings begins as Go's fields and variables do: `.Labels`, `$labels`.
+fn is_go(inside: &str) -> bool {
+    let code = inside.split(['"', '\'']).next().unwrap_or_default();
+    let mut words = code.trim_start_matches('-').split_whitespace();
+    let is_field = |word: &str| {
+        word.strip_prefix('.').is_some_and(|name| name.starts_with(char::is_uppercase))
+    };
+    words.any(|word| word.starts_with('$') || is_field(word))
+}
+
+/// The first variable of `template` that is not known.
+pub(super) fn check_variables(
+    template: &Template<'_, '_>,
+    is_known: impl Fn(&str) -> bool,
+) -> Result<(), Fault> {
+    let used = template.undeclared_variables(false);
+    let Some(name) = used.iter().filter(|name| !is_known(name)).min() else { return Ok(()) };
+    let before = template.source().split(name.as_str()).next().unwrap_or_default();
+    Err(Fault { line: before.matches('\n').count() + 1, reason: format!("there is no `{name}`") })
 }
 
 /// What stands in the tag that `text` begins with, and the size of the whole; or where something stands in it

@@ -7,7 +7,7 @@
 pub use super::jinja::Fault;
 
 use super::{
-    jinja::{allowed, environment},
+    jinja::{allowed, check_variables, environment},
     label::Labels,
 };
 use minijinja::{ErrorKind, UndefinedBehavior, context, value::Value};
@@ -39,7 +39,11 @@ pub fn check(template: &str) -> Result<(), Fault> {
     allowed(template, LONGEST, None)?;
     // No alert has to fit it, but what it calls has to be there.
     let environment = environment(UndefinedBehavior::Chainable);
-    match environment.template_from_str(template)?.render(context! {}) {
+    let template = environment.template_from_str(template)?;
+    check_variables(&template, |name| {
+        ["status", "since", "labels", "annotations"].contains(&name)
+    })?;
+    match template.render(context! {}) {
         Err(error) if is_unknown(error.kind()) => Err(error.into()),
         _ => Ok(()),
     }
@@ -114,6 +118,19 @@ mod tests {
         for template in ["a\nb {{ labels.", "a\n{{ since|reverse }}"] {
             assert_eq!(check(template).unwrap_err().line, 2, "{template}");
         }
+    }
+
+    #[test]
+    fn a_misspelled_variable_and_gos_syntax_are_named() {
+        for (template, words) in [
+            ("{{ label.instance }}", "there is no `label`"),
+            ("{{ .Labels.instance }}", "Go's syntax"),
+            ("{{ range .Alerts }}", "Go's syntax"),
+            ("{{ $labels.instance }}", "Go's syntax"),
+        ] {
+            assert!(check(template).unwrap_err().reason.contains(words), "{template}");
+        }
+        assert_eq!(check("{{ labels.price|default(\"5 $\") }}"), Ok(()));
     }
 
     #[test]
