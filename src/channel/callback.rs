@@ -194,7 +194,7 @@ pub fn hear(
     match channel {
         spec::Channel::Slack(_) => slack::hear(secret, call),
         spec::Channel::Telegram(_) => telegram::hear(secret, call),
-        spec::Channel::FeishuApp(_) => feishu_app::hear(secret, call),
+        spec::Channel::FeishuApp(app) => feishu_app::hear(secret, call, app.language),
         spec::Channel::WecomApp(app) => wecom_app::hear(secret, call, &app.corp_id),
         spec::Channel::Pagerduty(_) => pagerduty::hear(secret, call),
         spec::Channel::Wechat(_) => wechat::hear(secret, call),

@@ -8,6 +8,7 @@ use super::{
     token::TokenGrant,
 };
 use crate::{
+    alert::Status,
     cause::Cause,
     message::Message,
     outcome::{Class, Outcome},
@@ -34,6 +35,17 @@ pub(super) trait Dialect: Send + Sync + 'static {
     /// What an answer means; `None` when it is not one of the service: a proxy's, or of a server that
     /// has failed.
     fn classify(&self, reply: &Reply) -> Option<SendResult>;
+
+    /// Whether a message is the variables of an approved template.
+    fn has_variables(&self) -> bool {
+        false
+    }
+
+    /// A request that has to follow once the message is accepted. The error is for people.
+    fn follow_up(&self, message: &Message, secrets: &OpenSecrets) -> Result<Option<Call>, String> {
+        let _ = (message, secrets);
+        Ok(None)
+    }
 
     /// What the service calls the message that it has taken, if that can be changed there.
     fn message_id(&self, reply: &Reply) -> Option<String> {
@@ -129,12 +141,23 @@ pub(super) struct SendOptions {
     pub(super) product: Arc<str>,
     /// By name alone.
     pub(super) short: bool,
+    /// With the shortest variables that a template may have.
+    pub(super) shortest: bool,
+    /// Mentions nobody.
+    pub(super) no_mentions: bool,
     /// Without what the service has refused: markup, or texts and links.
     pub(super) plain: bool,
     /// The picture that was left with the service, by its name there.
     pub(super) picture: Option<String>,
     /// To where the service says that the chat has moved.
     pub(super) to: Option<String>,
+}
+
+impl SendOptions {
+    /// Those of the channel's `mention` that `message` has: people are mentioned when something fires.
+    pub(super) fn mentions<'a>(&self, mention: &'a [String], message: &Message) -> &'a [String] {
+        if message.data.status == Status::Firing && !self.no_mentions { mention } else { &[] }
+    }
 }
 
 /// What an answer means.
@@ -146,6 +169,8 @@ pub(super) enum SendResult {
     TooLong(Outcome),
     /// Its markup was refused, or something that it says: without that it may be taken, else it ended so.
     Garbled(Outcome),
+    /// It mentions somebody whom the service does not know: without mentions it may be taken, else it ended so.
+    BadMention(Outcome),
     /// The chat is elsewhere now; it ended so if that does not hold either.
     Moved(String, Outcome),
     /// The token is refused: with another one it may be taken, else it ended so.
@@ -163,6 +188,11 @@ impl SendResult {
         Self::Ended(Outcome::with_cause(class, cause, said))
     }
 
+    /// A refusal that is not known to be permanent.
+    pub(super) fn unrecognized(said: impl Into<String>) -> Self {
+        Self::Ended(Outcome::unrecognized(said))
+    }
+
     /// Held back by a limit: not before `wait_ms`.
     pub(super) fn limited(wait_ms: u64, said: impl Into<String>) -> Self {
         let told = Outcome::with_cause(Class::Limited, Cause::TooMany, said);
@@ -175,6 +205,7 @@ impl SendResult {
             Self::Ended(ended)
             | Self::TooLong(ended)
             | Self::Garbled(ended)
+            | Self::BadMention(ended)
             | Self::Expired(ended)
             | Self::Moved(_, ended) => ended,
         }

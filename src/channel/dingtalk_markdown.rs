@@ -30,6 +30,7 @@ pub(super) fn markdown(said: &AlertText) -> String {
     if said.apart {
         parts.extend(MARKUP.lines(said).into_iter().filter(|line| !line.is_empty()));
     } else {
+        parts.extend(said.escalation.clone());
         let line = |alert: &MessageText| format!("- {}", MARKUP.first_line(alert));
         parts.push(said.alerts.iter().map(line).collect::<Vec<_>>().join("\n"));
         parts.extend(MARKUP.links(&said.links));

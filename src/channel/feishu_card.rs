@@ -24,6 +24,9 @@ pub(super) fn card(said: &AlertText, headline: &str, mention: &[String], presses
         let list = plain(&said.alerts.iter().map(line).collect::<Vec<_>>().join("\n"));
         [list].into_iter().chain(buttons(&said.links, false)).collect()
     };
+    if let Some(escalation) = &said.escalation {
+        elements.insert(0, plain(escalation));
+    }
     if !said.notes.is_empty() {
         elements.push(plain(&said.notes.join("\n")));
     }

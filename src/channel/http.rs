@@ -14,8 +14,6 @@ use watchkeep_egress::outgoing::{BlockedAddress, ConnectError, Guard, GuardedRes
 
 /// Longest wait for a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// Longest silence of the other side.
-const READ_TIMEOUT: Duration = Duration::from_secs(15);
 /// For a name that a proxy will resolve anyway.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 /// Read of an answer; the rest is left.
@@ -114,7 +112,6 @@ impl Service {
                 .redirect(Policy::none())
                 .dns_resolver(resolver.clone())
                 .connect_timeout(CONNECT_TIMEOUT)
-                .read_timeout(READ_TIMEOUT)
                 .timeout(Duration::from_secs(u64::from(timeout_seconds.clamp(1, 120))))
                 .pool_idle_timeout(Duration::from_secs(60))
                 .pool_max_idle_per_host(4)

@@ -6,7 +6,8 @@ use super::{
     caller::{Call, Caller, OpenSecrets, unusable},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    reply::{classify, outcome},
+    reduce::ReducedMessage,
+    reply::{classify, outcome, temporary_by_status},
     token::{TokenGrant, Tokens},
 };
 use crate::{
@@ -39,17 +40,19 @@ impl JsonChannel {
     }
 
     async fn deliver(&self, message: &Message, secrets: &mut OpenSecrets) -> Outcome {
-        let manner = SendOptions { product: self.caller.product(), ..SendOptions::default() };
-        let (mut manner, mut to_do) = (manner, None);
-        let mut pass = match self.sign_in(secrets, None).await {
-            Ok(pass) => pass,
+        let mut token = match self.sign_in(secrets, None).await {
+            Ok(token) => token,
             Err(ended) => return ended,
         };
-        manner.picture = self.upload(message, secrets).await;
+        let picture = self.upload(message, secrets).await;
+        let product = self.caller.product();
+        let options = SendOptions { product, picture, ..SendOptions::default() };
+        let mut sending = ReducedMessage::new(message, options);
         loop {
+            let (message, options) = (&*sending.message, &sending.options);
             let call = match &message.data.changes {
-                Some(named) => self.dialect.change(named, message, &manner, secrets),
-                None => self.dialect.call(message, &manner, secrets),
+                Some(named) => self.dialect.change(named, message, options, secrets),
+                None => self.dialect.call(message, options, secrets),
             };
             let call = match call {
                 Ok(call) => call,
@@ -59,44 +62,51 @@ impl JsonChannel {
                 Ok(reply) => reply,
                 Err(broken) => return broken,
             };
-            let next = match self.dialect.classify(&reply) {
-                None => return foreign(self.dialect.service(), &reply),
-                Some(SendResult::Ended(ended)) => {
-                    let named =
-                        self.dialect.message_id(&reply).filter(|_| ended.class.is_success());
-                    let ended = answered(&reply, with(ended, to_do));
-                    let ended = Outcome { message: named, ..ended };
-                    return self.track(message, &reply, ended, secrets).await;
-                }
-                Some(SendResult::TooLong(ended)) => {
-                    (SendOptions { short: true, ..manner.clone() }, ended)
-                }
-                Some(SendResult::Garbled(ended)) => {
-                    if ended.cause == Some(Cause::Content) {
-                        to_do = Some(format!("by name alone: {}", ended.reason));
-                    }
-                    (SendOptions { plain: true, ..manner.clone() }, ended)
-                }
-                // Once: two chats that name each other would have no end.
-                Some(SendResult::Moved(to, ended)) => {
-                    let to = manner.to.clone().or(Some(to));
-                    to_do = Some(ended.reason.clone());
-                    (SendOptions { to, ..manner.clone() }, ended)
-                }
-                // Once, too: what is refused with a new one is refused for something else.
-                Some(SendResult::Expired(ended)) => match pass.take() {
-                    None => return answered(&reply, ended),
+            let result = self.classify(&reply);
+            let again = match &result {
+                SendResult::Moved(to, refusal) => sending.redirect(to, refusal),
+                // Once: what is refused with a new token is refused for something else.
+                SendResult::Expired(_) => match token.take() {
+                    None => false,
                     refused => match self.sign_in(secrets, refused).await {
-                        Ok(_) => continue,
+                        Ok(_) => true,
                         Err(ended) => return ended,
                     },
                 },
+                result => sending.reduce(result, self.dialect.has_variables()),
             };
-            if next.0 == manner {
-                return answered(&reply, next.1);
+            if !again {
+                let ended = answered(&reply, result.outcome());
+                let named = self.dialect.message_id(&reply).filter(|_| ended.class.is_success());
+                let ended = Outcome { message: named, ..ended };
+                let ended = self.track(&sending.message, &reply, ended, secrets).await;
+                return sending.annotate(ended);
             }
-            manner = next.0;
         }
+    }
+
+    fn classify(&self, reply: &Reply) -> SendResult {
+        let Some(result) = self.dialect.classify(reply) else {
+            return SendResult::Ended(foreign(self.dialect.service(), reply));
+        };
+        temporary_by_status(reply, &result.clone().outcome()).map_or(result, SendResult::Ended)
+    }
+
+    /// The message has arrived whatever becomes of this, so a failure is only noted.
+    async fn follow_up(&self, message: &Message, told: Outcome, secrets: &OpenSecrets) -> Outcome {
+        let followed = match self.dialect.follow_up(message, secrets) {
+            Ok(None) => return told,
+            Ok(Some(call)) => match self.caller.call(call).await {
+                Ok(reply) => self.classify(&reply).outcome(),
+                Err(broken) => broken,
+            },
+            Err(why) => unusable(why),
+        };
+        if followed.class.is_success() {
+            return told;
+        }
+        let reason = format!("{}; the next request failed: {}", told.reason, followed.reason);
+        Outcome { reason, ..told }
     }
 
     /// Leaves the picture with the service, if it has to be there before the message.
@@ -185,7 +195,9 @@ impl JsonChannel {
     async fn ask(&self, call: Call) -> Result<TokenGrant, Outcome> {
         let reply = self.caller.call(call).await.map_err(nothing_sent)?;
         match self.dialect.granted(&reply) {
-            Some(given) => given.map_err(|refused| answered(&reply, refused)),
+            Some(given) => given.map_err(|refused| {
+                answered(&reply, temporary_by_status(&reply, &refused).unwrap_or(refused))
+            }),
             None => Err(nothing_sent(foreign(self.dialect.service(), &reply))),
         }
     }
@@ -199,14 +211,6 @@ fn nothing_sent(broken: Outcome) -> Outcome {
         }
         (Class::Unknown, _) => Outcome { class: Class::Retry, ..broken },
         _ => broken,
-    }
-}
-
-/// A success with what is to be set right all the same.
-fn with(ended: Outcome, to_do: Option<String>) -> Outcome {
-    match to_do.filter(|_| ended.class.is_success()) {
-        Some(to_do) => Outcome { reason: format!("{}; {to_do}", ended.reason), ..ended },
-        None => ended,
     }
 }
 
@@ -228,7 +232,14 @@ fn numbered(ended: Outcome, number: &str) -> Outcome {
 /// An answer that is not the service's.
 fn foreign(service: &str, reply: &Reply) -> Outcome {
     if !reply.status.is_success() {
-        return classify(reply.status, &reply.headers, &reply.body);
+        let judged = classify(reply.status, &reply.headers, &reply.body);
+        return match judged.cause {
+            // A firewall's 403 or a gateway's 404 says nothing about the channel's settings.
+            Some(Cause::Refused | Cause::Credentials | Cause::Gone) => {
+                Outcome::unrecognized(judged.said)
+            }
+            _ => judged,
+        };
     }
     let what = format!(
         "the response is not from {service}: a proxy or sign-in page may have intercepted the message"
@@ -245,10 +256,11 @@ impl Channel for JsonChannel {
             }
             match self.caller.open(&self.dialect.secrets()) {
                 Ok(mut secrets) => {
-                    let told = self.deliver(message, &mut secrets).await;
+                    let mut told = self.deliver(message, &mut secrets).await;
                     if told.class.is_success() {
                         let named = told.message.as_deref().unwrap_or_default();
                         self.add_picture(message, named, &secrets).await;
+                        told = self.follow_up(message, told, &secrets).await;
                     }
                     secrets.scrub(told)
                 }

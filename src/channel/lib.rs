@@ -3,17 +3,19 @@
 //! | shared | what |
 //! | --- | --- |
 //! | `message`, `alert` | what is sent |
-//! | `outcome`, `cause`, `pace` | how an attempt ended; the rate limit of a service |
-//! | `kinds` | what is a channel's by its kind alone: its pace, who opens it |
-//! | `declared` | the channels of the cluster, ready to be sent over |
-//! | `text`, `words`, `times`, `measured` | what a chat message says, in which language, in how much room |
+//! | `outcome`, `cause`, `rate_limit` | how an attempt ended; the rate limit of a service |
+//! | `kinds` | what depends on a channel's kind alone: its rate limit, how it is opened |
+//! | `registry` | the channels of the cluster, ready to send |
+//! | `headline`, `order`, `draft`, `words`, `times`, `measured` | what a message says, in each language |
+//! | `text` | fits that into the room that a chat gives |
 //! | `links` | where it leads, and what can be a button |
 //! | `script`, `markup` | how a service reads what is written |
-//! | `robot` | services that take JSON in one call and answer in it |
+//! | `json_channel`, `dialect` | services that take JSON in one request |
+//! | `reduce` | sends a message again without a part that was refused |
 //! | `token` | what is had for a secret, where calls do not show the secret itself |
 //! | `template` | what stands in the variables of an approved template |
 //! | `phone`, `aliyun`, `tencent`, `twilio` | what text messages and calls share |
-//! | `feishu_card`, `dingtalk_markdown` | how robots and applications of Feishu and DingTalk write |
+//! | `feishu_card`, `feishu_response`, `dingtalk_markdown` | what robots and applications of Feishu and DingTalk share |
 //! | `callback` | what services say back: a button was pressed |
 //! | `caller`, `http`, `form_data` | calls with secrets, behind the guard of outgoing addresses |
 //! | `crypt` | texts that services encrypt |
@@ -36,12 +38,15 @@ mod dingtalk_app;
 mod dingtalk_markdown;
 mod dingtalk_robot;
 mod discord;
+mod draft;
 mod exec;
 mod feishu_app;
 mod feishu_card;
+mod feishu_response;
 mod feishu_robot;
 mod form_data;
 mod gotify;
+mod headline;
 mod http;
 mod json_channel;
 mod kinds;
@@ -51,10 +56,12 @@ mod markup;
 mod measured;
 pub mod message;
 mod ntfy;
+mod order;
 pub mod outcome;
 mod pagerduty;
 mod phone;
 pub mod rate_limit;
+mod reduce;
 mod refusal;
 mod registry;
 mod reply;

@@ -40,11 +40,11 @@ impl Markup {
         (!links.is_empty()).then(|| links.join(self.between))
     }
 
-    /// All but the headline; an empty line comes before each alert that stands apart.
+    /// All but the headline; an empty line comes before each alert that stands apart under its name.
     pub(super) fn lines(&self, said: &AlertText) -> Vec<String> {
-        let mut lines = Vec::new();
+        let mut lines: Vec<String> = said.escalation.iter().cloned().collect();
         for alert in &said.alerts {
-            if said.apart {
+            if said.apart && !alert.name.is_empty() {
                 lines.push(String::new());
             }
             lines.push(self.first_line(alert));

@@ -8,6 +8,7 @@ use crate::{
     outcome::{Class, Outcome},
     rate_limit::RateLimit,
 };
+use watchkeep_model::language::Language;
 
 /// Who was called looks at the alerts: what comes within five minutes is for the next call. Services allow five
 /// calls an hour to the same number, also such as nobody answers.
@@ -52,14 +53,55 @@ pub(super) fn local(number: &str) -> &str {
     digits.strip_prefix("86").filter(|number| is_chinese(number)).unwrap_or(digits)
 }
 
-/// Without the country.
+/// For a worldwide service. Eleven digits that begin with 1 can also be a number of North America: if they are
+/// valid in both places, the channel's language decides.
+pub(super) fn international(number: &str, language: Language) -> String {
+    let is_american =
+        matches!(number.as_bytes(), [b'1', b'2'..=b'9', _, _, b'2'..=b'9', _, _, _, _, _, _]);
+    if is_american && language != Language::Zh { format!("+{number}") } else { whole(number) }
+}
+
+/// A mobile number of China, without the country.
 fn is_chinese(number: &str) -> bool {
-    number.len() == 11 && number.starts_with('1')
+    number.len() == 11 && matches!(number.as_bytes(), [b'1', b'3'..=b'9', ..])
+}
+
+/// Phone numbers and user IDs, which robots take in separate lists. IDs may be numeric, so what could be either is
+/// in both.
+pub(super) fn split_mentions<'a>(people: &[&'a str]) -> (Vec<&'a str>, Vec<&'a str>) {
+    let could_be_phone = |who: &str| {
+        let digits = who.trim_start_matches('+').replace('-', "");
+        (8..=15).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_digit())
+    };
+    let is_phone = |who: &str| could_be_phone(who) && (who.starts_with('+') || is_chinese(who));
+    let people = people.iter().copied();
+    let phones = people.clone().filter(|who| could_be_phone(who)).collect();
+    (phones, people.filter(|who| !is_phone(who)).collect())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_number_of_north_america_does_not_go_to_china() {
+        for (number, language, wanted) in [
+            ("12025550123", Language::En, "+12025550123"),
+            ("12025550123", Language::Zh, "+12025550123"),
+            ("13125550123", Language::En, "+13125550123"),
+            ("13125550123", Language::Zh, "+8613125550123"),
+            ("13800000000", Language::En, "+8613800000000"),
+        ] {
+            assert_eq!(international(number, language), wanted);
+        }
+    }
+
+    #[test]
+    fn what_may_be_a_phone_or_a_user_id_is_mentioned_as_both() {
+        let (phones, users) = split_mentions(&["+852-61234567", "85261234567", "li.na"]);
+        assert_eq!(phones, ["+852-61234567", "85261234567"]);
+        assert_eq!(users, ["85261234567", "li.na"]);
+    }
 
     #[test]
     fn numbers_have_their_country_or_none() {

@@ -3,14 +3,15 @@
 
 use crate::{
     cause::Cause,
+    feishu_response,
     outcome::{Class, Outcome},
 };
 use serde_json::Value;
 
 /// From here on `code` is one of Feishu's; others answer with `{"code": 200, "msg": "success"}`.
 const FIRST_CODE: i64 = 1000;
-/// Too many messages: DingTalk, WeCom, Feishu.
-const TOO_FAST: [i64; 5] = [130_101, 410_100, 45_009, 45_033, 11_232];
+/// Rate limits of DingTalk's robots and of WeCom.
+const TOO_FAST: [i64; 5] = [130_101, 410_100, 660_026, 45_009, 45_033];
 /// All of them count by the minute.
 const WAIT_MS: u64 = 60_000;
 
@@ -27,10 +28,12 @@ pub(super) fn classify(body: &[u8]) -> Option<Outcome> {
     let said = code.map_or_else(|| words.to_owned(), |code| format!("{code}: {words}"));
     Some(match code {
         Some(-1) => Outcome::with_cause(Class::Retry, Cause::Busy, said),
-        Some(code) if TOO_FAST.contains(&code) => Outcome {
-            wait_ms: Some(WAIT_MS),
-            ..Outcome::with_cause(Class::Limited, Cause::TooMany, said)
-        },
+        Some(code) if TOO_FAST.contains(&code) || feishu_response::is_rate_limit(code, words) => {
+            Outcome {
+                wait_ms: Some(WAIT_MS),
+                ..Outcome::with_cause(Class::Limited, Cause::TooMany, said)
+            }
+        }
         _ => Outcome::with_cause(Class::Rejected, Cause::Refused, said),
     })
 }
@@ -52,6 +55,8 @@ mod tests {
         for (body, wanted) in [
             (r#"{"errcode":310000,"errmsg":"keywords not in content"}"#, Class::Rejected),
             (r#"{"errcode":45009,"errmsg":"api freq out of limit"}"#, Class::Limited),
+            (r#"{"errcode":660026,"errmsg":"sending too many messages"}"#, Class::Limited),
+            (r#"{"code":11233,"msg":"chat trigger rate limit"}"#, Class::Limited),
             (r#"{"errcode":-1,"errmsg":"system busy"}"#, Class::Retry),
             (r#"{"code":19024,"msg":"Key Words Not Found","data":{}}"#, Class::Rejected),
             (r#"{"ok":false,"error":"channel_not_found"}"#, Class::Rejected),

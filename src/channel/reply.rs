@@ -1,6 +1,6 @@
 //! What an HTTP answer means for a delivery (RFC 9110; the rows "outbound" of the fault matrix).
 
-use super::refusal;
+use super::{http::Reply, refusal};
 use crate::{
     cause::Cause,
     outcome::{Class, Outcome},
@@ -49,9 +49,29 @@ pub(super) fn classify(status: StatusCode, headers: &HeaderMap, body: &[u8]) -> 
         500..=599 => Outcome { wait_ms, ..told(Class::Retry, Cause::Busy) },
         401 | 403 => told(Class::Rejected, Cause::Credentials),
         404 | 410 => told(Class::Rejected, Cause::Gone),
-        _ => told(Class::Rejected, Cause::Refused),
+        // Feishu sends its rate limit with HTTP 400.
+        _ => refusal::classify(body)
+            .filter(|refusal| refusal.class == Class::Limited)
+            .unwrap_or_else(|| told(Class::Rejected, Cause::Refused)),
     };
     Outcome { status: Some(status.as_u16()), ..judged }
+}
+
+/// Classifies a vendor's response by its status. Unlike a webhook's, a 4xx is final only if it says what is wrong.
+pub(super) fn classify_vendor(reply: &Reply) -> Outcome {
+    let judged = classify(reply.status, &reply.headers, b"");
+    match judged.cause {
+        Some(Cause::Refused) => Outcome { class: Class::Retry, ..judged },
+        _ => judged,
+    }
+}
+
+/// HTTP 5xx and 429 are temporary, whatever code comes with them. `None` if `ended` needs no correction.
+pub(super) fn temporary_by_status(reply: &Reply, ended: &Outcome) -> Option<Outcome> {
+    let is_temporary =
+        reply.status.is_server_error() || reply.status == StatusCode::TOO_MANY_REQUESTS;
+    let is_refusal = ended.class == Class::Rejected || ended.is_soft_refusal();
+    (is_temporary && is_refusal).then(|| classify_vendor(reply).in_words(ended.said.as_str()))
 }
 
 /// Judges an exchange that broke. The address is kept out of the words: it may hold a secret.
@@ -197,6 +217,9 @@ mod tests {
             let judged = classify(StatusCode::from_u16(status).unwrap(), &HeaderMap::new(), b"");
             assert_eq!(judged.class, class, "{status}");
         }
+        let too_fast = br#"{"code":9499,"msg":"too many request"}"#;
+        let limited = classify(StatusCode::BAD_REQUEST, &HeaderMap::new(), too_fast);
+        assert_eq!(limited.class, Class::Limited);
         let ok = StatusCode::OK;
         assert_eq!(classify(ok, &HeaderMap::new(), b" <!DOCTYPE html>").class, Class::Unknown);
         let html = headers("content-type", "text/html; charset=utf-8");

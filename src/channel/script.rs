@@ -38,6 +38,22 @@ pub(super) fn begins_word(written: &str, next: Option<char>) -> bool {
     !written.ends_with(char::is_alphanumeric) && next.is_some_and(char::is_alphanumeric)
 }
 
+/// `text` in one line of at most `most` characters. It is cut between words if that keeps half of them.
+pub(super) fn shorten(text: &str, most: usize) -> String {
+    let line = Script { put: plain, size: |_| 1 };
+    let cut = line.cut(text, most);
+    let Some(kept) = cut.strip_suffix('…').filter(|_| text.trim().chars().count() > most) else {
+        return cut;
+    };
+    let is_between_words = text.trim().chars().nth(most - 1).is_some_and(char::is_whitespace);
+    match kept.rsplit_once(' ') {
+        Some((words, _)) if !is_between_words && words.chars().count() >= most / 2 => {
+            format!("{}…", words.trim_end())
+        }
+        _ => cut,
+    }
+}
+
 impl Script {
     /// What a text counts.
     pub(super) fn size_of(self, text: &str) -> usize {
@@ -110,6 +126,14 @@ mod tests {
         let escaped = Script { put: |c, _, into| into.extend(['\\', c]), size: bytes };
         assert_eq!(escaped.cut("****", 7), r"\*\*…", "never within what stands for one");
         assert_eq!(BYTES.cut(" a\r\nb\u{1b}[31m ", 99), "a  b [31m");
+    }
+
+    #[test]
+    fn a_shortened_text_ends_with_a_whole_word() {
+        assert_eq!(shorten("the disk is nearly full", 17), "the disk is…");
+        assert_eq!(shorten("the disk is nearly full", 19), "the disk is nearly…");
+        assert_eq!(shorten("a DiskFullSoon", 8), "a DiskF…");
+        assert_eq!(shorten("full\nnow", 8), "full now");
     }
 
     #[test]

@@ -2,14 +2,18 @@
 //! address and no markup. Such a message cannot name every alert, so it names the worst and counts them.
 
 use super::{
-    script::{Script, plain},
+    dialect::SendOptions,
+    headline::{host, summary, without_port},
+    order::sorted,
+    script::shorten,
     times,
     words::{self, name},
 };
 use crate::{
-    alert::Severity,
+    alert::Status,
     message::{AlertView, Message},
 };
+use std::net::{Ipv4Addr, Ipv6Addr};
 use watchkeep_model::{language::Language, spec::channel::TemplateWord};
 
 /// More alerts are not waited for than a message tells of anyway.
@@ -18,63 +22,128 @@ pub(super) const ALERTS_AT_ONCE: usize = crate::message::MAX_ITEMS;
 /// In place of what is not there: services refuse empty variables.
 const NOTHING: &str = "-";
 
-const SCRIPT: Script = Script { put: plain, size: one };
+/// Characters of a variable of Aliyun or Tencent. Which of these limits an account has shows only when it refuses.
+const USUAL: usize = 35;
+const SHORT: usize = 12;
+const SHORTEST: usize = 6;
 
-const fn one(_: char) -> usize {
-    1
+/// A variable of Aliyun or Tencent. Both refuse a whole message over an address in one.
+pub(super) fn variable(
+    word: TemplateWord,
+    message: &Message,
+    language: Language,
+    options: &SendOptions,
+) -> String {
+    let room = match options {
+        SendOptions { shortest: true, .. } => SHORTEST,
+        SendOptions { short: true, .. } => SHORT,
+        _ => USUAL,
+    };
+    fill_with(simplified(word, options), message, language, room, without_addresses)
 }
 
-/// In at most so many characters.
+/// A field of at most `room` characters, for a service that takes addresses.
 pub(super) fn fill(
     word: TemplateWord,
     message: &Message,
     language: Language,
     room: usize,
+    options: &SendOptions,
+) -> String {
+    fill_with(simplified(word, options), message, language, room, str::to_owned)
+}
+
+/// Once the service has refused what a variable says, only the alert's name is left of its texts.
+const fn simplified(word: TemplateWord, options: &SendOptions) -> Option<TemplateWord> {
+    match word {
+        TemplateWord::Summary if options.plain => Some(TemplateWord::Name),
+        TemplateWord::Instance if options.plain => None,
+        word => Some(word),
+    }
+}
+
+fn fill_with(
+    word: Option<TemplateWord>,
+    message: &Message,
+    language: Language,
+    room: usize,
+    clean: fn(&str) -> String,
 ) -> String {
     let data = &message.data;
-    let Some(alert) = worst(message) else { return NOTHING.to_owned() };
-    let label = |name| alert.labels.get(name).map_or("", String::as_str);
+    let (Some(word), Some(alert)) = (word, worst(message)) else { return NOTHING.to_owned() };
     let n_alerts = data.alerts.len() as u64 + data.omitted + data.truncated_alerts;
+    // 【】 enclose the sender's signature.
+    let clean = |text: &str| {
+        clean(&text.replace("https://", "").replace("http://", "").replace(['【', '】'], " "))
+    };
     let text = match word {
         TemplateWord::Status => match words::standing(data) {
+            Some(Status::Resolved) if language == Language::En && room <= SHORTEST => {
+                "OK".to_owned()
+            }
             Some(status) => words::status(language, status).to_owned(),
             None => words::message(language).to_owned(),
         },
-        TemplateWord::Name => return named(name(alert, language), n_alerts, room),
-        TemplateWord::Severity => label("severity").to_owned(),
-        TemplateWord::Instance => label("instance").to_owned(),
-        TemplateWord::Summary => {
-            let summary = alert.annotations.get("summary").filter(|text| !text.trim().is_empty());
-            summary.cloned().unwrap_or_else(|| name(alert, language).to_owned())
+        TemplateWord::Name => {
+            let has_count = n_alerts > 1 && room > SHORTEST;
+            let others = if has_count { format!(" +{}", n_alerts - 1) } else { String::new() };
+            cut(&clean(name(alert, language)), room.saturating_sub(others.len())) + &others
         }
+        TemplateWord::Severity => words::severity(language, alert).unwrap_or_default(),
+        TemplateWord::Instance => {
+            let instance = alert.labels.get("instance").map(|text| without_port(text));
+            let host = clean(instance.or_else(|| host(alert)).unwrap_or_default());
+            // Hosts that end with a number differ there.
+            let is_numbered = host.ends_with(|c: char| c.is_ascii_digit());
+            let excess = if is_numbered { host.chars().count().saturating_sub(room) } else { 0 };
+            host.chars().skip(excess).skip_while(|c| *c == '-').collect()
+        }
+        TemplateWord::Summary => clean(summary(alert).unwrap_or_else(|| name(alert, language))),
         TemplateWord::Count => n_alerts.to_string(),
-        TemplateWord::Time => times::minute_in_china(alert.starts_at),
-        TemplateWord::Receiver => data.receiver.clone(),
-        TemplateWord::Cluster => data.cluster.clone(),
+        TemplateWord::Time => {
+            let time = times::minute_in_china(alert.starts_at);
+            // With the year, without it, or without the date.
+            let mut forms = [0, 5, 11].into_iter().filter_map(|from| time.get(from..));
+            forms.find(|form| form.len() <= room).unwrap_or_default().to_owned()
+        }
+        TemplateWord::Receiver => clean(&data.receiver),
+        TemplateWord::Cluster => clean(&data.cluster),
     };
-    cut(&text, room)
+    let text = cut(&text, room);
+    if text.is_empty() { NOTHING.to_owned() } else { text }
 }
 
 /// Of those that fire, or that are over where all are.
 pub(super) fn worst(message: &Message) -> Option<&AlertView> {
-    let alerts = message.data.alerts.iter();
-    alerts.min_by_key(|alert| (alert.status, Severity::of(&alert.labels)))
+    sorted(&message.data.alerts).into_iter().next()
 }
 
-/// `DiskFull +11`
-fn named(name: &str, n_alerts: u64, room: usize) -> String {
-    let others = match n_alerts {
-        0 | 1 => String::new(),
-        n => format!(" +{}", n - 1),
-    };
-    format!("{}{others}", cut(name, room.saturating_sub(others.len())))
-}
-
+/// The shortest variables have no character to spare for an ellipsis.
 fn cut(text: &str, room: usize) -> String {
-    // An address would have the whole message refused.
-    let text = text.replace("https://", "").replace("http://", "").replace(['【', '】'], " ");
-    let cut = SCRIPT.cut(&text, room);
-    if cut.is_empty() { NOTHING.to_owned() } else { cut }
+    match room {
+        ..=SHORT => {
+            shorten(text, usize::MAX).chars().take(room).collect::<String>().trim_end().to_owned()
+        }
+        _ => shorten(text, room),
+    }
+}
+
+/// Writes `10.0.1.5:9100` as `10-0-1-5`, and domains likewise. Numbers such as `0.2` stay.
+fn without_addresses(text: &str) -> String {
+    let is_inside = |c: &char| c.is_ascii_alphanumeric() || matches!(c, '.' | ':' | '-');
+    let chars: Vec<char> = text.chars().collect();
+    let rewrite = |run: &[char]| {
+        let run = String::from_iter(run);
+        let word = run.trim_end_matches(['.', ':']);
+        let host = without_port(word);
+        let has_ipv4 = host.split([':', '-']).any(|part| part.parse::<Ipv4Addr>().is_ok());
+        let is_label = |part: &str| part.bytes().take_while(u8::is_ascii_alphabetic).count() > 1;
+        if has_ipv4 || host.parse::<Ipv6Addr>().is_ok() || host.split('.').skip(1).any(is_label) {
+            return host.replace(['.', ':'], "-") + &run[word.len()..];
+        }
+        run
+    };
+    chars.chunk_by(|a, b| is_inside(a) == is_inside(b)).map(rewrite).collect()
 }
 
 #[cfg(test)]
@@ -85,13 +154,13 @@ mod tests {
     #[test]
     fn the_worst_is_named_and_all_are_counted() {
         let message = message(vec![alert("Slow", "warning"), alert("DiskFullAgain", "critical")]);
-        let said = |word, room| fill(word, &message, Language::Zh, room);
+        let said = |word, room| fill(word, &message, Language::Zh, room, &SendOptions::default());
         for (word, text) in [
             (TemplateWord::Status, "告警中"),
             (TemplateWord::Name, "DiskFullAgain +1"),
-            (TemplateWord::Severity, "critical"),
-            (TemplateWord::Instance, "db-1:9100"),
-            (TemplateWord::Summary, "DiskFullAgain is wr…"),
+            (TemplateWord::Severity, "严重"),
+            (TemplateWord::Instance, "db-1"),
+            (TemplateWord::Summary, "DiskFullAgain is…"),
             (TemplateWord::Count, "2"),
             (TemplateWord::Time, "2023-11-15 06:13"),
             (TemplateWord::Receiver, "ops"),
@@ -99,13 +168,24 @@ mod tests {
         ] {
             assert_eq!(said(word, 20), text);
         }
-        assert_eq!(said(TemplateWord::Name, 12), "DiskFull… +1");
+        assert_eq!(said(TemplateWord::Name, 12), "DiskFullA +1");
+    }
+
+    #[test]
+    fn addresses_are_rewritten_and_numbers_are_not() {
+        for (text, wanted) in [
+            ("10.0.1.5:9100 磁盘 0.2% v1.2", "10-0-1-5 磁盘 0.2% v1.2"),
+            ("see db.shop.example.", "see db-shop-example."),
+            ("[fd00::1] at 12:30, 1.5s late", "[fd00--1] at 12:30, 1.5s late"),
+        ] {
+            assert_eq!(without_addresses(text), wanted);
+        }
     }
 
     #[test]
     fn a_message_of_a_program_is_called_so() {
         let message = message(vec![pushed("Backup done", "12 GB")]);
-        let said = |word| fill(word, &message, Language::Zh, 20);
+        let said = |word| fill(word, &message, Language::Zh, 20, &SendOptions::default());
         assert_eq!(
             (said(TemplateWord::Status), said(TemplateWord::Name)),
             ("消息".into(), "Backup done".into())
@@ -119,9 +199,9 @@ mod tests {
         odd.labels.clear();
         odd.annotations.insert("summary".into(), "see https://wiki.example/【disk】\n".into());
         let message = message(vec![odd]);
-        let said = |word| fill(word, &message, Language::En, 35);
+        let said = |word| variable(word, &message, Language::En, &SendOptions::default());
         assert_eq!(said(TemplateWord::Instance), "-");
         assert_eq!(said(TemplateWord::Name), "alert");
-        assert_eq!(said(TemplateWord::Summary), "see wiki.example/ disk");
+        assert_eq!(said(TemplateWord::Summary), "see wiki-example/ disk");
     }
 }

@@ -6,6 +6,7 @@
 //! markup, and sizes are counted as the service counts them.
 
 use super::{
+    draft::{Draft, Entry},
     links::{self, Link},
     measured::measured,
     script::{Script, plain},
@@ -15,7 +16,7 @@ use crate::{
     alert::{Severity, Status},
     message::{AlertView, Message, Notification},
 };
-use std::{collections::BTreeSet, mem};
+use std::mem;
 use watchkeep_model::language::Language;
 
 /// So many alerts stand apart, each with its texts and links; more are a list.
@@ -26,6 +27,8 @@ const LEAST_IN_FULL: usize = 240;
 const LEAST_TEXT: usize = 80;
 /// Most room for the headline, and for the names that a phone shows first.
 const HEADLINE: usize = 200;
+/// Longest summary in a line of a list, in characters.
+const GIST: usize = 100;
 /// Between two paragraphs, whatever the markup.
 const BREAK: usize = 4;
 /// What the markup of any service adds to a line of a text.
@@ -58,8 +61,10 @@ impl Room {
 pub(super) struct AlertText {
     /// What the notification on a phone shows, as plain text.
     pub(super) title: String,
-    /// `FIRING: 2 alerts for ops (cluster lab)`; of a message that stands alone its title.
+    /// `CRITICAL DiskFull on db-1: /data has 0.2 % free`; of a message that stands alone its title.
     pub(super) headline: String,
+    /// Below the headline: who did not answer, and for how long.
+    pub(super) escalation: Option<String>,
     /// The worst first.
     pub(super) alerts: Vec<MessageText>,
     /// Whether each has a paragraph of its own; else they are lines of a list.
@@ -170,48 +175,46 @@ pub(super) fn say(
     room: Room,
     short: bool,
 ) -> AlertText {
-    let data = &message.data;
-    let mut alerts: Vec<&AlertView> = data.alerts.iter().collect();
-    alerts.sort_by_key(|alert| (alert.status, Severity::of(&alert.labels)));
+    let draft = Draft::of(&message.data, language, short);
+    fit(draft, &message.data, language, script, room, short)
+}
+
+/// Fits the words of `draft` into `room`.
+pub(super) fn fit(
+    draft: Draft<'_>,
+    data: &Notification,
+    language: Language,
+    script: Script,
+    room: Room,
+    short: bool,
+) -> AlertText {
+    let mut alerts = draft.entries;
     let hidden = alerts.len().saturating_sub(room.alerts) as u64 + data.omitted;
     alerts.truncate(room.alerts);
-    let headline = script.cut(&words::headline(language, data), HEADLINE);
+    let title = Script { put: plain, ..script }.cut(&draft.title, HEADLINE);
+    let headline = script.cut(&draft.headline, HEADLINE);
+    let escalation = draft.escalation.map(|text| script.cut(&text, HEADLINE));
     let notes = notes(data, hidden, language);
     let list = links::list(data, language).map(|link| (cost(&link, script, room.link), link));
     // Whoever reaches the portal at an endless address is told of the alerts all the same.
     let list = list.filter(|(size, _)| *size <= room.all / 8);
-    let around = notes.iter().chain([&headline]).map(|text| script.size_of(text) + BREAK);
+    let around =
+        notes.iter().chain([&headline]).chain(&escalation).map(|text| script.size_of(text) + BREAK);
     let around = around.sum::<usize>() + list.as_ref().map_or(0, |(size, _)| size + BREAK);
     let each = room.all.saturating_sub(around) / alerts.len().max(1);
     let apart = alerts.len() <= APART;
     let left = each.saturating_sub(if apart { room.apart } else { room.line });
     let in_full = apart && !short && left >= LEAST_IN_FULL;
-    let tell = |alert: &&AlertView| {
-        // The headline of a message that stands alone is its title.
-        let name = words::name(alert, language);
-        let name = if script.whole(name) == headline { "" } else { name };
-        let purse = Budget { script, link: room.link, left };
+    let tell = |entry: &Entry<'_>| {
+        let budget = Budget { script, link: room.link, left };
         match in_full {
-            true => in_full_of(alert, name, language, purse),
-            false => in_a_line(alert, name, language, purse, apart),
+            true => in_full_of(entry, language, budget),
+            false => in_a_line(entry, language, budget, apart),
         }
     };
     let alerts = alerts.iter().map(tell).collect();
     let links = list.map(|(_, link)| link).into_iter().collect();
-    AlertText { title: title(data, language, script), headline, alerts, apart, links, notes }
-}
-
-/// `FIRING: DiskFull, NodeDown`; of messages their titles.
-fn title(data: &Notification, language: Language, script: Script) -> String {
-    let names: BTreeSet<&str> =
-        data.alerts.iter().map(|alert| words::name(alert, language)).collect();
-    let names = names.into_iter().collect::<Vec<_>>().join(", ");
-    let test = if data.test { words::test(language) } else { "" };
-    let title = match words::standing(data) {
-        Some(status) => format!("{test}{}: {names}", words::status(language, status)),
-        None => format!("{test}{names}"),
-    };
-    Script { put: plain, ..script }.cut(&title, HEADLINE)
+    AlertText { title, headline, escalation, alerts, apart, links, notes }
 }
 
 /// What is not shown one by one.
@@ -230,38 +233,34 @@ fn severity(alert: &AlertView) -> Option<Severity> {
     (alert.status == Status::Firing).then(|| Severity::of(&alert.labels))
 }
 
-/// `DiskFull` and `critical db-1:9100`, and where it stands `apart` its first link.
+/// `DiskFull` and `db-1:9100, critical: /data is full`, and where it stands `apart` its first link.
 fn in_a_line(
-    alert: &AlertView,
-    name: &str,
+    entry: &Entry<'_>,
     language: Language,
-    mut purse: Budget,
+    mut budget: Budget,
     apart: bool,
 ) -> MessageText {
+    let Entry { alert, name, brief, gist, .. } = entry;
     let mut links = if apart { links::of(alert, language) } else { Vec::new() };
     links.truncate(1);
-    let links = purse.keep(links, LEAST_TEXT);
-    let Budget { script, left: room, .. } = purse;
-    let label = |name| alert.labels.get(name).map(String::as_str);
-    let place = if alert.ours.is_message { "sender" } else { "instance" };
-    let mut about: Vec<&str> = ["severity", place].into_iter().filter_map(label).collect();
-    if alert.status == Status::Resolved {
-        about.push(words::status(language, Status::Resolved));
-    }
-    let handled = words::handled(language, alert);
-    let about = words::list(language, [about.join(" ")].into_iter().chain(handled));
+    let links = budget.keep(links, LEAST_TEXT);
+    let Budget { script, left: room, .. } = budget;
     // The name first; what tells it from others of its name has some room for sure.
-    let kept = script.size_of(&about).min(room * 2 / 5);
+    let kept = script.size_of(brief).min(room * 2 / 5);
     let name = script.cut(name, room - kept);
-    let about = script.cut(&about, room.saturating_sub(script.size_of(&name)));
+    let room = room.saturating_sub(script.size_of(&name));
+    let with_gist = (gist.chars().count() <= GIST)
+        .then(|| script.whole(&words::with_text(language, brief, gist)));
+    let about = with_gist
+        .filter(|text| script.size_of(text) <= room)
+        .unwrap_or_else(|| script.cut(brief, room));
     MessageText { severity: severity(alert), name, about, texts: Vec::new(), links }
 }
 
-fn in_full_of(alert: &AlertView, name: &str, language: Language, mut room: Budget) -> MessageText {
-    let name = room.spend(name, 4);
-    let status = [words::status(language, alert.status)];
-    let first = if alert.ours.is_message { &status[..0] } else { &status[..] };
-    let about = room.spend(&words::line(language, first, alert), 1);
+fn in_full_of(entry: &Entry<'_>, language: Language, mut room: Budget) -> MessageText {
+    let alert = entry.alert;
+    let name = room.spend(entry.name, 4);
+    let about = room.spend(&entry.about, 1);
     let links = room.keep(links::of(alert, language), 0);
     let comment = room.spend(alert.ours.comment.as_deref().unwrap_or_default(), 4);
     let text = |name| alert.annotations.get(name).map_or("", String::as_str);
@@ -270,9 +269,10 @@ fn in_full_of(alert: &AlertView, name: &str, language: Language, mut room: Budge
         let lines = room.script.cut_lines(own, room.left, LINE);
         lines.lines().map(|line| line.trim().to_owned()).collect()
     } else {
-        let value = measured(alert, language).unwrap_or_default();
+        let value = measured(alert, language).filter(|_| entry.has_details).unwrap_or_default();
+        let description = if entry.has_details { text("description") } else { "" };
         let labels = labels(alert, language);
-        [(text("summary"), 3), (value.as_str(), 3), (text("description"), 2), (labels.as_str(), 1)]
+        [(entry.summary.as_str(), 3), (value.as_str(), 3), (description, 2), (labels.as_str(), 1)]
             .map(|(text, parts)| room.spend(text, parts))
             .to_vec()
     };
@@ -281,7 +281,7 @@ fn in_full_of(alert: &AlertView, name: &str, language: Language, mut room: Budge
 }
 
 /// `labels: instance=db-1:9100`
-fn labels(alert: &AlertView, language: Language) -> String {
+pub(super) fn labels(alert: &AlertView, language: Language) -> String {
     let labels =
         alert.labels.iter().filter(|(name, _)| !matches!(name.as_str(), "alertname" | "severity"));
     let labels: Vec<String> = labels.map(|(name, value)| format!("{name}={value}")).collect();

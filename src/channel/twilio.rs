@@ -105,7 +105,7 @@ pub(super) fn classify(reply: &Reply, taken: &str) -> Option<SendResult> {
         21_606 => refused(Cause::Settings),
         21_608 => refused(Cause::Account),
         21_617 => SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, said)),
-        _ => refused(Cause::Refused),
+        _ => SendResult::unrecognized(said),
     })
 }
 

@@ -2,12 +2,12 @@
 
 use super::{
     links::LinkTarget,
-    script::{Script, plain, utf16},
+    script::{Script, plain, shorten, utf16},
     times,
 };
 use crate::{
-    alert::Status,
-    message::{AlertView, Notification},
+    alert::{Severity, Status},
+    message::{AlertView, Escalation, Notification},
 };
 use watchkeep_model::language::Language;
 
@@ -67,37 +67,159 @@ pub(super) const fn message(language: Language) -> &'static str {
     }
 }
 
-/// `FIRING: 2 alerts for ops (cluster lab)`; of a message that stands alone its title.
-pub(super) fn headline(language: Language, data: &Notification) -> String {
-    let (to, cluster) = (&data.receiver, &data.cluster);
-    match (language, data.test, data.alerts.as_slice()) {
-        (Language::En, true, _) => {
-            return format!("TEST: this is a test message to {to}; no alert is firing");
-        }
-        (Language::Zh, true, _) => return format!("测试：有人请求向 {to} 发送消息，并没有告警"),
-        (_, false, [only]) if only.ours.is_message => return name(only, language).to_owned(),
-        _ => {}
-    }
-    let n_messages = data.alerts.iter().filter(|alert| alert.ours.is_message).count();
-    let n_alerts = data.alerts.len() - n_messages;
-    let counted =
-        [(n_alerts, alerts(language, n_alerts)), (n_messages, messages(language, n_messages))];
-    let counted = counted.into_iter().filter(|(n, _)| *n > 0).map(|(_, text)| text);
-    let counted = counted.collect::<Vec<_>>().join(comma(language));
-    let word = standing(data).map(|it| status(language, it));
+/// The headline of a test.
+pub(super) fn test_headline(language: Language, to: &str) -> String {
     match language {
-        Language::En => {
-            let word = word.map(|word| format!("{word}: ")).unwrap_or_default();
-            format!("{word}{counted} for {to} (cluster {cluster})")
-        }
-        Language::Zh => {
-            let word = word.map(|word| format!("{word}：")).unwrap_or_default();
-            format!("{word}{counted}，接收者 {to}（集群 {cluster}）")
-        }
+        Language::En => format!("TEST: this is a test message to {to}; no alert is firing"),
+        Language::Zh => format!("测试：有人请求向 {to} 发送消息，并没有告警"),
     }
 }
 
-fn alerts(language: Language, n: usize) -> String {
+/// The label `severity`. In Chinese the usual values are translated.
+pub(super) fn severity(language: Language, alert: &AlertView) -> Option<String> {
+    let label = alert.labels.get("severity").filter(|label| !label.trim().is_empty())?;
+    Some(match (language, Severity::of(&alert.labels)) {
+        (Language::Zh, Severity::Critical) => "严重".to_owned(),
+        (Language::Zh, Severity::Info) => "提示".to_owned(),
+        (Language::Zh, Severity::Warning) if label == "warning" => "警告".to_owned(),
+        _ => PLAIN.cut(label, BRIEF),
+    })
+}
+
+/// The severity of an alert while it fires, and then `resolved`.
+pub(super) fn state(language: Language, alert: &AlertView) -> String {
+    let severity = severity(language, alert).filter(|_| alert.status == Status::Firing);
+    severity.unwrap_or_else(|| status(language, alert.status).to_lowercase())
+}
+
+/// `DiskFull on db-1`; the name alone without hosts.
+pub(super) fn on(language: Language, name: &str, hosts: &str) -> String {
+    match language {
+        _ if hosts.is_empty() => name.to_owned(),
+        Language::En => format!("{name} on {hosts}"),
+        Language::Zh => format!("{name}（{hosts}）"),
+    }
+}
+
+/// `subject: text`, unless there is no text.
+pub(super) fn with_text(language: Language, subject: &str, text: &str) -> String {
+    match language {
+        _ if text.is_empty() => subject.to_owned(),
+        Language::En => format!("{subject}: {text}"),
+        Language::Zh => format!("{subject}：{text}"),
+    }
+}
+
+/// `text (remark)`, unless there is no remark.
+pub(super) fn with_remark(language: Language, text: &str, remark: &str) -> String {
+    match language {
+        _ if remark.is_empty() => text.to_owned(),
+        Language::En => format!("{text} ({remark})"),
+        Language::Zh => format!("{text}（{remark}）"),
+    }
+}
+
+/// Of hosts.
+pub(super) fn names(language: Language, names: impl IntoIterator<Item = String>) -> String {
+    let names: Vec<String> = names.into_iter().collect();
+    names.join(if language == Language::Zh { "、" } else { ", " })
+}
+
+pub(super) const fn semicolon(language: Language) -> &'static str {
+    match language {
+        Language::En => "; ",
+        Language::Zh => "；",
+    }
+}
+
+pub(super) const fn escalated(language: Language) -> &'static str {
+    match language {
+        Language::En => "escalated",
+        Language::Zh => "已升级",
+    }
+}
+
+/// Says who did not answer, and for how long.
+pub(super) fn not_acknowledged(language: Language, escalation: &Escalation) -> String {
+    let who: Vec<String> = escalation.notified.iter().map(|name| PLAIN.cut(name, BRIEF)).collect();
+    let who = who.join(if language == Language::Zh { "、" } else { " or " });
+    let (who, waited) = (shorten(&who, 3 * BRIEF), duration(language, escalation.waited_ms));
+    match (language, who.is_empty()) {
+        (Language::En, true) => format!("Not acknowledged for {waited}"),
+        (Language::En, false) => format!("Not acknowledged by {who} for {waited}"),
+        (Language::Zh, true) => format!("已有 {waited}无人确认"),
+        (Language::Zh, false) => format!("已通知 {who}，{waited}无人确认"),
+    }
+}
+
+/// `1 hour 5 minutes`, in words that can be read out. Seconds count only below a minute.
+fn duration(language: Language, ms: u64) -> String {
+    let (s, min) = (ms / 1_000, ms / 60_000);
+    let units = [
+        (min / 1_440, "day", "天"),
+        (min / 60 % 24, "hour", "小时"),
+        (min % 60, "minute", "分钟"),
+        (if min == 0 { s.max(1) } else { 0 }, "second", "秒"),
+    ];
+    let largest = units.into_iter().skip_while(|(n, ..)| *n == 0).take(2).filter(|(n, ..)| *n > 0);
+    let said = largest.map(|(n, english, chinese)| match (language, n) {
+        (Language::En, 1) => format!("1 {english}"),
+        (Language::En, n) => format!("{n} {english}s"),
+        (Language::Zh, n) => format!("{n} {chinese}"),
+    });
+    said.collect::<Vec<_>>().join(" ")
+}
+
+/// The summary of an alert that is over.
+pub(super) fn was(language: Language, summary: &str) -> String {
+    match language {
+        Language::En => format!("was: {summary}"),
+        Language::Zh => format!("此前：{summary}"),
+    }
+}
+
+/// How long a resolved alert has fired.
+pub(super) fn lasted(language: Language, alert: &AlertView) -> Option<String> {
+    let lasted = duration(language, alert.ends_at?.since(alert.starts_at));
+    Some(match language {
+        Language::En => format!("lasted {lasted}"),
+        Language::Zh => format!("持续了 {lasted}"),
+    })
+}
+
+pub(super) fn hosts(language: Language, n: usize) -> String {
+    match language {
+        Language::En => format!("{n} hosts"),
+        Language::Zh => format!("{n} 台主机"),
+    }
+}
+
+/// Counts the names that a headline does not list.
+pub(super) fn other_kinds(language: Language, n: usize) -> String {
+    match (language, n) {
+        (Language::En, 1) => "1 other kind".to_owned(),
+        (Language::En, n) => format!("{n} other kinds"),
+        (Language::Zh, n) => format!("另有 {n} 种"),
+    }
+}
+
+pub(super) fn n_resolved(language: Language, n: usize) -> String {
+    match language {
+        Language::En => format!("{n} resolved"),
+        Language::Zh => format!("{n} 条已恢复"),
+    }
+}
+
+/// Ends a mail.
+pub(super) fn footer(language: Language, data: &Notification) -> String {
+    let (to, cluster) = (&data.receiver, &data.cluster);
+    match language {
+        Language::En => format!("Sent to {to} by cluster {cluster}"),
+        Language::Zh => format!("由集群 {cluster} 发送给 {to}"),
+    }
+}
+
+pub(super) fn alerts(language: Language, n: usize) -> String {
     match (language, n) {
         (Language::En, 1) => "1 alert".to_owned(),
         (Language::En, n) => format!("{n} alerts"),
@@ -105,7 +227,7 @@ fn alerts(language: Language, n: usize) -> String {
     }
 }
 
-fn messages(language: Language, n: usize) -> String {
+pub(super) fn messages(language: Language, n: usize) -> String {
     match (language, n) {
         (Language::En, 1) => "1 message".to_owned(),
         (Language::En, n) => format!("{n} messages"),
@@ -123,6 +245,7 @@ const fn comma(language: Language) -> &'static str {
 /// What is not shown one by one.
 pub(super) fn note(language: Language, counted: Counts, n: u64) -> String {
     match (language, counted) {
+        (Language::En, Counts::Hidden) if n == 1 => "1 more alert is not shown".to_owned(),
         (Language::En, Counts::Hidden) => format!("{n} more alerts are not shown"),
         (Language::Zh, Counts::Hidden) => format!("另有 {n} 条告警未在此列出"),
         (Language::En, Counts::Merged) => {
@@ -142,27 +265,28 @@ pub(super) const fn local(language: Language) -> &'static str {
     }
 }
 
-/// `FIRING, critical, since T, over at T, Ann Li is handling it`, and of a message who sent it and when.
-pub(super) fn line(language: Language, first: &[&str], alert: &AlertView) -> String {
-    let label = |name| alert.labels.get(name).map(|text| PLAIN.cut(text, BRIEF));
-    let mut parts: Vec<String> = first.iter().map(|&part| part.to_owned()).collect();
-    let place = alert.ours.place.as_ref();
-    let began = times::second(alert.starts_at, language, place);
+/// `since T, Ann Li is handling it`, or `lasted 14 minutes, over at T`; of a message who sent it and when.
+pub(super) fn times(language: Language, alert: &AlertView) -> String {
+    let time = |at| times::second(at, language, alert.ours.place.as_ref());
+    let began = time(alert.starts_at);
     if alert.ours.is_message {
-        parts.extend(label("sender"));
-        parts.push(began);
-    } else {
-        let (since, over) = match language {
-            Language::En => ("since", "over at"),
-            Language::Zh => ("开始于", "结束于"),
-        };
-        parts.extend(label("severity"));
-        parts.push(format!("{since} {began}"));
-        let ended = alert.ends_at.map(|at| times::second(at, language, place));
-        parts.extend(ended.map(|ended| format!("{over} {ended}")));
-        parts.extend(handled(language, alert));
+        let sender = alert.labels.get("sender").map(|text| PLAIN.cut(text, BRIEF));
+        return list(language, sender.into_iter().chain([began]));
     }
-    list(language, parts)
+    let (since, over) = since_and_over(language);
+    let parts = match alert.ends_at {
+        Some(at) => [lasted(language, alert), Some(format!("{over} {}", time(at)))],
+        None => [Some(format!("{since} {began}")), handled(language, alert)],
+    };
+    list(language, parts.into_iter().flatten())
+}
+
+/// Before the start of an alert, and before its end.
+pub(super) const fn since_and_over(language: Language) -> (&'static str, &'static str) {
+    match language {
+        Language::En => ("since", "over at"),
+        Language::Zh => ("开始于", "结束于"),
+    }
 }
 
 /// Those that say something, with commas.
@@ -223,37 +347,22 @@ pub(super) const fn link(language: Language, leads: LinkTarget) -> &'static str 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::messages::{alert, message, pushed};
-    use watchkeep_model::UnixMs;
-
-    #[test]
-    fn a_message_of_a_program_is_no_alert() {
-        let said = |alerts| headline(Language::En, &message(alerts).data);
-        let backup = || pushed("Backup done", "12 GB");
-        let mut over = alert("DiskFull", "critical");
-        over.status = Status::Resolved;
-        assert_eq!(said(vec![backup()]), "Backup done");
-        assert_eq!(said(vec![backup(), backup()]), "2 messages for ops (cluster lab)");
-        let both = said(vec![backup(), over]);
-        assert_eq!(both, "RESOLVED: 1 alert, 1 message for ops (cluster lab)");
-        let mixed = message(vec![backup(), alert("DiskFull", ""), alert("NodeDown", "")]);
-        let wanted = "告警中：2 条告警，1 条消息，接收者 ops（集群 lab）";
-        assert_eq!(headline(Language::Zh, &mixed.data), wanted);
-        let about = line(Language::En, &[], &backup());
-        assert_eq!(about, "token/backup, 2023-11-14 22:13:20 UTC");
-    }
+    use crate::testing::messages::alert;
 
     #[test]
     fn whoever_has_an_alert_is_named_after_its_times() {
         let mut alert = alert("DiskFull", "critical");
         alert.ours.acknowledged_by = Some("Ann Li".to_owned());
-        let said = line(Language::En, &["FIRING"], &alert);
-        let wanted = "FIRING, critical, since 2023-11-14 22:13:20 UTC, Ann Li is handling it";
-        assert_eq!(said, wanted);
-        alert.ends_at = Some(UnixMs(1_700_000_060_000));
-        alert.ours.acknowledged_by = None;
-        let said = line(Language::Zh, &[], &alert);
-        let wanted = "critical，开始于 2023-11-15 06:13:20 UTC+8，结束于 2023-11-15 06:14:20 UTC+8";
-        assert_eq!(said, wanted);
+        let wanted = "since 2023-11-14 22:13:20 UTC, Ann Li is handling it";
+        assert_eq!(times(Language::En, &alert), wanted);
+    }
+
+    #[test]
+    fn a_duration_has_its_two_largest_units() {
+        for (seconds, wanted) in
+            [(45, "45 seconds"), (61, "1 minute"), (3_900, "1 hour 5 minutes"), (172_860, "2 days")]
+        {
+            assert_eq!(duration(Language::En, seconds * 1_000), wanted);
+        }
     }
 }

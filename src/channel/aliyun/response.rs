@@ -37,7 +37,8 @@ pub(crate) fn classify(reply: &Reply, taken: &str) -> Option<SendResult> {
         "isv.PARAM_LENGTH_LIMIT" => {
             SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, said))
         }
-        "isv.DAY_LIMIT_CONTROL" | "isv.MONTH_LIMIT_CONTROL" => refused(Cause::TooMany),
+        "isv.DAY_LIMIT_CONTROL" => SendResult::limited(HOUR_MS, said),
+        "isv.MONTH_LIMIT_CONTROL" => refused(Cause::TooMany),
         "isv.OUT_OF_SERVICE" | "isv.AMOUNT_NOT_ENOUGH" | "isv.ACCOUNT_ABNORMAL" => {
             refused(Cause::Account)
         }
@@ -47,8 +48,11 @@ pub(crate) fn classify(reply: &Reply, taken: &str) -> Option<SendResult> {
         | "isv.SMS_TEMPLATE_ILLEGAL"
         | "isv.TEMPLATE_MISSING_PARAMETERS"
         | "isv.INVALID_PARAMETERS" => refused(Cause::Template),
-        "isv.SMS_CONTENT_ILLEGAL" | "isv.PARAM_NOT_SUPPORT_URL" | "isv.BLACK_KEY_CONTROL_LIMIT" => {
-            refused(Cause::Content)
+        "isv.SMS_CONTENT_ILLEGAL"
+        | "isv.PARAM_NOT_SUPPORT_URL"
+        | "isv.BLACK_KEY_CONTROL_LIMIT"
+        | "isv.TEMPLATE_PARAMS_ILLEGAL" => {
+            SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Content, said))
         }
         "isv.MOBILE_NUMBER_ILLEGAL" => refused(Cause::Recipient),
         "isp.RAM_PERMISSION_DENY" | "Forbidden.RAM" => refused(Cause::Permission),
@@ -60,7 +64,7 @@ pub(crate) fn classify(reply: &Reply, taken: &str) -> Option<SendResult> {
         }
         code if code.contains("TEMPLATE") || code.contains("TTS") => refused(Cause::Template),
         code if code.contains("DISPLAY_NUMBER") => refused(Cause::Settings),
-        _ => refused(Cause::Refused),
+        _ => SendResult::unrecognized(said),
     })
 }
 
@@ -88,7 +92,7 @@ mod tests {
             ("isv.BUSINESS_LIMIT_CONTROL", "触发天级流控Permits:50", Class::Limited, Some(HOUR_MS)),
             ("Throttling.User", "", Class::Limited, Some(MINUTE_MS)),
             ("isp.SYSTEM_ERROR", "", Class::Retry, None),
-            ("isv.DAY_LIMIT_CONTROL", "", Class::Rejected, None),
+            ("isv.DAY_LIMIT_CONTROL", "", Class::Limited, Some(HOUR_MS)),
             ("isv.OUT_OF_SERVICE", "", Class::Rejected, None),
             ("isv.SMS_SIGN_ILLEGAL", "", Class::Rejected, None),
             ("isv.MOBILE_NUMBER_ILLEGAL", "", Class::Rejected, None),

@@ -53,10 +53,27 @@ pub(super) fn read(reply: &Reply) -> Option<Outcome> {
     }
     let detail = answer["SmsSendDetailDTOs"]["SmsSendDetailDTO"].get(0)?;
     let Detail { status, code } = serde_json::from_value(detail.clone()).ok()?;
-    let cause = if code.contains("CONTENT") { Cause::Content } else { Cause::Recipient };
+
     match status {
-        2 => Some(Outcome::with_cause(Class::Rejected, cause, format!("Aliyun {code}"))),
+        2 => Some(undelivered(&code)),
         3 => Some(outcome(Class::Delivered, format!("delivered: {code}"))),
         _ => None,
     }
+}
+
+/// By the operator's code.
+fn undelivered(code: &str) -> Outcome {
+    let said = format!("Aliyun {code}");
+    let (class, cause) = match code {
+        // Also a phone that is off or has no network.
+        "MOBILE_NOT_ON_SERVICE" | "MOBILE_ACCOUNT_ABNORMAL" | "MOBILE_SEND_LIMIT" => {
+            (Class::Retry, Cause::Recipient)
+        }
+        "INVALID_NUMBER" | "MOBILE_IN_BLACK" | "USER_REJECT" => (Class::Rejected, Cause::Recipient),
+        // Aliyun replaces a route that was closed.
+        "IS_CLOSE" => (Class::Retry, Cause::Busy),
+        code if code.contains("CONTENT") => (Class::Rejected, Cause::Content),
+        _ => return Outcome::unrecognized(said),
+    };
+    Outcome::with_cause(class, cause, said)
 }

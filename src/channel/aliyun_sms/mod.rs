@@ -9,7 +9,7 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    template::{ALERTS_AT_ONCE, fill},
+    template::{ALERTS_AT_ONCE, variable},
 };
 use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
 use serde_json::{Map, Value};
@@ -24,11 +24,6 @@ pub(super) const RATE_LIMIT: RateLimit =
 /// What is known until then.
 const ON_ITS_WAY: &str = "on its way to the operator";
 
-/// Characters of a variable.
-const ROOM: usize = 35;
-/// Where that was too much.
-const LEAST_ROOM: usize = 12;
-
 impl Dialect for AliyunSms {
     fn service(&self) -> &'static str {
         "Aliyun"
@@ -36,6 +31,10 @@ impl Dialect for AliyunSms {
 
     fn tracked_for(&self) -> Duration {
         Duration::from_secs(10)
+    }
+
+    fn has_variables(&self) -> bool {
+        true
     }
 
     fn secrets(&self) -> Vec<&str> {
@@ -51,9 +50,9 @@ impl Dialect for AliyunSms {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
-        let room = if manner.short { LEAST_ROOM } else { ROOM };
+
         let params = self.params.iter().map(|(name, word)| {
-            (name.clone(), Value::from(fill(*word, message, self.language, room)))
+            (name.clone(), Value::from(variable(*word, message, self.language, manner)))
         });
         let params = Value::Object(params.collect::<Map<_, _>>()).to_string();
         let query = [

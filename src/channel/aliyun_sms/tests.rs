@@ -41,7 +41,7 @@ async fn a_message_is_signed_and_its_variables_are_short_and_no_address() {
     }
     let shown = &service.shown()[0];
     assert_eq!(shown["to"], "8613800000000");
-    assert_eq!(shown["says"], json!({"host": "db-1:9100", "what": "see wiki/*~ 100%"}));
+    assert_eq!(shown["says"], json!({"host": "db-1", "what": "see wiki/*~ 100%"}));
 }
 
 #[tokio::test]
@@ -66,6 +66,26 @@ async fn whom_the_operator_does_not_reach_is_known() {
     let service = aliyun::start().await;
     let message = to(GONE, message(vec![alert("DiskFull", "critical")]));
     let outcome = channel(&service, SECRET, json!({})).send(&message).await;
-    assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(Cause::Recipient)));
+    assert_eq!((outcome.class, outcome.cause), (Class::Retry, Some(Cause::Recipient)));
     assert!(outcome.reason.contains("MOBILE_NOT_ON_SERVICE, BizId 9006"), "{outcome:?}");
+}
+
+#[tokio::test]
+async fn an_alert_with_addresses_arrives_and_one_with_a_forbidden_word_goes_without_its_texts() {
+    let service = aliyun::start().await;
+    let open = channel(&service, SECRET, json!({}));
+    for summary in ["db.shop.example:5432 is 0.5 s late", aliyun::FORBIDDEN] {
+        let mut alert = alert("Lag", "critical");
+        alert.labels.insert("instance".into(), "10.0.1.5:9100".into());
+        alert.annotations.insert("summary".into(), summary.into());
+        let outcome = open.send(&to("13800000000", message(vec![alert]))).await;
+        assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
+        assert_eq!(outcome.reason.contains("by name alone"), summary == aliyun::FORBIDDEN);
+    }
+    let shown = service.shown();
+    assert_eq!(
+        shown[0]["says"],
+        json!({"host": "10-0-1-5", "what": "db-shop-example is 0.5 s late"})
+    );
+    assert_eq!(shown[1]["says"], json!({"host": "-", "what": "Lag"}));
 }

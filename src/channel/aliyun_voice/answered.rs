@@ -42,6 +42,8 @@ pub(super) fn read(data: &Notification, reply: &Reply) -> Option<Outcome> {
         "200002" | "200003" | "200005" | "200007" | "200010" => Some(unanswered(data, said)),
         // No such number, or one that is suspended.
         "200004" | "200011" => Some(Outcome::with_cause(Class::Rejected, Cause::Recipient, said)),
-        _ => None,
+        // The call is not over.
+        "" | "200101" | "200102" | "200103" => None,
+        _ => Some(Outcome::unrecognized(said)),
     }
 }

@@ -10,18 +10,13 @@ use super::{
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     phone::{local, over},
-    template::fill,
+    template::variable,
 };
 use crate::{message::Message, outcome::Outcome};
 use serde_json::{Map, Value};
 use std::time::Duration;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{UnixMs, spec::channel::AliyunVoice};
-
-/// Characters of a variable.
-const ROOM: usize = 35;
-/// Where that was too much.
-const LEAST_ROOM: usize = 12;
 
 impl Dialect for AliyunVoice {
     fn service(&self) -> &'static str {
@@ -30,6 +25,10 @@ impl Dialect for AliyunVoice {
 
     fn tracked_for(&self) -> Duration {
         Duration::from_secs(90)
+    }
+
+    fn has_variables(&self) -> bool {
+        true
     }
 
     fn secrets(&self) -> Vec<&str> {
@@ -49,9 +48,9 @@ impl Dialect for AliyunVoice {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
-        let room = if manner.short { LEAST_ROOM } else { ROOM };
+
         let params = self.params.iter().map(|(name, word)| {
-            (name.clone(), Value::from(fill(*word, message, self.language, room)))
+            (name.clone(), Value::from(variable(*word, message, self.language, manner)))
         });
         let params = Value::Object(params.collect::<Map<_, _>>()).to_string();
         let mut query = vec![("CalledNumber", local(&message.data.to))];

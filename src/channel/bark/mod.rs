@@ -93,10 +93,12 @@ impl Dialect for Bark {
         let said = format!("Bark {code}: {message}");
         Some(match code {
             200 => SendResult::taken(Class::Delivered, "delivered"),
-            400 => SendResult::ended(Class::Rejected, Cause::Recipient, said),
+            400 if message.contains("device") => {
+                SendResult::ended(Class::Rejected, Cause::Recipient, said)
+            }
             429 => SendResult::limited(60_000, said),
             500.. => SendResult::ended(Class::Retry, Cause::Busy, said),
-            _ => SendResult::ended(Class::Rejected, Cause::Refused, said),
+            _ => SendResult::unrecognized(said),
         })
     }
 }

@@ -24,7 +24,8 @@ async fn notifications_fit_an_iphone_and_name_every_alert() {
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = server.shown().pop().unwrap();
         for alert in 0..n {
-            assert!(shown["body"].as_str().unwrap().contains(&format!("告警{alert:03}")));
+            let text = &shown[if n == 1 { "title" } else { "body" }];
+            assert!(text.as_str().unwrap().contains(&format!("告警{alert:03}")));
         }
         assert_eq!((&shown["level"], &shown["id"]), (&json!("critical"), &json!("msg_1")));
     }
@@ -51,7 +52,8 @@ async fn only_the_app_reads_what_is_encrypted() {
         let text = decrypt(SHARED.as_bytes(), begin, &sealed, BLOCK).unwrap();
         let read: Value = serde_json::from_slice(&text).unwrap();
         for alert in 0..n {
-            assert!(read["body"].as_str().unwrap().contains(&format!("告警{alert:03}")));
+            let text = &read[if n == 1 { "title" } else { "body" }];
+            assert!(text.as_str().unwrap().contains(&format!("告警{alert:03}")));
         }
     }
     let wrong = ready(spec, server.addr, &[("key", KEY), ("shared", "too short")]);

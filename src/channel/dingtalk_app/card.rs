@@ -18,7 +18,6 @@ use super::{
     chat,
 };
 use crate::{
-    cause::Cause,
     message::Message,
     outcome::{Class, Outcome},
 };
@@ -172,7 +171,7 @@ pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
         // A plain message is refused with a reason.
         Some(Arrival { error_msg, .. }) => {
             let said = format!("DingTalk: {error_msg}");
-            SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Recipient, said))
+            SendResult::Garbled(Outcome::unrecognized(said))
         }
     })
 }

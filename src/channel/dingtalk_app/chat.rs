@@ -53,7 +53,7 @@ pub(super) fn granted(reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
     if let Some(token) = answer.access_token {
         return Some(Ok(TokenGrant { token, seconds: answer.expire_in }));
     }
-    Some(Err(refused(reply, &answer.code?, &answer.message, Cause::Credentials).outcome()))
+    Some(Err(refused(reply, &answer.code?, &answer.message).outcome()))
 }
 
 pub(super) fn call(
@@ -89,7 +89,7 @@ pub(super) fn number_of(taken: &Reply) -> Option<String> {
 pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
     let answer: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
     if let Some(code) = &answer.code {
-        return Some(refused(reply, code, &answer.message, Cause::Refused));
+        return Some(refused(reply, code, &answer.message));
     }
     answer.process_query_key.as_ref()?;
     Some(if !answer.invalid_staff_id_list.is_empty() {
@@ -102,22 +102,22 @@ pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
     })
 }
 
-/// By its name; `usual` is what one comes down to whose name says no more. What may be meant of a card alone is
-/// worth a plain message.
-fn refused(reply: &Reply, code: &str, words: &str, usual: Cause) -> SendResult {
+/// By its name. What may be meant of a card alone is worth a plain message.
+fn refused(reply: &Reply, code: &str, words: &str) -> SendResult {
     let said = format!("DingTalk {code}: {words}");
     let told = |cause| Outcome::with_cause(Class::Rejected, cause, said.as_str());
     match code {
         _ if reply.status.is_server_error() => SendResult::ended(Class::Retry, Cause::Busy, said),
         code if code.contains("QpsLimit") => SendResult::limited(WAIT_MS, said),
         "InvalidAuthentication" => SendResult::Expired(told(Cause::Credentials)),
+        "invalidClientIdOrSecret" => SendResult::Ended(told(Cause::Credentials)),
         code if code.contains("CountLimit") => SendResult::Ended(told(Cause::Account)),
         code if code.contains("IpNotInWhiteList") => SendResult::Ended(told(Cause::Sender)),
         code if code.starts_with("Forbidden") => SendResult::Garbled(told(Cause::Permission)),
         code if code.contains("robotCode") => SendResult::Ended(told(Cause::Gone)),
         code if code.contains("userIds") => SendResult::Ended(told(Cause::Recipient)),
-        code if code.contains("msgParam") => SendResult::TooLong(told(Cause::Refused)),
-        _ => SendResult::Garbled(told(usual)),
+        code if code.contains("msgParam") => SendResult::TooLong(Outcome::unrecognized(said)),
+        _ => SendResult::Garbled(Outcome::unrecognized(said)),
     }
 }
 
@@ -150,7 +150,7 @@ mod tests {
             (400, "invalidParameter.robotCode.empty", Class::Rejected, Cause::Gone),
             (400, "invalidParameter.userIds.invalid", Class::Rejected, Cause::Recipient),
             (500, "ServiceUnavailable", Class::Retry, Cause::Busy),
-            (400, "somethingElse", Class::Rejected, Cause::Refused),
+            (400, "somethingElse", Class::Retry, Cause::Refused),
         ] {
             let outcome = judged(status, code).outcome();
             assert_eq!((outcome.class, outcome.cause), (class, Some(cause)), "{code}");

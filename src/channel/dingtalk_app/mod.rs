@@ -11,7 +11,6 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    reply::classify as judge_http,
     token::TokenGrant,
 };
 use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
@@ -39,7 +38,9 @@ impl App {
         // A deployment without cards has no such address.
         let is_nowhere =
             matches!(reply.status, StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED);
-        let nowhere = || SendResult::Garbled(judge_http(reply.status, &reply.headers, &reply.body));
+        let nowhere = || {
+            SendResult::Garbled(Outcome::unrecognized(format!("HTTP {}", reply.status.as_u16())))
+        };
         let judged = card::classify(reply).or_else(|| chat::classify(reply));
         let judged = judged.or_else(|| is_nowhere.then(nowhere));
         let may_not = is_nowhere || reply.status == StatusCode::FORBIDDEN;

@@ -91,9 +91,9 @@ pub(super) fn granted(reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
     }
     let (code, said) = answer.fault();
     Some(Err(match code {
-        -1 => Outcome::with_cause(Class::Retry, Cause::Busy, said),
         60_020 => Outcome::with_cause(Class::Rejected, Cause::Sender, said),
-        _ => Outcome::with_cause(Class::Rejected, Cause::Credentials, said),
+        40_001 | 40_013 | 40_089 => Outcome::with_cause(Class::Rejected, Cause::Credentials, said),
+        code => dropped(code, said).outcome(),
     }))
 }
 
@@ -142,7 +142,6 @@ pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
     let (code, said) = answer.fault();
     let told = |cause| Outcome::with_cause(Class::Rejected, cause, said.as_str());
     Some(match code {
-        -1 => SendResult::ended(Class::Retry, Cause::Busy, said),
         40_014 | 41_001 | 42_001 => SendResult::Expired(told(Cause::Credentials)),
         34_016 => SendResult::TooLong(told(Cause::TooLong)),
         60_011 => SendResult::Ended(told(Cause::Permission)),
@@ -195,14 +194,18 @@ pub(super) fn became(to: &str, reply: &Reply) -> Option<Outcome> {
 /// Why a message is not shown, whether that is said at once or later.
 fn dropped(code: i64, said: String) -> SendResult {
     match code {
-        143_103 | 143_104 => SendResult::limited(MINUTE_MS, said),
+        -1 => SendResult::ended(Class::Retry, Cause::Busy, said),
+        // 90002 is the limit of all customers together.
+        90_002 | 90_005 | 90_006 | 90_018 | 143_103 | 143_104 => {
+            SendResult::limited(MINUTE_MS, said)
+        }
         // Five hundred a day.
         143_105 => SendResult::limited(HOUR_MS, said),
         // The same was said today: by an attempt whose answer was lost.
         143_106 => SendResult::taken(Class::Accepted, "an earlier attempt was accepted"),
         1_430_002 => SendResult::ended(Class::Rejected, Cause::Content, said),
         1_430_004 => SendResult::ended(Class::Rejected, Cause::Recipient, said),
-        _ => SendResult::ended(Class::Rejected, Cause::Refused, said),
+        _ => SendResult::unrecognized(said),
     }
 }
 
@@ -228,7 +231,8 @@ mod tests {
             (60_011, Class::Rejected, None),
             (60_020, Class::Rejected, None),
             (143_104, Class::Limited, Some(MINUTE_MS)),
-            (40_035, Class::Rejected, None),
+            (90_002, Class::Limited, Some(MINUTE_MS)),
+            (40_035, Class::Retry, None),
         ] {
             let outcome =
                 judged(&format!(r#"{{"errcode":{code},"errmsg":"x"}}"#)).unwrap().outcome();

@@ -52,7 +52,8 @@ impl Dialect for DingtalkRobot {
         let room = ROOM.without(mentioned + 2 * SCRIPT.size_of(&self.keyword));
         let said = say(message, self.language, SCRIPT, room, manner.short || manner.plain);
         let said = if manner.plain { said.without_links() } else { said };
-        Ok(Call::new(url, wire::body(self, said, &message.data)))
+        let mention = manner.mentions(&self.mention, message);
+        Ok(Call::new(url, wire::body(self, said, mention, &message.data)))
     }
 
     fn classify(&self, reply: &Reply) -> Option<SendResult> {

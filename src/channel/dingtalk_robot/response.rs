@@ -9,6 +9,7 @@ use serde::Deserialize;
 
 /// Who was too fast is not heard for this long, whatever `wait` in the answer says.
 const PENALTY_MS: u64 = 600_000;
+const MINUTE_MS: u64 = 60_000;
 
 #[derive(Deserialize)]
 struct ApiResponse {
@@ -25,16 +26,17 @@ pub(super) fn classify(body: &[u8]) -> Option<SendResult> {
     Some(match errcode {
         0 => SendResult::taken(Class::Delivered, "delivered"),
         130_101 | 410_100 => SendResult::limited(PENALTY_MS, said),
+        660_026 => SendResult::limited(MINUTE_MS, said),
         -1 => SendResult::ended(Class::Retry, Cause::Busy, said),
         310_000 => refused(unsafe_by(&errmsg)),
         460_101 | 101_002 => {
             SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, said))
         }
-        300_001 | 400_101 | 400_102 | 400_106 | 400_013 => refused(Cause::Gone),
+        300_001 | 300_005 | 400_101 | 400_102 | 400_106 | 400_013 => refused(Cause::Gone),
         430_101..=430_104 => {
             SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Content, said))
         }
-        _ => refused(Cause::Refused),
+        _ => SendResult::unrecognized(said),
     })
 }
 
@@ -63,11 +65,14 @@ mod tests {
         let fast = r#"{"errcode":130101,"errmsg":"send too fast, exceed 20 times per minute",
             "status":1111,"wait":5,"source":"x5","punish":"deny"}"#;
         assert_eq!(class(fast), Some((Class::Limited, Some(600_000))));
+        let minute = r#"{"errcode":660026,"errmsg":"sending too many messages per minute"}"#;
+        assert_eq!(class(minute), Some((Class::Limited, Some(60_000))));
         for (code, wanted) in [
             (310_000, Class::Rejected),
             (400_102, Class::Rejected),
             (460_101, Class::Rejected),
-            (999_999, Class::Rejected),
+            (300_005, Class::Rejected),
+            (999_999, Class::Retry),
             (-1, Class::Retry),
         ] {
             let body = format!(r#"{{"errcode":{code},"errmsg":"x"}}"#);

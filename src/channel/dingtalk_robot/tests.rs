@@ -64,7 +64,7 @@ async fn an_alert_arrives_by_name_where_a_text_or_a_link_of_it_is_not_allowed() 
         assert_eq!((outcome.class, robot.n_calls()), (class, 2), "{forbids}: {outcome:?}");
         assert!(outcome.reason.contains("430102"), "{outcome:?}");
         if let [shown] = robot.shown().as_slice() {
-            assert!(text(shown).contains("**DiskFull** critical db-1:9100"), "{shown}");
+            assert!(text(shown).contains("### CRITICAL DiskFull on db-1\n"), "{shown}");
         }
     }
 }
@@ -103,6 +103,18 @@ async fn a_message_of_a_program_shows_its_title_and_the_lines_of_its_text() {
                   > db-1: 12 GB\n\n> db-2: 3 GB";
     assert_eq!(text(&shown), wanted);
     assert_eq!(shown["actionCard"]["title"], "Backup done");
-    let button = json!({"title": "Log", "actionURL": "https://backup.example/42"});
-    assert_eq!(shown["actionCard"]["btns"], json!([button]));
+    assert_eq!(shown["actionCard"]["singleTitle"], "Log");
+    assert_eq!(shown["actionCard"]["singleURL"], "https://backup.example/42");
+}
+
+#[tokio::test]
+async fn a_numeric_user_id_is_mentioned_as_a_user() {
+    let robot = Robot::start(Asks::default()).await;
+    let spec = json!({"type": "dingtalk-robot", "url": robot.url(), "token_secret": "token",
+        "sign_secret": "sign", "mention": ["014728255240768602", "13800000000"]});
+    let open = ready(spec, robot.addr, &[("token", TOKEN), ("sign", SECRET)]);
+    open.send(&message(vec![alert("DiskFull", "critical")])).await;
+    let at = &robot.shown()[0]["at"];
+    assert_eq!(at["atUserIds"], json!(["014728255240768602"]));
+    assert_eq!(at["atMobiles"], json!(["13800000000"]));
 }

@@ -1,7 +1,7 @@
 //! What goes over the wire: the signed address and the body.
 
 use super::super::{dingtalk_markdown::markdown, links::Link, text::AlertText};
-use crate::{alert::Status, message::Notification};
+use crate::{message::Notification, phone::split_mentions};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use reqwest::Url;
@@ -35,9 +35,12 @@ fn sign(secret: &str, now_ms: u64) -> String {
     STANDARD.encode(mac.finalize().into_bytes())
 }
 
-/// People are mentioned when something fires, not when it is over.
-pub(super) fn body(robot: &DingtalkRobot, mut said: AlertText, data: &Notification) -> Value {
-    let mention = if data.status == Status::Firing { robot.mention.as_slice() } else { &[] };
+pub(super) fn body(
+    robot: &DingtalkRobot,
+    mut said: AlertText,
+    mention: &[String],
+    data: &Notification,
+) -> Value {
     let is_card = mention.is_empty() && said.alerts.len() == 1;
     let most = if is_card { BUTTONS } else { 0 };
     let buttons = said.take_buttons(most, |link| link.fits_button(BUTTON));
@@ -52,18 +55,23 @@ pub(super) fn body(robot: &DingtalkRobot, mut said: AlertText, data: &Notificati
     if !buttons.is_empty() {
         let button = |link: &Link| json!({"title": link.label, "actionURL": link.url});
         let buttons: Vec<Value> = buttons.iter().map(button).collect();
-        let card = json!({"title": title, "text": text, "btnOrientation": "0", "btns": buttons});
+        let mut card = json!({"title": title, "text": text, "btnOrientation": "0"});
+        match buttons.as_slice() {
+            [only] => {
+                (card["singleTitle"], card["singleURL"]) =
+                    (only["title"].clone(), only["actionURL"].clone())
+            }
+            _ => card["btns"] = buttons.into(),
+        }
         return json!({"msgtype": "actionCard", "actionCard": card, "msgUuid": id});
     }
     let everybody = mention.iter().any(|who| who == "all");
-    let people: Vec<&String> = mention.iter().filter(|who| *who != "all").collect();
+    let people: Vec<&str> =
+        mention.iter().map(String::as_str).filter(|who| *who != "all").collect();
     for who in &people {
         text.push_str(&format!(" @{who}"));
     }
-    let is_phone =
-        |who: &str| who.trim_start_matches('+').bytes().all(|b| b.is_ascii_digit() || b == b'-');
-    let (phones, users): (Vec<&String>, Vec<&String>) =
-        people.into_iter().partition(|who| is_phone(who));
+    let (phones, users) = split_mentions(&people);
     json!({
         "msgtype": "markdown",
         "markdown": {"title": title, "text": text},

@@ -15,11 +15,7 @@ use super::{
     script::{Script, utf16},
     text::{Room, say},
 };
-use crate::{
-    alert::{Severity, Status},
-    message::Message,
-    rate_limit::RateLimit,
-};
+use crate::{alert::Severity, message::Message, rate_limit::RateLimit};
 use reqwest::Method;
 use serde_json::{Value, json};
 use watchkeep_model::spec::channel::Discord;
@@ -73,8 +69,7 @@ impl Dialect for Discord {
         // What was refused may be one of them: they are judged more strictly than links.
         let most = if manner.short { 0 } else { ROW * ROW };
         let buttons = said.take_buttons(most, |link| link.fits_button(BUTTON));
-        let mention =
-            if message.data.status == Status::Firing { self.mention.as_slice() } else { &[] };
+        let mention = manner.mentions(&self.mention, message);
         let colour = match said.severity() {
             None => 0x002b_8a3e,
             Some(Severity::Info) => 0x001c_7ed6,

@@ -1,6 +1,6 @@
 //! What an answer means: the message that is there now, or a code.
 
-use super::super::{dialect::SendResult, http::Reply, reply::classify as judge_http};
+use super::super::{dialect::SendResult, http::Reply, reply::classify_vendor};
 use crate::outcome::{Class, Outcome};
 use serde::Deserialize;
 use std::time::Duration;
@@ -26,7 +26,7 @@ pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
     }
     let words = answer.message?;
     let code = answer.code.unwrap_or_default();
-    let judged = judge_http(reply.status, &reply.headers, b"");
+    let judged = classify_vendor(reply);
     let told = judged.in_words(format!("Discord {code}: {words}"));
     let seconds = answer.retry_after.and_then(|s| Duration::try_from_secs_f64(s).ok());
     Some(match (reply.status.as_u16(), code) {
@@ -36,8 +36,13 @@ pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
             let wait_ms = wait_ms.map(|ms| ms.saturating_add(100).min(3_600_000));
             SendResult::Ended(Outcome { wait_ms: wait_ms.or(told.wait_ms), ..told })
         }
-        (400, _) => SendResult::TooLong(told),
-        _ => SendResult::Ended(told),
+        // The form is invalid.
+        (400, 50_035) => SendResult::TooLong(Outcome { class: Class::Rejected, ..told }),
+        // The channel, the message or the webhook is unknown; access is denied; the token is wrong.
+        (401..=404, 10_003 | 10_008 | 10_015 | 50_001 | 50_013 | 50_027) | (500.., _) => {
+            SendResult::Ended(told)
+        }
+        _ => SendResult::unrecognized(told.said),
     })
 }
 

@@ -13,6 +13,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use data_encoding::HEXLOWER;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
+use watchkeep_model::language::Language;
 
 /// Of what a button holds.
 const TICKET: &str = "acknowledge";
@@ -27,7 +28,11 @@ pub(crate) fn answer(said: &str) -> Value {
     json!({"toast": {"type": "info", "content": said}})
 }
 
-pub(crate) fn hear(secret: &str, call: &Call<'_>) -> Result<CallbackEvent, CallbackError> {
+pub(crate) fn hear(
+    secret: &str,
+    call: &Call<'_>,
+    language: Language,
+) -> Result<CallbackEvent, CallbackError> {
     let (secret, key) = secret.split_once(char::is_whitespace).unwrap_or((secret, ""));
     let mut said = call.json()?;
     if let Some(sealed) = said["encrypt"].as_str() {
@@ -55,11 +60,22 @@ pub(crate) fn hear(secret: &str, call: &Call<'_>) -> Result<CallbackEvent, Callb
     };
     // Feishu names people by ids alone.
     let id = text(&event["operator"]["open_id"]);
+    let user = text(&event["operator"]["user_id"]);
+    let name = if user.is_empty() { unnamed(&id, language) } else { user };
     Ok(CallbackEvent::Taken(Acknowledgement {
         what: AlertRef::Ticket(ticket.to_owned()),
-        by: Some((id, text(&event["operator"]["user_id"]))),
+        by: Some((id, name)),
         back: ReplyRoute::Feishu,
     }))
+}
+
+/// The user ID comes only with a permission of its own. The end of the open ID tells people apart.
+fn unnamed(open_id: &str, language: Language) -> String {
+    let end = open_id.get(open_id.len().saturating_sub(4)..).unwrap_or_default();
+    match language {
+        Language::En => format!("Feishu user {end}"),
+        Language::Zh => format!("飞书用户 {end}"),
+    }
 }
 
 fn is_signed(key: &str, call: &Call<'_>) -> bool {
@@ -96,7 +112,11 @@ mod tests {
 
     fn heard(secret: &str, signature: &str, body: &str) -> Result<CallbackEvent, CallbackError> {
         let (url, headers) = ("https://wk.example/callback/app", headers(signature));
-        hear(secret, &Call { url, headers: &headers, body: body.as_bytes(), now: UnixMs(0) })
+        hear(
+            secret,
+            &Call { url, headers: &headers, body: body.as_bytes(), now: UnixMs(0) },
+            Language::En,
+        )
     }
 
     #[test]
@@ -122,12 +142,15 @@ mod tests {
         };
         let press = sealed(json!({
             "header": {"event_type": "card.action.trigger", "token": "v"},
-            "event": {"operator": {"open_id": "ou_1"}, "action": {"value": value("AAAA")}},
+            "event": {"operator": {"open_id": "ou_7d8a6e6d"}, "action": {"value": value("AAAA")}},
         }));
         let signed =
             |body: &str| HEXLOWER.encode(&Sha256::digest(format!("1700000000nonce123ekey{body}")));
         let right = signed(&press);
-        assert!(matches!(heard("v ekey", &right, &press), Ok(CallbackEvent::Taken(_))));
+        let Ok(CallbackEvent::Taken(taken)) = heard("v ekey", &right, &press) else {
+            panic!("not acknowledged")
+        };
+        assert_eq!(taken.by.unwrap().1, "Feishu user 6e6d");
         assert_eq!(heard("v ekey", "", &press), Err(CallbackError::Forged));
         assert_eq!(heard("other ekey", &right, &press), Err(CallbackError::Forged));
         assert_eq!(heard("v other", &right, &press), Err(CallbackError::Forged));

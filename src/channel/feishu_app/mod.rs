@@ -62,7 +62,10 @@ fn write(app: &FeishuApp, message: &Message, manner: &SendOptions) -> Value {
     card["config"]["update_multi"] = true.into();
     if let (Some(key), Some(elements)) = (&manner.picture, card["elements"].as_array_mut()) {
         // After the text of the first alert, before its buttons.
-        elements.insert(elements.len().min(1), image(key, app.language));
+        elements.insert(
+            elements.len().min(1 + usize::from(said.escalation.is_some())),
+            image(key, app.language),
+        );
     }
     card
 }

@@ -1,17 +1,14 @@
 //! What an answer means: Feishu says it in the body, whatever the HTTP status.
 
-use super::super::{dialect::SendResult, http::Reply, token::TokenGrant};
+use super::super::{
+    dialect::SendResult, feishu_response::temporary, http::Reply, token::TokenGrant,
+};
 use crate::{
     cause::Cause,
     outcome::{Class, Outcome},
 };
 use serde::Deserialize;
 use serde_json::Value;
-
-/// Says how many seconds a limit of their gateway still holds.
-const RESET: &str = "x-ogw-ratelimit-reset";
-/// Where that is not said.
-const WAIT_S: u64 = 5;
 
 #[derive(Deserialize)]
 struct ApiResponse {
@@ -29,11 +26,11 @@ pub(super) fn granted(reply: &Reply) -> Option<Result<TokenGrant, Outcome>> {
     let answer: ApiResponse = serde_json::from_slice(&reply.body).ok()?;
     match (answer.code, answer.tenant_access_token) {
         (0, token) => token.map(|token| Ok(TokenGrant { token, seconds: answer.expire })),
-        (99_991_400, _) => classify(reply).map(|limited| Err(limited.outcome())),
-        (code, _) => {
+        (code @ (10_003 | 10_014 | 10_015), _) => {
             let said = format!("Feishu {code}: {}", answer.msg);
             Some(Err(Outcome::with_cause(Class::Rejected, Cause::Credentials, said)))
         }
+        (code, _) => Some(Err(temporary(reply, code, &answer.msg).outcome())),
     }
 }
 
@@ -53,17 +50,12 @@ pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
         99_991_661 | 99_991_663 | 99_991_664 | 99_991_671 | 99_991_677 => {
             SendResult::Expired(told(Cause::Credentials))
         }
-        99_991_400 | 230_020 => {
-            let reset = reply.headers.get(RESET).and_then(|it| it.to_str().ok()?.parse().ok());
-            let wait_ms = reset.unwrap_or(WAIT_S).saturating_mul(1_000);
-            SendResult::limited(wait_ms.min(3_600_000), said)
-        }
         230_025 => SendResult::TooLong(told(Cause::TooLong)),
         // The bot is not in the chat, or somebody may not use the application.
         230_002 | 230_013 => SendResult::Ended(told(Cause::Recipient)),
         99_991_672 | 230_006 => SendResult::Ended(told(Cause::Permission)),
         230_022 => SendResult::Garbled(told(Cause::Content)),
-        _ => SendResult::Ended(told(Cause::Refused)),
+        _ => temporary(reply, code, &msg),
     })
 }
 
@@ -75,7 +67,7 @@ mod tests {
     fn judged(status: u16, code: i64, reset: Option<&'static str>) -> SendResult {
         let mut headers = HeaderMap::new();
         if let Some(reset) = reset {
-            headers.insert(RESET, reset.parse().unwrap());
+            headers.insert("x-ogw-ratelimit-reset", reset.parse().unwrap());
         }
         let status = StatusCode::from_u16(status).unwrap();
         let body = format!(r#"{{"code":{code},"msg":"x","data":{{}}}}"#).into();
@@ -92,13 +84,15 @@ mod tests {
             (200, 0, Class::Delivered),
             (400, 230_002, Class::Rejected),
             (400, 99_991_672, Class::Rejected),
-            (400, 230_001, Class::Rejected),
+            (400, 230_001, Class::Retry),
+            (400, 11_232, Class::Limited),
+            (500, 2_200, Class::Retry),
         ] {
             assert_eq!(judged(status, code, None).outcome().class, class, "{code}");
         }
         for status in [400, 429] {
             assert_eq!(judged(status, 99_991_400, Some("7")).outcome().wait_ms, Some(7_000));
-            assert_eq!(judged(status, 99_991_400, None).outcome().wait_ms, Some(5_000));
+            assert!(judged(status, 99_991_400, None).outcome().wait_ms >= Some(5_000));
         }
     }
 }

@@ -46,7 +46,7 @@ impl Dialect for FeishuRobot {
         let mentioned: usize = self.mention.iter().map(|who| who.len() + 16).sum();
         let room = ROOM.without(mentioned + SCRIPT.size_of(&self.keyword));
         let said = say(message, self.language, SCRIPT, room, manner.short);
-        let mut body = wire::body(self, &said, &message.data);
+        let mut body = wire::body(self, &said, manner.mentions(&self.mention, message));
         if let Some(name) = &self.sign_secret {
             let now_s = now_unix_ms() / 1_000;
             body["timestamp"] = now_s.to_string().into();

@@ -1,6 +1,11 @@
 //! What an answer means: Feishu says it in the body, whatever the HTTP status.
 
-use super::super::{dialect::SendResult, http::Reply, reply::is_other_time};
+use super::super::{
+    dialect::SendResult,
+    feishu_response::{is_rate_limit, temporary},
+    http::Reply,
+    reply::is_other_time,
+};
 use crate::{
     cause::Cause,
     outcome::{Class, Outcome},
@@ -8,9 +13,6 @@ use crate::{
 use serde::Deserialize;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::UnixMs;
-
-/// Says how many seconds a limit of their gateway still holds.
-const RESET: &str = "x-ogw-ratelimit-reset";
 
 /// Of two shapes; old bots answer in the second alone.
 #[derive(Deserialize)]
@@ -32,27 +34,17 @@ pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
     let refused = |cause| SendResult::ended(Class::Rejected, cause, said.as_str());
     Some(match code {
         0 => SendResult::taken(Class::Delivered, "delivered"),
-        11_232 => SendResult::limited(pause_ms(), said),
-        99_991_400 => {
-            let reset = reply.headers.get(RESET).and_then(|it| it.to_str().ok()?.parse().ok());
-            let wait_ms = reset.map_or_else(pause_ms, |s: u64| s.saturating_mul(1_000));
-            SendResult::limited(wait_ms.min(3_600_000), said)
-        }
-        9_499 => SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::Refused, said)),
+        9_499 if !is_rate_limit(code, &words) => SendResult::TooLong(Outcome::unrecognized(said)),
+        // The card is invalid, mostly because it mentions an unknown user.
+        11_246 => SendResult::BadMention(Outcome::unrecognized(said)),
         // One code for a wrong secret and a wrong clock.
         19_021 if is_other_time(&reply.headers, UnixMs(now_unix_ms())) => refused(Cause::Clock),
         19_021 => refused(Cause::Signature),
         19_022 => refused(Cause::Sender),
         19_024 => refused(Cause::Keyword),
         19_001 => refused(Cause::Gone),
-        _ => refused(Cause::Refused),
+        _ => temporary(reply, code, &words),
     })
-}
-
-/// Five seconds to a minute: many are throttled at once, at full and half hours.
-fn pause_ms() -> u64 {
-    let ms = 5_000.0 + watchkeep_base::random::fraction() * 55_000.0;
-    std::time::Duration::from_secs_f64(ms / 1_000.0).as_millis().try_into().unwrap_or(60_000)
 }
 
 #[cfg(test)]
@@ -63,7 +55,7 @@ mod tests {
     fn judged(status: u16, body: &str, reset: Option<&'static str>) -> Option<SendResult> {
         let mut headers = HeaderMap::new();
         if let Some(reset) = reset {
-            headers.insert(RESET, reset.parse().unwrap());
+            headers.insert("x-ogw-ratelimit-reset", reset.parse().unwrap());
         }
         let status = StatusCode::from_u16(status).unwrap();
         classify(&Reply { status, headers, body: body.into() })
@@ -97,7 +89,9 @@ mod tests {
             (200, 19_022, Class::Rejected),
             (200, 19_024, Class::Rejected),
             (400, 19_001, Class::Rejected),
-            (200, 10_002, Class::Rejected),
+            (200, 10_002, Class::Retry),
+            (200, 11_233, Class::Limited),
+            (200, 11_247, Class::Limited),
             (200, 11_232, Class::Limited),
             (429, 99_991_400, Class::Limited),
         ] {
@@ -109,6 +103,8 @@ mod tests {
         }
         let long = r#"{"code":9499,"msg":"Bad Request","data":{}}"#;
         assert!(matches!(judged(400, long, None), Some(SendResult::TooLong(_))));
+        let fast = r#"{"code":9499,"msg":"too many request","data":{}}"#;
+        assert_eq!(judged(400, fast, None).unwrap().outcome().class, Class::Limited);
         let limit = r#"{"code":99991400,"msg":"request trigger frequency limit"}"#;
         assert_eq!(judged(400, limit, Some("7")).unwrap().outcome().wait_ms, Some(7_000));
         for foreign in ["<html>sign in</html>", "", r#"{"code":0"#, r#"{"ok":true}"#] {

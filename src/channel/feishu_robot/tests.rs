@@ -91,3 +91,13 @@ async fn a_refusal_says_which_setting_is_wrong() {
     assert!(unsigned.reason.contains("signature") && unsigned.reason.contains("19021"));
     assert!(bot.shown().is_empty());
 }
+
+#[tokio::test]
+async fn a_card_goes_without_mentions_if_one_of_them_is_invalid() {
+    let bot = feishu::start(None).await;
+    let open = channel(&bot, json!({"mention": [feishu::LEFT]}));
+    let outcome = open.send(&message(vec![alert("DiskFull", "critical")])).await;
+    assert_eq!((outcome.class, bot.n_calls()), (Class::Delivered, 2), "{outcome:?}");
+    assert!(outcome.reason.contains("without mentions") && outcome.reason.contains("100290"));
+    assert!(bot.shown()[0].to_string().contains("DiskFull is wrong"));
+}

@@ -1,7 +1,6 @@
 //! What goes over the wire: the body and its signature.
 
 use super::super::{feishu_card::card, text::AlertText};
-use crate::{alert::Status, message::Notification};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use serde_json::{Value, json};
@@ -16,9 +15,7 @@ pub(super) fn sign(secret: &str, now_s: u64) -> String {
     STANDARD.encode(mac.finalize().into_bytes())
 }
 
-/// People are mentioned when something fires, not when it is over.
-pub(super) fn body(robot: &FeishuRobot, said: &AlertText, data: &Notification) -> Value {
-    let mention = if data.status == Status::Firing { robot.mention.as_slice() } else { &[] };
+pub(super) fn body(robot: &FeishuRobot, said: &AlertText, mention: &[String]) -> Value {
     let mut headline = said.headline.clone();
     let is_there = |keyword: &str| {
         let texts = said.alerts.iter().flat_map(|alert| alert.texts.iter().chain([&alert.name]));

@@ -6,7 +6,7 @@ use super::{
     dialect::{Dialect, SendOptions, SendResult},
     http::{Reply, read_url},
     markup::Markup,
-    reply::classify as judge_http,
+    reply::classify_vendor,
     script::{Script, bytes, plain},
     text::{Room, say},
 };
@@ -74,7 +74,7 @@ impl Dialect for Gotify {
             return id.map(|_| SendResult::taken(Class::Delivered, "delivered"));
         }
         let error = error?;
-        let judged = judge_http(reply.status, &reply.headers, b"");
+        let judged = classify_vendor(reply);
         Some(SendResult::Ended(judged.in_words(format!("Gotify: {error}, {description}"))))
     }
 }

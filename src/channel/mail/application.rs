@@ -8,7 +8,7 @@ use crate::{
     cause::Cause,
     http::{Reply, read_url},
     outcome::{Class, Outcome},
-    reply::classify,
+    reply::{classify, classify_vendor},
     token::{AccessToken, TokenGrant, Tokens},
 };
 use data_encoding::BASE64;
@@ -95,11 +95,22 @@ fn granted(reply: &Reply) -> Result<TokenGrant, Outcome> {
     Err(match serde_json::from_slice::<TokenError>(&reply.body) {
         Ok(TokenError { error, error_description }) if judged.class == Class::Rejected => {
             let said = format!("{error}: {error_description}");
-            Outcome::with_cause(Class::Rejected, Cause::Credentials, said)
+            // RFC 6749, section 5.2.
+            match error.as_str() {
+                "invalid_request"
+                | "invalid_client"
+                | "invalid_grant"
+                | "invalid_scope"
+                | "unauthorized_client"
+                | "unsupported_grant_type" => {
+                    Outcome::with_cause(Class::Rejected, Cause::Credentials, said)
+                }
+                _ => Outcome::unrecognized(said),
+            }
         }
         // Nothing was sent yet, whatever came in place of a token.
         _ if judged.class.is_success() => unusable("there is no token at `token_url`".to_owned()),
-        _ => judged,
+        _ => classify_vendor(reply),
     })
 }
 

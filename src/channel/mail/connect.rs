@@ -60,6 +60,10 @@ impl Server {
             if let Some(root) = root {
                 parameters = parameters.add_root_certificate(root);
             }
+            for authority in guard.beyond.authorities() {
+                parameters =
+                    parameters.add_root_certificate(Certificate::from_der(authority.to_vec())?);
+            }
             parameters.build_rustls()
         };
         let parameters =

@@ -1,16 +1,19 @@
 //! What a mail looks like: headers that keep one alert in one thread, text and HTML.
 //!
 //! Message-ID is the delivery's, so that a second copy is recognised. `References` names one root
-//! for each episode told (never sent itself), and the subject's base is the same from firing to
-//! resolved: mail programs thread by either.
+//! for each episode told (never sent itself), by which mail programs thread. The subject changes with the state.
 
 use super::super::{
+    draft::{Draft, Entry},
+    headline::Headline,
     links::{self, Link, LinkTarget},
     measured::measured,
-    words::{self, Counts, name},
+    script::shorten,
+    text::labels,
+    words::{self, Counts},
 };
 use crate::{
-    alert::Status,
+    alert::{Severity, Status},
     message::{AlertView, Message, Notification, NotificationKind},
 };
 use mail_builder::{
@@ -24,8 +27,10 @@ use watchkeep_model::language::Language;
 
 /// Roots named in `References`; more would make a header nobody reads.
 const REFERENCES: usize = 20;
-/// Alerts shown; the rest is counted.
-pub(super) const SHOWN: usize = 50;
+/// So many alerts are shown in full; more are a list with a line for each.
+const IN_FULL: usize = 10;
+/// Longest summary in such a line, in characters.
+const GIST: usize = 120;
 /// Longest subject, in characters.
 const SUBJECT: usize = 150;
 
@@ -46,7 +51,10 @@ pub(super) fn mail(message: &Message, from: &Mailbox, to: &Mailbox, language: La
     if let (Some(first), false) = (roots.first().cloned(), data.test) {
         builder = builder.in_reply_to(first).references(roots);
     }
-    if data.status == Status::Firing && worst(data) == "critical" {
+    let is_urgent = |alert: &AlertView| {
+        alert.status == Status::Firing && Severity::of(&alert.labels) == Severity::Critical
+    };
+    if data.alerts.iter().any(is_urgent) {
         builder =
             builder.header("Importance", Raw::new("high")).header("X-Priority", Raw::new("1"));
     }
@@ -93,41 +101,20 @@ fn root(alert: &AlertView, domain: &str) -> String {
     format!("episode.{}.{}@{domain}", alert.fingerprint, alert.episode)
 }
 
-/// The same base whatever the state; `Re:` is what threading ignores.
-fn subject(data: &Notification, language: Language) -> String {
-    let names = data.alerts.iter().map(|alert| name(alert, language));
-    let names: std::collections::BTreeSet<&str> = names.collect();
-    let mut subject = String::new();
-    if data.test {
-        subject.push_str(words::test(language));
-    } else if data.about != NotificationKind::Firing {
-        subject.push_str("Re: ");
-    }
-    let names = names.into_iter().collect::<Vec<_>>().join(", ");
-    if words::standing(data).is_none() {
-        // What programs say has the title that they give it.
-        subject.push_str(&names);
-        return one_line(&subject).chars().take(SUBJECT).collect();
-    }
-    let severity = worst(data);
-    if !severity.is_empty() {
-        let _ = write!(subject, "[{severity}] ");
-    }
-    subject.push_str(&names);
-    if let Some(project) = data.alerts.first().and_then(|alert| alert.labels.get("project")) {
-        let _ = write!(subject, " ({project})");
-    }
-    one_line(&subject).chars().take(SUBJECT).collect()
-}
-
-fn worst(data: &Notification) -> &str {
-    let severities =
-        || data.alerts.iter().filter_map(|alert| alert.labels.get("severity").map(String::as_str));
-    ["critical", "error", "warning", "info"]
-        .into_iter()
-        .find(|wanted| severities().any(|severity| severity == *wanted))
-        .or_else(|| severities().next())
-        .unwrap_or_default()
+/// `[critical] DiskFull on db-1: /data has 0.2 % free (shop)`
+pub(crate) fn subject(data: &Notification, language: Language) -> String {
+    let before = match data.about {
+        _ if data.test => words::test(language),
+        NotificationKind::Repeat if data.status == Status::Firing => "Re: ",
+        _ => "",
+    };
+    let Headline { state, text } = Headline::of(data, language, true);
+    let text = shorten(&text, SUBJECT);
+    let Some(state) = state else { return format!("{before}{text}") };
+    let mut projects = data.alerts.iter().map(|alert| alert.labels.get("project"));
+    let project = projects.next().flatten().filter(|first| projects.all(|it| it == Some(*first)));
+    let project = project.map(|name| format!(" ({})", shorten(name, 63))).unwrap_or_default();
+    format!("{before}[{state}] {text}{project}")
 }
 
 /// No line break can end a header or forge another one.
@@ -135,11 +122,10 @@ fn one_line(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }
 
-/// What is not shown one by one.
+/// What is not shown one by one, and who sends the mail.
 fn notes(data: &Notification, language: Language) -> Vec<String> {
-    let hidden = data.alerts.len().saturating_sub(SHOWN) as u64;
     let counted = [
-        (hidden + data.omitted, Counts::Hidden),
+        (data.omitted, Counts::Hidden),
         (u64::from(data.merged), Counts::Merged),
         (data.truncated_alerts, Counts::LeftOut),
     ];
@@ -149,59 +135,71 @@ fn notes(data: &Notification, language: Language) -> Vec<String> {
     if data.local {
         notes.push(words::local(language).to_owned());
     }
+    notes.push(words::footer(language, data));
     notes
 }
 
-/// `FIRING DiskFull, critical, since 2026-11-21 12:00:00 UTC`; of a message its title, unless that is the
-/// headline, who sent it and when.
-fn first_line(alert: &AlertView, headline: &str, language: Language) -> String {
-    let name = name(alert, language);
-    if alert.ours.is_message {
-        return words::line(language, &[if name == headline { "" } else { name }], alert);
-    }
-    let status = words::status(language, alert.status);
-    format!("{status} {}", words::line(language, &[name], alert))
+/// Messages of programs are their text, so they are never a mere line.
+fn is_listed(entry: &Entry<'_>, data: &Notification) -> bool {
+    data.alerts.len() > IN_FULL && !entry.alert.ours.is_message
 }
 
-/// What the rule says of it, each with what it is called; of a message its text.
-fn texts(alert: &AlertView, language: Language) -> Vec<String> {
-    let comment = alert.ours.comment.clone();
+/// After the name, in a list.
+fn brief(entry: &Entry<'_>, language: Language) -> String {
+    one_line(&words::with_text(language, &entry.brief, &shorten(entry.gist, GIST)))
+}
+
+/// What the rule says of it, the summary first; of a message its text.
+fn texts(entry: &Entry<'_>, language: Language) -> Vec<String> {
+    let alert = entry.alert;
+    let annotation = |name| alert.annotations.get(name).cloned();
+    let mut texts: Vec<String> = Vec::new();
     if let Some(text) = &alert.ours.text {
-        return [text.clone()].into_iter().chain(comment).collect();
+        texts.push(text.clone());
+    } else if alert.ours.is_message {
+        texts.extend(annotation("summary"));
+    } else {
+        let value = measured(alert, language);
+        let is_said = |name: &str| {
+            matches!(name, "summary" | "description")
+                || value.is_some() && matches!(name, "value" | "threshold")
+        };
+        let others = alert
+            .annotations
+            .iter()
+            .filter(|(name, text)| !is_said(name) && !text.trim().is_empty());
+        texts.push(entry.summary.clone());
+        if entry.has_details {
+            texts.extend(value.clone().into_iter().chain(annotation("description")));
+            texts.extend(others.map(|(name, text)| format!("{}: {text}", one_line(name))));
+        }
+        texts.push(one_line(&labels(alert, language)));
     }
-    if alert.ours.is_message {
-        return alert.annotations.get("summary").cloned().into_iter().collect();
+    texts.extend(alert.ours.comment.clone());
+    texts.retain(|text| !text.trim().is_empty());
+    texts
+}
+
+pub(crate) fn text(data: &Notification, language: Language) -> String {
+    let draft = Draft::of(data, language, false);
+    let mut text = format!("{}\r\n", one_line(&draft.headline));
+    if let Some(escalation) = &draft.escalation {
+        let _ = write!(text, "{escalation}\r\n");
     }
-    let value = measured(alert, language);
-    let is_said = |name: &str| value.is_some() && matches!(name, "value" | "threshold");
-    let annotations = alert.annotations.iter().filter(|(name, _)| !is_said(name));
-    let annotations = annotations.map(|(name, text)| format!("{}: {text}", one_line(name)));
-    annotations.chain(value.clone()).chain(comment).collect()
-}
-
-/// Somebody else's text says what it wants of them.
-const fn has_labels(alert: &AlertView) -> bool {
-    !alert.ours.is_message && alert.ours.text.is_none()
-}
-
-fn labels(alert: &AlertView) -> String {
-    let shown = alert.labels.iter().filter(|(name, _)| !matches!(name.as_str(), "alertname"));
-    shown.map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(" ")
-}
-
-pub(super) fn text(data: &Notification, language: Language) -> String {
-    let headline = words::headline(language, data);
-    let mut text = format!("{}\r\n", one_line(&headline));
-    for alert in data.alerts.iter().take(SHOWN) {
-        let _ = write!(text, "\r\n{}\r\n", one_line(&first_line(alert, &headline, language)));
-        for said in texts(alert, language) {
+    for (n, entry) in draft.entries.iter().enumerate() {
+        let name = one_line(entry.name);
+        if is_listed(entry, data) {
+            let gap = if n == 0 { "\r\n" } else { "" };
+            let _ = write!(text, "{gap}- {name} {}\r\n", brief(entry, language));
+            continue;
+        }
+        let first_line = format!("{name} {}", one_line(&entry.about));
+        let _ = write!(text, "\r\n{}\r\n", first_line.trim_start());
+        for said in texts(entry, language) {
             let said = said.replace('\r', "").replace('\n', "\r\n    ");
             let _ = write!(text, "  {said}\r\n");
         }
-        if has_labels(alert) {
-            let _ = write!(text, "  {}{}\r\n", words::labels(language), one_line(&labels(alert)));
-        }
-        for link in links::of(alert, language) {
+        for link in links::of(entry.alert, language) {
             let _ = write!(text, "  {}: {}\r\n", link.label, link.url);
         }
     }
@@ -209,56 +207,71 @@ pub(super) fn text(data: &Notification, language: Language) -> String {
         let _ = write!(text, "\r\n{}: {}\r\n", all.label, all.url);
     }
     for note in notes(data, language) {
-        let _ = write!(text, "\r\n{note}\r\n");
+        let _ = write!(text, "\r\n{}\r\n", one_line(&note));
     }
     text
 }
 
 pub(super) fn html(data: &Notification, language: Language) -> String {
-    let headline = words::headline(language, data);
+    let draft = Draft::of(data, language, false);
     let mut html = format!(
         "<!doctype html><html lang=\"{}\"><body style=\"font-family:sans-serif;font-size:14px\">\
-         <p><strong>{}</strong></p>",
+         <p style=\"font-size:16px\"><strong>{}</strong></p>",
         language.as_str(),
-        escape(&headline)
+        escape(&draft.headline)
     );
-    for alert in data.alerts.iter().take(SHOWN) {
-        let colour = match alert.status {
-            _ if alert.ours.is_message => "#1c7ed6",
-            Status::Firing => "#c92a2a",
-            Status::Resolved => "#2b8a3e",
-        };
-        let _ = write!(
-            html,
-            "<div style=\"border-left:4px solid {colour};padding:4px 12px;margin:12px 0\">\
-             <p style=\"margin:4px 0\"><strong>{}</strong></p>",
-            escape(&first_line(alert, &headline, language))
-        );
-        for said in texts(alert, language) {
-            let said = escape(&said).replace('\n', "<br>");
-            let _ = write!(html, "<p style=\"margin:4px 0\">{said}</p>");
-        }
-        if has_labels(alert) {
-            let labels = escape(&labels(alert));
-            let _ = write!(html, "<p style=\"margin:4px 0;color:#495057\">{labels}</p>");
-        }
-        if alert.ours.picture.is_some() {
-            let (id, said) = (content_id(data), words::picture(language));
-            let _ = write!(
-                html,
-                "<p style=\"margin:8px 0\"><img src=\"cid:{id}\" alt=\"{said}\" width=\"600\" \
-                 style=\"max-width:100%;height:auto\"></p>"
-            );
-        }
-        html.push_str(&anchors(&links::of(alert, language)));
-        html.push_str("</div>");
+    if let Some(escalation) = &draft.escalation {
+        let _ = write!(html, "<p>{}</p>", escape(escalation));
+    }
+    for entry in &draft.entries {
+        html.push_str(&match is_listed(entry, data) {
+            true => html_line(entry, language),
+            false => html_block(entry, data, language),
+        });
     }
     html.push_str(&anchors(links::list(data, language).as_slice()));
     for note in notes(data, language) {
-        let _ = write!(html, "<p>{}</p>", escape(&note));
+        let _ = write!(html, "<p style=\"color:#495057\">{}</p>", escape(&note));
     }
     html.push_str("</body></html>");
     html
+}
+
+/// The name leads to the alert's page.
+fn html_line(entry: &Entry<'_>, language: Language) -> String {
+    let (name, brief) = (escape(entry.name), escape(&brief(entry, language)));
+    match links::of(entry.alert, language).iter().find(|link| link.leads == LinkTarget::Page) {
+        Some(page) => format!("<div><a href=\"{}\">{name}</a> {brief}</div>", escape(&page.url)),
+        None => format!("<div><strong>{name}</strong> {brief}</div>"),
+    }
+}
+
+fn html_block(entry: &Entry<'_>, data: &Notification, language: Language) -> String {
+    let alert = entry.alert;
+    let colour = match alert.status {
+        _ if alert.ours.is_message => "#1c7ed6",
+        Status::Firing => "#c92a2a",
+        Status::Resolved => "#2b8a3e",
+    };
+    let mut html = format!(
+        "<div style=\"border-left:4px solid {colour};padding:4px 12px;margin:12px 0\">\
+         <p style=\"margin:4px 0\"><strong>{}</strong> {}</p>",
+        escape(entry.name),
+        escape(&entry.about)
+    );
+    for said in texts(entry, language) {
+        let said = escape(&said).replace('\n', "<br>");
+        let _ = write!(html, "<p style=\"margin:4px 0\">{said}</p>");
+    }
+    if alert.ours.picture.is_some() {
+        let (id, said) = (content_id(data), words::picture(language));
+        let _ = write!(
+            html,
+            "<p style=\"margin:8px 0\"><img src=\"cid:{id}\" alt=\"{said}\" width=\"600\" \
+             style=\"max-width:100%;height:auto\"></p>"
+        );
+    }
+    html + &anchors(&links::of(alert, language)) + "</div>"
 }
 
 /// In one line, the one that acknowledges as a button.

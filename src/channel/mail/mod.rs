@@ -8,12 +8,13 @@
 
 mod application;
 mod connect;
-mod content;
+mod connections;
+pub(crate) mod content;
 mod cram_md5;
 mod own_certificate;
 mod response;
 
-use super::{Channel, ChannelDeps, reply::outcome};
+use super::{Channel, ChannelDeps, reduce::is_about_message, reply::outcome};
 use crate::{
     cause::Cause,
     message::Message,
@@ -34,7 +35,10 @@ use lettre::{
 };
 use response::Failure;
 use std::{
-    sync::atomic::{AtomicBool, Ordering},
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
     time::Duration,
 };
 use tokio::sync::Semaphore;
@@ -48,8 +52,6 @@ use watchkeep_model::{
     spec::{MailTls, channel},
 };
 
-/// Connections to one server at once; many accept no more from one client.
-const CONNECTIONS: usize = 4;
 /// For saying goodbye once the mail was taken.
 const GOODBYE: Duration = Duration::from_secs(2);
 
@@ -80,7 +82,7 @@ pub(super) struct Mail {
     secrets: SecretValue,
     timeout: Duration,
     language: Language,
-    places: Semaphore,
+    connections: Arc<Semaphore>,
 }
 
 impl Mail {
@@ -105,6 +107,7 @@ impl Mail {
             .parse::<Mailbox>()
             .map_err(|source| MailError::From { from: from.clone(), source });
         Ok(Self {
+            connections: connections::limit(&host, port, username.as_deref()),
             server: Server::new(host, port, tls, guard, lookup, ca.as_deref())?,
             from: sender?,
             username,
@@ -113,7 +116,6 @@ impl Mail {
             secrets: secrets.clone(),
             timeout: Duration::from_secs(u64::from(timeout_seconds.clamp(1, 120))),
             language,
-            places: Semaphore::new(CONNECTIONS),
         })
     }
 
@@ -140,7 +142,7 @@ impl Mail {
             }
         };
         let mail = content::mail(message, &self.from, &to, self.language);
-        let Ok(_place) = self.places.acquire().await else {
+        let Ok(_permit) = self.connections.acquire().await else {
             return outcome(Class::Retry, "the channel is closed");
         };
         let content_sent = AtomicBool::new(false);
@@ -243,7 +245,13 @@ fn parameters(
 
 impl Channel for Mail {
     fn send<'a>(&'a self, message: &'a Message) -> BoxFuture<'a, Outcome> {
-        Box::pin(self.deliver(message))
+        Box::pin(async move {
+            let outcome = self.deliver(message).await;
+            if message.picture().is_some() && is_about_message(&outcome) {
+                return self.deliver(&message.clone().without_picture()).await;
+            }
+            outcome
+        })
     }
 }
 

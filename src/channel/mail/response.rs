@@ -1,4 +1,5 @@
-//! What an SMTP exchange means for a delivery: 4yz is tried again, 5yz is final (RFC 5321 §4.2.1).
+//! What an SMTP exchange means for a delivery. 4yz is retried. Providers also throttle with 5yz, so that is final
+//! only where it is known to be permanent.
 
 use super::super::reply::{no_connection, no_way, outcome};
 use crate::{
@@ -6,8 +7,32 @@ use crate::{
     outcome::{Class, Outcome},
 };
 use lettre::transport::smtp::{Error as SmtpError, response::Response};
-use std::error::Error as _;
+use std::{error::Error as _, str::Utf8Error};
+use watchkeep_base::error_chain::find;
 use watchkeep_egress::outgoing::ConnectError;
+
+/// How providers say that mail comes too fast, in lower case.
+const RATE_LIMITS: &[&str] = &[
+    "frequency limit",
+    "rate limit",
+    "sending limit",
+    "too many connections",
+    "too many messages",
+];
+/// How they say that an address does not exist: the enhanced codes of RFC 3463, or words.
+const UNKNOWN_RECIPIENT: &[&str] = &[
+    "5.1.1 ",
+    "5.1.2 ",
+    "5.1.3 ",
+    "5.1.10 ",
+    "no such",
+    "user unknown",
+    "unknown user",
+    "user not found",
+    "mailbox not found",
+    "not exist",
+];
+const MINUTE_MS: u64 = 60_000;
 
 /// Why a mail was not taken, as far as known.
 #[derive(Debug)]
@@ -77,26 +102,51 @@ pub(super) fn classify(failure: &Failure, content_sent: bool) -> Outcome {
 fn said(what: &str, cause: Cause, error: &SmtpError, content_sent: bool) -> Outcome {
     let words = root(error);
     let Some(code) = error.status().and_then(|code| code.to_string().parse::<u16>().ok()) else {
-        return if content_sent {
-            outcome(Class::Unknown, format!("{words}; the mail may have been accepted"))
-                .because(Cause::NoAnswer, words)
-        } else if error.is_client() {
-            outcome(Class::Rejected, words.as_str()).because(Cause::Refused, words)
-        } else {
-            no_connection(&words)
-        };
+        return without_code(error, words, content_sent);
     };
-    let class = if error.is_permanent() { Class::Rejected } else { Class::Retry };
-    let (what, cause) = match code {
-        421 => ("the mail server is closing", Cause::Busy),
-        454 | 530 | 534 | 535 | 538 => {
-            ("the mail server rejected the account or its password", Cause::Credentials)
+    let lower = words.to_ascii_lowercase();
+    let has = |phrases: &[&str]| phrases.iter().any(|phrase| lower.contains(phrase));
+    let account = "the mail server rejected the account or its password";
+    let (class, cause, what) = match code {
+        // Before rate limits: QQ Mail's 535 names one among several possible reasons.
+        530 | 534 | 535 | 538 => (Class::Rejected, Cause::Credentials, account),
+        _ if has(RATE_LIMITS) => {
+            (Class::Limited, Cause::TooMany, "the mail server's rate limit is reached")
         }
-        _ => (what, cause),
+        421 => (Class::Retry, Cause::Busy, "the mail server is closing"),
+        454 => (Class::Retry, Cause::Credentials, account),
+        // Greylisting outlasts the few retries of a soft refusal.
+        ..500 => (Class::Retry, Cause::Busy, what),
+        _ if cause == Cause::Recipient && has(UNKNOWN_RECIPIENT) => (Class::Rejected, cause, what),
+        552 if cause == Cause::Refused => (Class::Rejected, Cause::TooLong, what),
+        _ => (Class::Retry, Cause::Refused, what),
     };
     let told = outcome(class, format!("{what}: {words} (SMTP {code})"))
         .because(cause, format!("SMTP {code}: {words}"));
-    Outcome { status: Some(code), ..told }
+    let wait_ms = (class == Class::Limited).then_some(MINUTE_MS);
+    Outcome { status: Some(code), wait_ms, ..told }
+}
+
+/// The exchange broke, or a response could not be read.
+fn without_code(error: &SmtpError, words: String, content_sent: bool) -> Outcome {
+    if content_sent {
+        outcome(Class::Unknown, format!("{words}; the mail may have been accepted"))
+            .because(Cause::NoAnswer, words)
+    } else if find::<Utf8Error>(error).is_some() {
+        // The library drops such a response, and its code with it.
+        Outcome::unrecognized(
+            "the mail server's response is not in UTF-8; QQ Mail responds so if the password is not \
+             the account's authorisation code",
+        )
+    } else if words.contains("HandshakeFailure") {
+        let what = "the mail server has no TLS cipher in common with Watchkeep: it may offer only RSA \
+                    key exchange, which is not supported; send through a relay such as Postfix";
+        outcome(Class::Retry, what).because(Cause::Settings, what)
+    } else if error.is_client() {
+        outcome(Class::Rejected, words.as_str()).because(Cause::Refused, words)
+    } else {
+        no_connection(&words)
+    }
 }
 
 /// The innermost cause: the server's, the TLS library's or the operating system's words.

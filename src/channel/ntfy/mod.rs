@@ -6,7 +6,7 @@ use super::{
     http::{Reply, read_url},
     links::Link,
     markup::Markup,
-    reply::classify as judge_http,
+    reply::classify_vendor,
     script::{Script, bytes, plain},
     text::{Room, say},
 };
@@ -94,7 +94,7 @@ impl Dialect for Ntfy {
             return is_there.then(|| SendResult::taken(Class::Delivered, "delivered"));
         }
         let code = code?;
-        let judged = judge_http(reply.status, &reply.headers, b"");
+        let judged = classify_vendor(reply);
         let wait_ms = if code == DAILY { Some(3_600_000) } else { judged.wait_ms };
         let told = judged.in_words(format!("ntfy {code}: {error}"));
         Some(SendResult::Ended(Outcome { wait_ms, ..told }))

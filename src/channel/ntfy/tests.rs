@@ -23,7 +23,8 @@ async fn messages_stay_messages_and_phones_ring_by_the_worst_alert() {
         assert_eq!(outcome.class, Class::Delivered, "{n}: {outcome:?}");
         let shown = server.shown().pop().unwrap_or_else(|| panic!("{n} became a file"));
         for alert in 0..n {
-            assert!(shown["message"].as_str().unwrap().contains(&format!("告警{alert:03}")));
+            let text = &shown[if n == 1 { "title" } else { "message" }];
+            assert!(text.as_str().unwrap().contains(&format!("告警{alert:03}")));
         }
     }
     let mut over = alert("DiskFull", "critical");

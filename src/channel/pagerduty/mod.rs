@@ -9,16 +9,16 @@ pub(super) use callback::hear;
 use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
+    headline::{Headline, summary},
     http::{Reply, read_url},
     links::{self, Link, LinkTarget},
-    reply::classify as judge_http,
+    reply::classify_vendor,
     script::{Script, plain, utf16},
-    words::name,
 };
 use crate::{
     alert::{Severity, Status},
     message::{AlertView, Message},
-    outcome::Class,
+    outcome::{Class, Outcome},
     rate_limit::RateLimit,
 };
 use serde::Deserialize;
@@ -82,7 +82,11 @@ impl Dialect for Pagerduty {
         });
         if action == "trigger" {
             body["client"] = (&*manner.product).into();
-            body["payload"] = payload(alert, &cluster, manner.short);
+            let mut title = Headline::of(&message.data, Language::En, true).text;
+            if let Some(text) = summary(alert).filter(|_| alert.ours.is_message) {
+                title = format!("{title}: {text}");
+            }
+            body["payload"] = payload(alert, &title, &cluster, manner.short);
             let links = links::of(alert, Language::En);
             if let Some(page) = links.iter().find(|link| link.leads == LinkTarget::Page) {
                 body["client_url"] = page.url.as_str().into();
@@ -91,6 +95,19 @@ impl Dialect for Pagerduty {
             body["links"] = links.iter().map(link).collect::<Value>();
         }
         Ok(Call::new(url, body))
+    }
+
+    /// A test or a mere notice has no end that would resolve its incident later.
+    fn follow_up(&self, message: &Message, secrets: &OpenSecrets) -> Result<Option<Call>, String> {
+        let is_notice = |alert: &AlertView| {
+            alert.ours.is_message && Severity::of(&alert.labels) == Severity::Info
+        };
+        if !message.data.test && !message.data.alerts.iter().all(is_notice) {
+            return Ok(None);
+        }
+        let mut resolved = message.clone();
+        resolved.data.alerts.iter_mut().for_each(|alert| alert.status = Status::Resolved);
+        self.call(&resolved, &SendOptions::default(), secrets).map(Some)
     }
 
     /// An incident can be acknowledged, and nothing else be said of it.
@@ -124,28 +141,27 @@ impl Dialect for Pagerduty {
             let is_taken = status == "success";
             return is_taken.then(|| SendResult::taken(Class::Accepted, "the event was accepted"));
         }
-        let judged = judge_http(reply.status, &reply.headers, b"");
+        let judged = classify_vendor(reply);
         let words = errors.join(", ");
         let told = judged.in_words(format!("PagerDuty: {message} {words}"));
-        Some(if reply.status.as_u16() == 400 {
-            SendResult::TooLong(told)
+        Some(if status == "invalid event" {
+            SendResult::TooLong(Outcome { class: Class::Rejected, ..told })
         } else {
             SendResult::Ended(told)
         })
     }
 }
 
-fn payload(alert: &AlertView, cluster: &str, short: bool) -> Value {
+fn payload(alert: &AlertView, title: &str, cluster: &str, short: bool) -> Value {
     let severity = match Severity::of(&alert.labels) {
         Severity::Critical => "critical",
         Severity::Warning => "warning",
         Severity::Info => "info",
     };
-    let name = name(alert, Language::En);
-    let summary = alert.annotations.get("summary").map(|text| format!("{name}: {text}"));
+
     let source = alert.labels.get("instance").map_or(cluster, String::as_str);
     let mut payload = json!({
-        "summary": SCRIPT.cut(summary.as_deref().unwrap_or(name), SUMMARY),
+        "summary": SCRIPT.cut(title, SUMMARY),
         "source": SCRIPT.cut(source, 255),
         "severity": severity,
         "timestamp": alert.starts_at,

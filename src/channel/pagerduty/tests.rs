@@ -4,7 +4,7 @@ use crate::{
     alert::Status,
     outcome::Class,
     testing::{
-        messages::{alert, long, message},
+        messages::{alert, long, message, pushed},
         services::pagerduty::{self, KEY},
     },
     tests::ready,
@@ -60,4 +60,20 @@ async fn an_incident_is_acknowledged_with_its_alert() {
     let shown = service.shown();
     assert_eq!(shown[1]["event_action"], "acknowledge");
     assert_eq!(shown[1]["dedup_key"], shown[0]["dedup_key"]);
+}
+
+#[tokio::test]
+async fn a_test_and_a_notice_leave_no_open_incident_but_a_critical_message_does() {
+    let service = pagerduty::start().await;
+    let spec = json!({"type": "pagerduty", "url": service.url(""), "token_secret": "key"});
+    let open = ready(spec, service.addr, &[("key", KEY)]);
+    let mut test = message(vec![alert("WatchkeepTest", "info")]);
+    test.data.test = true;
+    let mut failed = pushed("Backup failed", "no space");
+    failed.labels.insert("severity".into(), "critical".into());
+    for told in [test, message(vec![pushed("Backup done", "12 GB")]), message(vec![failed])] {
+        assert_eq!(open.send(&told).await.class, Class::Accepted);
+    }
+    let actions: Vec<_> = service.shown().iter().map(|it| it["event_action"].clone()).collect();
+    assert_eq!(actions, ["trigger", "resolve", "trigger", "resolve", "trigger"]);
 }

@@ -20,11 +20,7 @@ use super::{
     script::{Script, begins_word, utf16},
     text::{AlertText, MessageText, Room, say},
 };
-use crate::{
-    alert::{Severity, Status},
-    message::Message,
-    rate_limit::RateLimit,
-};
+use crate::{alert::Severity, message::Message, rate_limit::RateLimit};
 use bytes::Bytes;
 use reqwest::Url;
 use serde_json::{Value, json};
@@ -136,13 +132,13 @@ fn by_bot(
 /// What is said; only Slack itself `has_buttons`.
 fn write(slack: &Slack, message: &Message, manner: &SendOptions, has_buttons: bool) -> Value {
     let said = say(message, slack.language, SCRIPT, ROOM, manner.short);
-    let mention =
-        if message.data.status == Status::Firing { slack.mention.as_slice() } else { &[] };
+    let mention = manner.mentions(&slack.mention, message);
     let mention: String = mention.iter().map(|who| mentioned(who)).collect();
     let presses = slack.callback_secret.is_some();
     let draw: Draw = if presses || has_buttons { with_buttons } else { with_links };
+    let escalation = said.escalation.as_ref().map(|text| format!("\n{text}")).unwrap_or_default();
     json!({
-        "text": format!("{mention}{}", SCRIPT.whole(&said.title)),
+        "text": format!("{mention}{}{escalation}", SCRIPT.whole(&said.title)),
         "unfurl_links": false,
         "unfurl_media": false,
         "attachments": attachments(&said, draw, presses),
@@ -193,7 +189,8 @@ fn attachments(said: &AlertText, draw: Draw, presses: bool) -> Vec<Value> {
         said.alerts.iter().flat_map(|alert| apart(alert, draw, presses)).collect()
     } else {
         let lines: Vec<String> = said.alerts.iter().map(|it| MARKUP.first_line(it)).collect();
-        let mut list = attachment(said.severity(), &said.headline, &lines);
+        let mut list = attachment(said.severity(), "", &lines);
+        list["fallback"] = said.headline.as_str().into();
         draw(&mut list, &said.links);
         vec![list]
     };

@@ -1,6 +1,6 @@
 //! What an answer means: one word, in plain text.
 
-use super::super::{dialect::SendResult, http::Reply, reply::classify as judge_http};
+use super::super::{dialect::SendResult, http::Reply, reply::classify_vendor};
 use crate::{
     cause::Cause,
     outcome::{Class, Outcome},
@@ -17,10 +17,9 @@ pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
         (1..=60).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_lowercase() || b == b'_')
     };
     let word = is_word(text).then_some(text)?;
-    let judged = judge_http(reply.status, &reply.headers, b"");
+    let judged = classify_vendor(reply);
     let said = format!("Slack: {word}");
-    let because =
-        |cause| SendResult::Ended(judged.clone().because(cause, "").in_words(said.as_str()));
+    let because = |cause| SendResult::ended(Class::Rejected, cause, said.as_str());
     Some(match word {
         "invalid_token"
         | "no_service"
@@ -33,6 +32,7 @@ pub(super) fn classify(reply: &Reply) -> Option<SendResult> {
         "invalid_blocks" | "invalid_payload" | "no_text" | "too_many_attachments" => {
             SendResult::TooLong(judged.in_words(said))
         }
+        _ if judged.class == Class::Rejected => SendResult::unrecognized(said),
         _ => SendResult::Ended(judged.in_words(said)),
     })
 }
@@ -65,7 +65,8 @@ fn judge_success(text: &str) -> Option<SendResult> {
         }
         "channel_not_found" | "not_in_channel" | "is_archived" => refused(Cause::Recipient),
         "missing_scope" | "restricted_action" => refused(Cause::Permission),
-        _ => refused(Cause::Refused),
+        "message_not_found" | "cant_update_message" | "edit_window_closed" => refused(Cause::Gone),
+        _ => SendResult::unrecognized(said),
     })
 }
 

@@ -79,7 +79,9 @@ impl Syslog {
     /// The host or the CA cannot be used; in words.
     pub(super) fn new(settings: &channel::Syslog, means: ChannelDeps<'_>) -> Result<Self, String> {
         let tls = match settings.transport {
-            SyslogTransport::Tls => Some(protection(&settings.host, settings.ca.as_deref())?),
+            SyslogTransport::Tls => {
+                Some(protection(&settings.host, settings.ca.as_deref(), means.guard)?)
+            }
             SyslogTransport::Tcp | SyslogTransport::Udp => None,
         };
         Ok(Self {
@@ -215,11 +217,19 @@ fn severity(alert: &AlertView) -> u8 {
     }
 }
 
-/// Believes the server that `ca` stands for, or the public authorities.
-fn protection(host: &str, ca: Option<&str>) -> Result<(TlsConnector, ServerName<'static>), String> {
+/// Believes the server that `ca` stands for, or the public authorities and the site's own.
+fn protection(
+    host: &str,
+    ca: Option<&str>,
+    guard: &Guard,
+) -> Result<(TlsConnector, ServerName<'static>), String> {
     let config = match ca {
         Some(pem) => http_client::config_for(pem)?,
-        None => http_client::config(http_client::public_roots()),
+        None => {
+            let mut roots = http_client::public_roots();
+            roots.add_parsable_certificates(guard.beyond.authorities().iter().cloned());
+            http_client::config(roots)
+        }
     };
     let name = host.trim_start_matches('[').trim_end_matches(']').to_owned();
     let name = ServerName::try_from(name).map_err(|error| error.to_string())?;

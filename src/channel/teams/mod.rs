@@ -10,17 +10,11 @@ use super::{
     http::Reply,
     links::Link,
     markup::Markup,
-    reply::classify as judge_http,
+    reply::{classify as judge_http, classify_vendor},
     script::{Script, json_bytes, plain},
     text::{AlertText, MessageText, Room, say},
 };
-use crate::{
-    alert::{Severity, Status},
-    cause::Cause,
-    message::Message,
-    outcome::Class,
-    rate_limit::RateLimit,
-};
+use crate::{alert::Severity, message::Message, outcome::Class, rate_limit::RateLimit};
 use serde_json::{Value, json};
 use watchkeep_model::spec::channel::Teams;
 
@@ -54,8 +48,7 @@ impl Dialect for Teams {
         let url = secrets.address(&self.address_secret)?;
         let mentioned: usize = self.mention.iter().map(|who| 4 * who.len() + 80).sum();
         let said = say(message, self.language, SCRIPT, ROOM.without(mentioned), manner.short);
-        let mention =
-            if message.data.status == Status::Firing { self.mention.as_slice() } else { &[] };
+        let mention = manner.mentions(&self.mention, message);
         let card = json!({
             "$schema": "http://adaptivecards.io/schemas/adaptive-card.json",
             "type": "AdaptiveCard",
@@ -77,7 +70,13 @@ impl Dialect for Teams {
     /// The workflow answers 202. What it may be told to answer, and what connectors of before did, is
     /// 200 with a text, which can speak of a failure all the same.
     fn classify(&self, reply: &Reply) -> Option<SendResult> {
+        if !reply.status.is_success() {
+            return Some(SendResult::Ended(classify_vendor(reply)));
+        }
         let judged = judge_http(reply.status, &reply.headers, &reply.body);
+        if judged.class == Class::Rejected {
+            return Some(SendResult::unrecognized(judged.said));
+        }
         if !judged.class.is_success() {
             return Some(SendResult::Ended(judged));
         }
@@ -90,7 +89,7 @@ impl Dialect for Teams {
         if text.contains("429") {
             return Some(SendResult::limited(60_000, "HTTP 429"));
         }
-        Some(SendResult::ended(Class::Rejected, Cause::Refused, format!("Teams: {text}")))
+        Some(SendResult::unrecognized(format!("Teams: {text}")))
     }
 }
 
@@ -112,6 +111,7 @@ fn blocks(said: &AlertText, mention: &[String]) -> Vec<Value> {
     let headline = json!({"type": "TextRun", "text": said.headline, "weight": "Bolder",
         "size": "Medium", "color": colour});
     let mut blocks = vec![block(vec![headline])];
+    blocks.extend(said.escalation.as_deref().map(text));
     if said.apart {
         blocks.extend(said.alerts.iter().flat_map(apart));
     } else {

@@ -56,7 +56,7 @@ async fn a_text_that_speaks_of_a_failure_is_none_of_success() {
           429",
             Class::Limited,
         ),
-        ("Webhook message delivery failed with error: HTTP error 403", Class::Rejected),
+        ("Webhook message delivery failed with error: HTTP error 403", Class::Retry),
     ] {
         let server = Faulty::start(vec![FakeResponse::status(200, text)]).await;
         let address = format!("http://{}/webhookb2/x", server.addr);

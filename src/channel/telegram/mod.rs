@@ -19,7 +19,7 @@ use super::{
     script::{Script, begins_word, utf16},
     text::{Room, say},
 };
-use crate::{alert::Status, message::Message, rate_limit::RateLimit};
+use crate::{message::Message, rate_limit::RateLimit};
 use reqwest::Url;
 use serde_json::{Value, json};
 use watchkeep_base::html;
@@ -84,7 +84,7 @@ fn write(
     manner: &SendOptions,
     room: Room,
 ) -> (String, Option<Value>) {
-    let mention = if message.data.status == Status::Firing { bot.mention.as_slice() } else { &[] };
+    let mention = manner.mentions(&bot.mention, message);
     let mention: String = mention.iter().map(|who| format!("@{who} ")).collect();
     let markup = if manner.plain { PLAIN } else { HTML };
     let room = room.without(mention.len() + 1);

@@ -58,10 +58,14 @@ pub(super) fn classify(body: &[u8]) -> Option<SendResult> {
         400 if description.contains("chat not found") => {
             SendResult::Ended(refused(Cause::Recipient))
         }
+        400 if description.contains("is not modified") => {
+            SendResult::taken(Class::Delivered, "the message stays as it is")
+        }
+        400 if description.contains("to edit not found") => SendResult::Ended(refused(Cause::Gone)),
         401 | 404 => SendResult::Ended(refused(Cause::Credentials)),
         403 => SendResult::Ended(refused(Cause::Recipient)),
         500.. => SendResult::ended(Class::Retry, Cause::Busy, said),
-        _ => SendResult::Ended(refused(Cause::Refused)),
+        _ => SendResult::unrecognized(said),
     })
 }
 
@@ -97,7 +101,7 @@ mod tests {
         for (code, class) in [
             (401, Class::Rejected),
             (403, Class::Rejected),
-            (400, Class::Rejected),
+            (400, Class::Retry),
             (502, Class::Retry),
         ] {
             assert_eq!(judged(code, "x", "{}").outcome().class, class, "{code}");

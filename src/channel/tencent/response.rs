@@ -54,10 +54,13 @@ pub(crate) fn classify(body: &[u8], taken: &str) -> Option<SendResult> {
         }
         ("LimitExceeded" | "RequestLimitExceeded", _) => SendResult::limited(MINUTE_MS, said),
         ("InternalError", _) => SendResult::ended(Class::Retry, Cause::Busy, said),
-        ("InvalidParameterValue", "TemplateParameterLengthLimit") => {
+        ("InvalidParameterValue", "TemplateParameterLengthLimit" | "ContentLengthLimit") => {
             SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::TooLong, said))
         }
-        ("FailedOperation", "ContainSensitiveWord") => refused(Cause::Content),
+        ("FailedOperation", "ContainSensitiveWord")
+        | ("InvalidParameterValue", "ProhibitedUseUrlInTemplateParameter") => {
+            SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Content, said))
+        }
         ("FailedOperation", "PhoneNumberInBlacklist") => refused(Cause::Recipient),
         ("FailedOperation", detail) if detail.contains("Balance") => refused(Cause::Account),
         ("FailedOperation", detail)
@@ -77,7 +80,7 @@ pub(crate) fn classify(body: &[u8], taken: &str) -> Option<SendResult> {
         ("AuthFailure", _) => refused(Cause::Credentials),
         ("UnauthorizedOperation", detail) if detail.contains("Ip") => refused(Cause::Sender),
         ("UnauthorizedOperation", _) => refused(Cause::Permission),
-        _ => refused(Cause::Refused),
+        _ => SendResult::unrecognized(said),
     })
 }
 

@@ -67,7 +67,9 @@ pub(super) fn read(queued: &Reply, reply: &Reply) -> Option<Outcome> {
         ("SUCCESS", _) => Some(outcome(Class::Delivered, format!("delivered: {code}"))),
         ("FAIL", "COMFAIL" | "WTNFAIL") => Some(failed(Class::Retry, Cause::Busy)),
         ("FAIL", "REJECTD") => Some(failed(Class::Rejected, Cause::Content)),
-        ("FAIL", _) => Some(failed(Class::Rejected, Cause::Recipient)),
+        // Also a phone that is off or has no network.
+        ("FAIL", "UNDELIV" | "EXPIRED") => Some(failed(Class::Retry, Cause::Recipient)),
+        ("FAIL", _) => Some(Outcome::unrecognized(format!("Tencent Cloud {code}"))),
         _ => None,
     }
 }
@@ -93,7 +95,8 @@ mod tests {
         assert_eq!(said("5000:1", "FAIL", "UNDELIV"), None, "it is another message");
         for (status, code, wanted) in [
             ("SUCCESS", "DELIVRD", (Class::Delivered, None)),
-            ("FAIL", "UNDELIV", (Class::Rejected, Some(Cause::Recipient))),
+            ("FAIL", "UNDELIV", (Class::Retry, Some(Cause::Recipient))),
+            ("FAIL", "XX:0999", (Class::Retry, Some(Cause::Refused))),
             ("FAIL", "REJECTD", (Class::Rejected, Some(Cause::Content))),
             ("FAIL", "COMFAIL", (Class::Retry, Some(Cause::Busy))),
         ] {

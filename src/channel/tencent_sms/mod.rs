@@ -9,7 +9,7 @@ use super::{
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     phone::whole,
-    template::{ALERTS_AT_ONCE, fill},
+    template::{ALERTS_AT_ONCE, variable},
     tencent::{self, Key, Service},
 };
 use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
@@ -27,11 +27,6 @@ const ON_ITS_WAY: &str = "on its way to the operator";
 
 const SMS: Service = Service { name: "sms", version: "2021-01-11" };
 
-/// Characters of a variable.
-const ROOM: usize = 35;
-/// Some accounts have no more.
-const LEAST_ROOM: usize = 12;
-
 fn key<'a>(sms: &'a TencentSms, secrets: &'a OpenSecrets) -> Key<'a> {
     let secret = secrets.of(&sms.key_secret);
     Key { url: &sms.url, region: &sms.region, id: &sms.key_id, secret }
@@ -44,6 +39,10 @@ impl Dialect for TencentSms {
 
     fn tracked_for(&self) -> Duration {
         Duration::from_secs(10)
+    }
+
+    fn has_variables(&self) -> bool {
+        true
     }
 
     fn secrets(&self) -> Vec<&str> {
@@ -59,8 +58,8 @@ impl Dialect for TencentSms {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
-        let room = if manner.short { LEAST_ROOM } else { ROOM };
-        let params = self.params.iter().map(|word| fill(*word, message, self.language, room));
+
+        let params = self.params.iter().map(|word| variable(*word, message, self.language, manner));
         let body = json!({
             "PhoneNumberSet": [whole(&message.data.to)],
             "SmsSdkAppId": self.app_id,

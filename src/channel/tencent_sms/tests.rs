@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 fn channel(service: &StandIn, secret: &str, more: Value) -> OpenChannel {
     let mut spec = json!({"type": "tencent-sms", "url": service.url(""), "key_id": KEY,
         "key_secret": "key", "app_id": APP, "sign_name": SIGN_NAME, "template": TEMPLATE,
-        "to": ["13800000000"], "params": ["name", "summary"]});
+        "to": ["13800000000"], "params": ["name", "instance", "time"]});
     spec.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
     ready(spec, service.addr, &[("key", secret)])
 }
@@ -37,9 +37,9 @@ async fn what_is_too_long_for_an_account_is_said_in_fewer_characters() {
     assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
     let shown = &service.shown()[0];
     assert_eq!(shown["PhoneNumberSet"], json!(["+8613800000000"]));
-    assert_eq!(shown["TemplateParamSet"], json!(["DiskFull", "DiskFull is…"]));
-    // Twice to say it, and once to ask what became of it.
-    assert_eq!(service.n_calls(), 3);
+    assert_eq!(shown["TemplateParamSet"], json!(["DiskFu", "db-1", "06:13"]));
+    // Three times to say it, and once to ask what became of it.
+    assert_eq!(service.n_calls(), 4);
 }
 
 #[tokio::test]
@@ -50,7 +50,7 @@ async fn a_receipt_ends_with_what_the_operator_said_and_the_messages_number() {
     let delivered = open.send(&to("13800000000")).await;
     assert_eq!(delivered.reason, format!("delivered: DELIVRD (SerialNo {MESSAGE})"));
     let gone = open.send(&to(GONE)).await;
-    assert_eq!((gone.class, gone.cause), (Class::Rejected, Some(Cause::Recipient)));
+    assert_eq!((gone.class, gone.cause), (Class::Retry, Some(Cause::Recipient)));
     assert_eq!(gone.said, format!("Tencent Cloud UNDELIV, SerialNo {MESSAGE}"));
     assert!(gone.reason.contains(&gone.said), "{gone:?}");
 }

@@ -10,7 +10,7 @@ use super::{
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     phone::{over, whole},
-    template::fill,
+    template::variable,
     tencent::{self, Key, Service},
 };
 use crate::message::Message;
@@ -18,11 +18,6 @@ use serde_json::{Value, json};
 use watchkeep_model::spec::channel::TencentVoice;
 
 const VOICE: Service = Service { name: "vms", version: "2020-09-02" };
-
-/// Characters of a variable.
-const ROOM: usize = 35;
-/// Some accounts have no more.
-const LEAST_ROOM: usize = 12;
 
 /// How receipts name a call: Tencent says later by this whether somebody has answered.
 fn number(id: &str) -> String {
@@ -32,6 +27,10 @@ fn number(id: &str) -> String {
 impl Dialect for TencentVoice {
     fn service(&self) -> &'static str {
         "Tencent Cloud"
+    }
+
+    fn has_variables(&self) -> bool {
+        true
     }
 
     fn secrets(&self) -> Vec<&str> {
@@ -51,8 +50,8 @@ impl Dialect for TencentVoice {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
-        let room = if manner.short { LEAST_ROOM } else { ROOM };
-        let params = self.params.iter().map(|word| fill(*word, message, self.language, room));
+
+        let params = self.params.iter().map(|word| variable(*word, message, self.language, manner));
         let body = json!({
             "CalledNumber": whole(&message.data.to),
             "VoiceSdkAppid": self.app_id,

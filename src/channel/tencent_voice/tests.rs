@@ -20,7 +20,7 @@ async fn somebody_is_called_with_what_the_template_asks_for() {
     let mut spec = json!({"type": "tencent-voice", "url": service.url(""), "key_id": KEY,
         "key_secret": "key", "app_id": APP, "template": TEMPLATE, "params": ["name", "count"],
         "to": ["13800000000"]});
-    let mut message = message(vec![alert("DiskFull", "critical"), alert("Slow", "warning")]);
+    let mut message = message(vec![alert("DiskFullSoon", "critical"), alert("Slow", "warning")]);
     message.data.to = "13800000000".to_owned();
     let open = ready(spec.clone(), service.addr, &[("key", SECRET)]);
     let outcome = open.send(&message).await;
@@ -28,7 +28,7 @@ async fn somebody_is_called_with_what_the_template_asks_for() {
     assert_eq!(outcome.reason, "the telephone rings (CallId c)");
     let shown = service.shown().remove(0);
     assert_eq!(shown["CalledNumber"], "+8613800000000");
-    assert_eq!(shown["TemplateParamSet"], json!(["DiskFull +1", "2"]));
+    assert_eq!(shown["TemplateParamSet"], json!(["DiskFullS +1", "2"]));
     for (field, value, secret, cause) in [
         ("template", "7", SECRET, Cause::Template),
         ("app_id", "1", SECRET, Cause::Permission),

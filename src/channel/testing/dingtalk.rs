@@ -98,7 +98,7 @@ async fn send(
     let mut group = group.lock().unwrap();
     let refuse = |code: i64, why: &str| Json(json!({"errcode": code, "errmsg": why}));
     if query.get("access_token").map(String::as_str) != Some(TOKEN) {
-        return refuse(300_001, "token is not exist");
+        return refuse(300_005, "token is not exist");
     }
     if let Err(why) = signed(&query) {
         return refuse(310_000, why);
@@ -148,12 +148,13 @@ async fn send(
     refuse(0, "ok")
 }
 
-/// Whether each button of a card has a name and leads somewhere.
+/// Whether each button of a card has a name and leads somewhere. A single one has fields of its own.
 fn has_buttons(card: &Value) -> bool {
     let is_there = |text: &Value| text.as_str().is_some_and(|text| !text.is_empty());
     let buttons = card["btns"].as_array().map_or(&[][..], Vec::as_slice);
-    !buttons.is_empty()
-        && buttons.iter().all(|it| is_there(&it["title"]) && is_there(&it["actionURL"]))
+    is_there(&card["singleTitle"]) && is_there(&card["singleURL"])
+        || buttons.len() > 1
+            && buttons.iter().all(|it| is_there(&it["title"]) && is_there(&it["actionURL"]))
 }
 
 /// What people read of a message in Markdown, or of a card.

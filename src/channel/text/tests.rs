@@ -23,9 +23,12 @@ fn the_worst_come_first_and_what_is_over_last() {
     let names: Vec<&str> = said.alerts.iter().map(|alert| alert.name.as_str()).collect();
     assert_eq!(names, ["Bad", "Odd", "Info"]);
     let left_out = "500 alerts were left out by Alertmanager";
-    assert_eq!(said.notes, ["1 more alerts are not shown", left_out]);
+    assert_eq!(said.notes, ["1 more alert is not shown", left_out]);
     assert_eq!(said.severity(), Some(Severity::Critical));
-    assert_eq!(said.title, "FIRING: Bad, Info, Odd, Over");
+    assert_eq!(
+        said.title,
+        "CRITICAL 503 alerts: Bad on db-1; Odd on db-1; Info on db-1 (1 resolved)"
+    );
 }
 
 #[test]
@@ -36,11 +39,13 @@ fn an_alert_in_full_has_its_times_texts_and_labels() {
     let message = message(vec![alert]);
     let said = say(&message, Language::En, BYTES, ROOM, false);
     let told = &said.alerts[0];
-    assert_eq!(told.about, "FIRING, critical, since 2023-11-14 22:13:20 UTC");
-    let wanted = ["DiskFull is wrong", "value 95%, threshold 90%", "labels: instance=db-1:9100"];
+    assert_eq!(said.headline, "CRITICAL DiskFull on db-1: DiskFull is wrong");
+    assert_eq!(told.about, "since 2023-11-14 22:13:20 UTC");
+    let wanted = ["value 95%, threshold 90%", "labels: instance=db-1:9100"];
     assert_eq!(told.texts, wanted);
     let short = say(&message, Language::En, BYTES, ROOM, true);
-    assert_eq!(short.alerts[0].about, "critical db-1:9100");
+    assert_eq!(short.alerts[0].about, "db-1:9100, critical");
+    assert_eq!(short.headline, "CRITICAL DiskFull on db-1");
     assert!(short.alerts[0].texts.is_empty());
 }
 
@@ -62,7 +67,7 @@ fn a_receivers_own_text_stands_between_state_and_links() {
     let said = say(&message(vec![alert]), Language::En, BYTES, ROOM, false);
     let told = &said.alerts[0];
     assert_eq!(told.texts, ["db-1 is full", "call Ann"]);
-    assert_eq!((told.name.as_str(), told.links.len()), ("DiskFull", 3));
+    assert_eq!((said.headline.as_str(), told.links.len()), ("CRITICAL DiskFull on db-1", 3));
 }
 
 #[test]
@@ -124,7 +129,8 @@ proptest! {
             let links = links.flat_map(|link| [&link.label, &link.url]);
             let all: usize = texts.chain(links).map(|text| script.size_of(text)).sum();
             prop_assert!(all + script.size_of(&said.headline) <= room.all);
-            prop_assert!(said.alerts.iter().all(|told| !told.name.is_empty()));
+            let is_in_headline = names.len() == 1 && said.headline.starts_with("严重 x");
+            prop_assert!(is_in_headline || said.alerts.iter().all(|told| !told.name.is_empty()));
         }
     }
 }

@@ -1,15 +1,15 @@
 //! Text messages by Twilio, in words of our own. Each part of about a hundred characters is paid for, so a message
 //! about one alert says the most important, and one about several names them.
 
+mod gsm;
+mod text;
+
 use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    markup::Markup,
-    phone::whole,
+    phone::international,
     reply::outcome,
-    script::{Script, plain, utf16},
-    text::{Room, say},
     twilio::{self, Account, ApiResponse},
 };
 use crate::{
@@ -23,18 +23,26 @@ use watchkeep_model::spec::channel::TwilioSms;
 
 /// A telephone is not called upon more often.
 pub(super) const RATE_LIMIT: RateLimit =
-    RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: ROOM.alerts };
-
-/// Of the 1,600 characters that a message may have.
-const ROOM: Room = Room { all: 1_550, apart: 6, line: 2, link: 4, alerts: 25 };
-/// For the headline, and for each alert.
-const LEAST: usize = 320;
-const EACH: usize = 60;
-
-const SCRIPT: Script = Script { put: plain, size: utf16 };
+    RateLimit { per_minute: 2, gap_ms: 30_000, alerts_at_once: text::MAX_ALERTS };
 
 fn account<'a>(sms: &'a TwilioSms, secrets: &'a OpenSecrets) -> Account<'a> {
     Account { url: &sms.url, id: &sms.account, token: secrets.of(&sms.token_secret) }
+}
+
+/// By the error code of a message that did not arrive.
+fn undelivered(code: Option<i64>, said: String) -> Outcome {
+    let (class, cause) = match code {
+        // Twilio's queue has overflowed.
+        Some(30_001) => (Class::Retry, Cause::Busy),
+        Some(30_002) => (Class::Rejected, Cause::Account),
+        // The phone is off, or has no network.
+        Some(30_003) => (Class::Retry, Cause::Recipient),
+        // Blocked, unknown, or a landline.
+        Some(30_004..=30_006) => (Class::Rejected, Cause::Recipient),
+        Some(30_007) => (Class::Rejected, Cause::Content),
+        _ => return Outcome::unrecognized(said),
+    };
+    Outcome::with_cause(class, cause, said)
 }
 
 impl Dialect for TwilioSms {
@@ -59,14 +67,11 @@ impl Dialect for TwilioSms {
         if message.data.to.is_empty() {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
-        let all = ROOM.all.min(LEAST + EACH * message.data.alerts.len());
-        let room = Room { all, ..ROOM };
-        let said = say(message, self.language, SCRIPT, room, manner.short);
         let from = if self.from.starts_with("MG") { "MessagingServiceSid" } else { "From" };
         let form = vec![
-            ("To", whole(&message.data.to)),
+            ("To", international(&message.data.to, self.language)),
             (from, self.from.clone()),
-            ("Body", Markup::none(SCRIPT).text(&said)),
+            ("Body", text::write(&message.data, self.language, manner.short)),
         ];
         account(self, secrets).make("Messages", form)
     }
@@ -86,16 +91,7 @@ impl Dialect for TwilioSms {
         let said = format!("Twilio{number}: {state}");
         match (state, code) {
             ("delivered" | "read", _) => Some(outcome(Class::Delivered, "delivered")),
-            // The telephone is off, or has no network.
-            ("undelivered" | "failed", Some(30_003)) => {
-                Some(Outcome::with_cause(Class::Retry, Cause::Recipient, said))
-            }
-            ("undelivered" | "failed", Some(30_005 | 30_006)) => {
-                Some(Outcome::with_cause(Class::Rejected, Cause::Recipient, said))
-            }
-            ("undelivered" | "failed", _) => {
-                Some(Outcome::with_cause(Class::Rejected, Cause::Refused, said))
-            }
+            ("undelivered" | "failed", code) => Some(undelivered(code, said)),
             _ => None,
         }
     }

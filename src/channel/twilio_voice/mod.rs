@@ -2,6 +2,7 @@
 //! again a while later, a few times.
 
 mod callback;
+mod speech;
 
 pub(super) use callback::{answer, hear};
 
@@ -9,29 +10,22 @@ use super::{
     caller::{Call, OpenSecrets},
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
-    phone::{over, unanswered, whole},
+    phone::{international, over, unanswered},
     reply::outcome,
     script::{Script, utf16},
-    template::{fill, worst},
+    template::worst,
     twilio::{self, Account, ApiResponse},
 };
 use crate::{
-    cause::Cause,
     message::Message,
     outcome::{Class, Outcome},
 };
 use std::time::Duration;
 use watchkeep_base::html;
-use watchkeep_model::{
-    language::Language,
-    spec::channel::{TemplateWord, TwilioVoice},
-};
+use watchkeep_model::{language::Language, spec::channel::TwilioVoice};
 
 /// So long a telephone rings, in seconds.
 const RINGS: &str = "40";
-
-/// Longest part of what is read out, in characters.
-const PART: usize = 200;
 
 const XML: Script = Script { put: |c, _, into| html::push_text(c, into), size: utf16 };
 
@@ -42,13 +36,11 @@ const fn voice(language: Language) -> &'static str {
     }
 }
 
-/// What Twilio does once somebody answers (TwiML): state, name, place and summary, twice. It waits for a key
+/// What Twilio does once somebody answers (TwiML): the message, twice. It waits for a key
 /// where that is to be told to `keys`.
 fn spoken(message: &Message, language: Language, keys: Option<String>) -> String {
-    let words =
-        [TemplateWord::Status, TemplateWord::Name, TemplateWord::Instance, TemplateWord::Summary];
-    let said = words.map(|word| XML.whole(&fill(word, message, language, PART)));
-    let said = said.iter().filter(|text| *text != "-").map(String::as_str).collect::<Vec<_>>();
+    let said: Vec<String> =
+        speech::sentences(message, language).iter().map(|text| XML.whole(text)).collect();
     let (stop, press) = match language {
         Language::En => (". ", "Press 1 to acknowledge"),
         Language::Zh => ("。", "按 1 确认"),
@@ -100,8 +92,8 @@ impl Dialect for TwilioVoice {
             return Err("the channel has no recipient with a phone number".to_owned());
         }
         let form = vec![
-            ("To", whole(&message.data.to)),
-            ("From", whole(&self.from)),
+            ("To", international(&message.data.to, self.language)),
+            ("From", international(&self.from, self.language)),
             ("Twiml", spoken(message, self.language, keys(self, message))),
             ("Timeout", RINGS.to_owned()),
         ];
@@ -122,8 +114,8 @@ impl Dialect for TwilioVoice {
         let said = format!("Twilio: {state}");
         match state {
             "in-progress" | "completed" => Some(outcome(Class::Delivered, "answered")),
-            "busy" | "no-answer" | "canceled" => Some(unanswered(&message.data, said)),
-            "failed" => Some(Outcome::with_cause(Class::Rejected, Cause::Recipient, said)),
+            "busy" | "no-answer" | "canceled" | "failed" => Some(unanswered(&message.data, said)),
+
             _ => None,
         }
     }

@@ -37,8 +37,8 @@ async fn who_answers_hears_the_worst_alert_and_nothing_of_it_is_markup() {
         assert!(outcome.reason.starts_with("answered (SID "), "{outcome:?}");
     }
     let shown = service.shown();
-    let wanted = "<Response><Say language=\"en-US\" loop=\"2\">FIRING. DiskFull +1. db-1:9100. \
-                  DiskFull is wrong</Say></Response>";
+    let wanted = "<Response><Say language=\"en-US\" loop=\"2\">critical alert. DiskFull on db-1. \
+                  DiskFull is wrong. And 1 more alert</Say></Response>";
     assert_eq!(shown[0]["Twiml"], wanted);
     assert!(shown[1]["Twiml"].as_str().unwrap().contains("zh-CN"), "{}", shown[1]);
 }

@@ -7,6 +7,7 @@ mod alertmanager;
 mod own;
 mod sign;
 mod success;
+mod wording;
 
 use super::{
     Channel, ChannelDeps,

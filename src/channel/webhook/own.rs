@@ -3,7 +3,7 @@
 use super::super::{
     markup::Markup,
     script::{Script, bytes, plain},
-    text::{Room, say},
+    text::{Room, fit},
 };
 use crate::{
     alert::Severity,
@@ -35,7 +35,7 @@ pub(super) fn fill(
 /// What stands in `data` of the usual body, and the message in words.
 fn about(message: &Message, language: Language) -> Value {
     let data = &message.data;
-    let said = say(message, language, SCRIPT, ROOM, false);
+    let said = fit(super::wording::draft(data, language), data, language, SCRIPT, ROOM, false);
     let mut about = serde_json::to_value(data).unwrap_or_default();
     if let Some(alerts) = about["alerts"].as_array_mut() {
         alerts.truncate(AT_MOST);
@@ -60,6 +60,17 @@ mod tests {
     use crate::testing::messages::{alert, message};
     use serde_json::json;
     use std::collections::BTreeSet;
+
+    #[test]
+    fn title_and_text_stay_as_programs_know_them() {
+        let about = about(&message(vec![alert("DiskFull", "critical")]), Language::En);
+        assert_eq!(about["title"], "FIRING: DiskFull");
+        let text = "FIRING: 1 alert for ops (cluster lab)\n\n\
+                    DiskFull FIRING, critical, since 2023-11-14 22:13:20 UTC\n\
+                    DiskFull is wrong\nlabels: instance=db-1:9100\n\
+                    Graph: http://node/graph?g0.expr=up%28%29&x=1";
+        assert_eq!(about["text"], text);
+    }
 
     #[test]
     fn templates_know_what_they_are_tried_with() {

@@ -17,7 +17,10 @@ use super::{
 };
 use crate::{message::Message, outcome::Outcome, rate_limit::RateLimit};
 use serde_json::{Map, Value, json};
-use watchkeep_model::spec::channel::Wechat;
+use watchkeep_model::{
+    language::Language,
+    spec::channel::{TemplateWord, Wechat},
+};
 
 /// One follower is not written to more often.
 pub(super) const RATE_LIMIT: RateLimit =
@@ -34,8 +37,16 @@ const fn room(sort: &str) -> usize {
         b"character_string" => 32,
         b"phone_number" => 17,
         b"car_number" => 8,
+        b"phrase" => 5,
         _ => 20,
     }
+}
+
+/// A field of this type takes Chinese characters only. The status stands in for a text that has others.
+fn phrase(word: TemplateWord, message: &Message, options: &SendOptions) -> String {
+    let text = |word| fill(word, message, Language::Zh, room("phrase"), options);
+    let is_chinese = |text: &String| text.chars().all(|c| ('\u{4e00}'..='\u{9fff}').contains(&c));
+    Some(text(word)).filter(is_chinese).unwrap_or_else(|| text(TemplateWord::Status))
 }
 
 impl Dialect for Wechat {
@@ -65,7 +76,7 @@ impl Dialect for Wechat {
     fn call(
         &self,
         message: &Message,
-        _: &SendOptions,
+        options: &SendOptions,
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         if message.data.to.is_empty() {
@@ -75,7 +86,10 @@ impl Dialect for Wechat {
         url.query_pairs_mut().append_pair("access_token", secrets.token());
         let fields = self.params.iter().map(|(field, word)| {
             let sort = field.trim_end_matches(|c: char| c.is_ascii_digit());
-            let mut text = fill(*word, message, self.language, room(sort));
+            let mut text = match sort {
+                "phrase" => phrase(*word, message, options),
+                _ => fill(*word, message, self.language, room(sort), options),
+            };
             if sort == "character_string" {
                 text.retain(|c| c.is_ascii());
             }

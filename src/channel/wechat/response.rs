@@ -57,10 +57,11 @@ fn judged(code: i64, said: String) -> SendResult {
         40_013 | 40_125 => refused(Cause::Credentials),
         40_164 => refused(Cause::Sender),
         40_003 | 43_004 | 43_019 | 43_101 => refused(Cause::Recipient),
-        40_037 | 47_003 => refused(Cause::Template),
+        40_037 => refused(Cause::Template),
+        47_003 => SendResult::Garbled(Outcome::with_cause(Class::Rejected, Cause::Template, said)),
         48_001 => refused(Cause::Permission),
         50_002 => refused(Cause::Account),
-        _ => refused(Cause::Refused),
+        _ => SendResult::unrecognized(said),
     }
 }
 

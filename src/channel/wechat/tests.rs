@@ -68,3 +68,17 @@ async fn a_token_that_was_called_in_is_had_anew_and_a_message_is_shown_once() {
         assert_eq!((outcome.class, outcome.cause), (Class::Rejected, Some(cause)), "{outcome:?}");
     }
 }
+
+#[tokio::test]
+async fn a_phrase_is_chinese_in_every_language() {
+    let (service, _) = wechat::start().await;
+    for (word, wanted) in [("severity", "严重"), ("name", "告警中")] {
+        let params = json!({"thing1": "name", "time2": "time", "character_string3": "instance",
+            "phrase4": word});
+        let open = channel(&service, json!({"params": params, "language": "en"}));
+        let outcome =
+            open.send(&to(FOLLOWER, word, message(vec![alert("DiskFull", "critical")]))).await;
+        assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
+        assert_eq!(service.shown().pop().unwrap()["data"]["phrase4"]["value"], wanted);
+    }
+}

@@ -67,7 +67,8 @@ fn card(said: &AlertText, id: &str) -> Option<Value> {
     let [alert] = said.alerts.as_slice() else { return None };
     let take = alert.links.iter().find(|link| link.ticket().is_some())?;
     let plain = Script { put: plain, size: utf16 };
-    let lines = [&alert.about].into_iter().chain(&alert.texts).map(String::as_str);
+    let lines =
+        said.escalation.iter().chain([&alert.about]).chain(&alert.texts).map(String::as_str);
     let text = lines.collect::<Vec<_>>().join("\n");
     let mut card = json!({
         "card_type": "button_interaction",

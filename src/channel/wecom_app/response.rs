@@ -96,7 +96,7 @@ fn judged(answer: &ApiResponse) -> SendResult {
         45_009 => SendResult::limited(WAIT_MS, answer.said()),
         45_033 | -1 => SendResult::Ended(answer.refused(Class::Retry, Cause::Busy)),
         45_002 | 40_058 => SendResult::TooLong(answer.refused(Class::Rejected, Cause::Refused)),
-        _ => refused(Cause::Refused),
+        _ => SendResult::unrecognized(answer.said()),
     }
 }
 

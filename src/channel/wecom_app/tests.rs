@@ -68,7 +68,7 @@ async fn however_many_send_one_token_is_had_and_one_more_when_it_is_called_in() 
     }
     let shown = texts(&service);
     assert_eq!(shown.len(), 24);
-    for name in (1..=2).flat_map(|round| (0..12).map(move |n| format!("R{round}N{n} "))) {
+    for name in (1..=2).flat_map(|round| (0..12).map(move |n| format!("R{round}N{n}（"))) {
         assert!(shown.iter().any(|text| text.contains(&name)), "{name} is not in {shown:?}");
     }
 }
@@ -133,7 +133,7 @@ async fn a_card_has_a_button_until_somebody_takes_its_alert() {
     let card = service.shown().remove(0)["template_card"].clone();
     assert_eq!(card["button_list"][0]["key"], "AAAA");
     assert_eq!(card["card_action"]["url"], "https://wk.example/alerts/00000000000000f1");
-    assert!(card["sub_title_text"].as_str().unwrap().contains("DiskFull is wrong"), "{card}");
+    assert!(card["main_title"]["title"].as_str().unwrap().contains("DiskFull is wrong"), "{card}");
     assert_eq!((open.send(&told).await.class, service.shown().len()), (Class::Delivered, 1));
     told.data.alerts[0].ours.acknowledged_by = Some("李娜".to_owned());
     for class in [Class::Delivered, Class::Rejected] {

@@ -12,14 +12,11 @@ use super::{
     dialect::{Dialect, SendOptions, SendResult},
     http::Reply,
     markup::Markup,
+    phone::split_mentions,
     script::{Script, bytes},
     text::{AlertText, Room, say},
 };
-use crate::{
-    alert::{Severity, Status},
-    message::Message,
-    rate_limit::RateLimit,
-};
+use crate::{alert::Severity, message::Message, rate_limit::RateLimit};
 use bytes::Bytes;
 use data_encoding::BASE64;
 use data_encoding::HEXLOWER;
@@ -56,12 +53,6 @@ fn put(c: char, next: Option<char>, into: &mut String) {
     }
 }
 
-/// Whether it is told from a user id by its looks.
-fn is_phone(who: &str) -> bool {
-    let digits = who.trim_start_matches('+');
-    digits.len() >= 11 && digits.bytes().all(|b| b.is_ascii_digit() || b == b'-')
-}
-
 impl Dialect for WecomRobot {
     fn service(&self) -> &'static str {
         "WeCom"
@@ -78,12 +69,11 @@ impl Dialect for WecomRobot {
         secrets: &OpenSecrets,
     ) -> Result<Call, String> {
         let url = secrets.address(&self.address_secret)?;
-        let mention =
-            if message.data.status == Status::Firing { self.mention.as_slice() } else { &[] };
-        let body = if mention.iter().any(|who| who == "all" || is_phone(who)) {
+        let mention = manner.mentions(&self.mention, message);
+        let people: Vec<&str> = mention.iter().map(String::as_str).collect();
+        let (phones, users) = split_mentions(&people);
+        let body = if people.contains(&"all") || !phones.is_empty() {
             let said = say(message, self.language, SCRIPT, TEXT, manner.short);
-            let (phones, users): (Vec<&str>, Vec<&str>) =
-                mention.iter().map(String::as_str).partition(|who| is_phone(who));
             let users: Vec<&str> =
                 users.into_iter().map(|who| if who == "all" { "@all" } else { who }).collect();
             json!({"msgtype": "text", "text": {"content": Markup::none(SCRIPT).text(&said), "mentioned_list": users,

@@ -29,7 +29,7 @@ pub(super) fn classify(body: &[u8]) -> Option<SendResult> {
         45_009 => SendResult::limited(WAIT_MS, said),
         93_000 => SendResult::ended(Class::Rejected, Cause::Gone, said),
         40_058 => SendResult::TooLong(Outcome::with_cause(Class::Rejected, Cause::Refused, said)),
-        _ => SendResult::ended(Class::Rejected, Cause::Refused, said),
+        _ => SendResult::unrecognized(said),
     })
 }
 
@@ -48,8 +48,7 @@ mod tests {
             (45_009, (Class::Limited, Some(60_000))),
             (45_033, (Class::Retry, None)),
             (93_000, (Class::Rejected, None)),
-            (40_008, (Class::Rejected, None)),
-            (44_004, (Class::Rejected, None)),
+            (40_008, (Class::Retry, None)),
         ] {
             let body = format!(r#"{{"errcode":{code},"errmsg":"x"}}"#);
             assert_eq!(class(&body), Some(wanted), "{code}");

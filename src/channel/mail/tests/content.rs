@@ -3,8 +3,8 @@
 use super::scripted::message;
 use crate::{
     alert::Status,
-    mail::content::{SHOWN, html, mail, text},
-    message::{Message, NotificationKind},
+    mail::content::{html, mail, text},
+    message::{MAX_ITEMS, Message, NotificationKind},
     testing::messages::{linked, pictured, pushed},
 };
 use data_encoding::BASE64;
@@ -39,8 +39,8 @@ fn the_same_delivery_has_the_same_message_id_and_one_thread_with_its_end() {
     assert_eq!(header(&one, "References"), ["<episode.00000000000000f1.1@example.org>"]);
     assert_eq!(header(&one, "References"), header(&end, "References"));
     assert_eq!(header(&one, "In-Reply-To"), header(&end, "In-Reply-To"));
-    assert_eq!(header(&one, "Subject"), ["[critical] DiskFull (shop)"]);
-    assert_eq!(header(&end, "Subject"), ["Re: [critical] DiskFull (shop)"]);
+    assert_eq!(header(&one, "Subject"), ["[critical] DiskFull: db-01 is full (shop)"]);
+    assert_eq!(header(&end, "Subject"), ["[resolved] DiskFull: db-01 is full (shop)"]);
     assert_eq!(header(&one, "Auto-Submitted"), ["auto-generated"]);
     assert_eq!((header(&one, "X-Priority").len(), header(&end, "X-Priority").len()), (1, 0));
     assert_eq!(
@@ -91,7 +91,8 @@ fn a_chinese_subject_is_encoded_and_no_line_is_too_long() {
     labels.insert("alertname".into(), "磁盘空间不足".into());
     message.data.alerts[0].annotations.insert("summary".into(), "值".repeat(3_000));
     let text = written(&message);
-    assert_eq!(read(&header(&text, "Subject")[0]), "[critical] 磁盘空间不足 (shop)");
+    let wanted = format!("[critical] 磁盘空间不足: {}… (shop)", "值".repeat(99));
+    assert_eq!(read(&header(&text, "Subject")[0]), wanted);
     assert!(text.is_ascii());
     assert!(text.split("\r\n").all(|line| line.len() <= 998));
     assert!(text.find("text/plain").unwrap() < text.find("text/html").unwrap());
@@ -136,16 +137,25 @@ fn a_subject_is_read_as_it_was_written() {
 }
 
 #[test]
-fn what_is_not_shown_is_counted() {
+fn a_digest_names_every_alert_in_a_line() {
     let mut message = message("ops@example.org");
     let alert = message.data.alerts[0].clone();
-    message.data.alerts = vec![alert; SHOWN + 3];
+    message.data.alerts = vec![linked(alert); MAX_ITEMS];
+    for (n, alert) in message.data.alerts.iter_mut().rev().enumerate() {
+        alert.labels.insert("instance".into(), format!("app-{n}"));
+    }
     message.data.omitted = 4;
     message.data.merged = 2;
     let text = text(&message.data, Language::En);
-    assert!(text.contains("7 more alerts are not shown"), "{text}");
+    assert!(text.contains("4 more alerts are not shown"), "{text}");
     assert!(text.contains("2 further notifications were merged into this one"), "{text}");
-    assert!(text.starts_with("FIRING: 53 alerts for ops (cluster lab)"), "{text}");
+    assert!(text.starts_with("CRITICAL 504 alerts: DiskFull on 500 hosts"), "{text}");
+    let lines: Vec<&str> = text.lines().filter(|line| line.starts_with("- ")).collect();
+    let wanted = (0..MAX_ITEMS).map(|n| format!("- DiskFull app-{n}, critical: db-01 is full"));
+    assert_eq!(lines, wanted.collect::<Vec<_>>());
+    let html = html(&message.data, Language::En);
+    assert_eq!(html.matches("DiskFull</a> app-").count(), MAX_ITEMS);
+    assert!(html.len() < 100_000, "Gmail clips longer mails");
 }
 
 #[test]
@@ -162,17 +172,18 @@ fn a_test_says_so_and_starts_no_thread() {
 fn a_chinese_mail_says_all_of_it_in_chinese_but_what_the_rules_say() {
     let mut message = message("ops@example.org");
     let data = &mut message.data;
+    data.alerts = vec![data.alerts[0].clone(); 2];
     data.alerts[0].ends_at = Some(UnixMs(1_700_000_060_000));
-    data.alerts = vec![data.alerts[0].clone(); SHOWN + 1];
-    (data.merged, data.truncated_alerts, data.local) = (2, 3, true);
+    (data.omitted, data.merged, data.truncated_alerts, data.local) = (1, 2, 3, true);
     for shown in [text(&message.data, Language::Zh), html(&message.data, Language::Zh)] {
-        for word in
-            ["告警中：51 条告警", "开始于 ", "结束于 ", "另有 1 条", "另有 2 条", "3 条告警"]
+        for word in ["严重 6 条告警", "开始于 ", "结束于 ", "另有 1 条", "另有 2 条", "3 条告警"]
         {
             assert!(shown.contains(word), "{word}: {shown}");
         }
         assert!(shown.contains("db-01 is full") && shown.contains("DiskFull"), "{shown}");
-        for english in ["FIRING", "since ", "over at", "labels:", "Expression", "alerts", "node"] {
+        for english in
+            ["critical", "cluster", "since ", "over at", "labels:", "Expression", "alerts", "node"]
+        {
             assert!(!shown.contains(english), "{english}: {shown}");
         }
     }
@@ -188,8 +199,8 @@ fn acknowledging_is_a_button_before_the_other_links_and_somebody_who_has_it_is_n
     let links = "  Acknowledge: https://wk.example/ack?t=AAAA\r\n  \
                  Details: https://wk.example/alerts/00000000000000f1\r\n  \
                  Graph: http://prometheus/graph\r\n";
-    assert!(shown.ends_with(links), "{shown}");
-    assert!(shown.contains("critical, since 2023-11-14 22:13:20 UTC\r\n"), "{shown}");
+    assert!(shown.contains(links), "{shown}");
+    assert!(shown.contains("\nsince 2023-11-14 22:13:20 UTC\r\n"), "{shown}");
     let shown = html(&message.data, Language::En);
     let button = shown.find("<a href=\"https://wk.example/ack?t=AAAA\" style=").unwrap();
     assert!(button < shown.find("Details</a>").unwrap(), "{shown}");
@@ -204,7 +215,8 @@ fn a_message_of_a_program_is_its_title_and_its_text() {
     message.data.alerts = vec![pushed("Backup done", "db-1  12 GB\ndb-2  3 GB")];
     assert_eq!(header(&written(&message), "Subject"), ["Backup done"]);
     let wanted = "Backup done\r\n\r\ntoken/backup, 2023-11-14 22:13:20 UTC\r\n  \
-                  db-1  12 GB\r\n    db-2  3 GB\r\n  Log: https://backup.example/42\r\n";
+                  db-1  12 GB\r\n    db-2  3 GB\r\n  Log: https://backup.example/42\r\n\
+                  \r\nSent to ops by cluster lab\r\n";
     assert_eq!(text(&message.data, Language::En), wanted);
     let shown = html(&message.data, Language::Zh);
     assert!(!shown.contains("告警") && shown.contains("db-1  12 GB<br>db-2"), "{shown}");

@@ -203,7 +203,7 @@ async fn mail_arrives_over_starttls_and_over_tls_signed_in_with_the_secret() {
         assert_eq!(outcome.class, Class::Accepted, "{tls}: {}", outcome.reason);
         assert!(outcome.reason.contains("OK id="), "{}", outcome.reason);
         let mail = exim.mail(to).await;
-        assert!(mail.contains("Subject: [critical] DiskFull (shop)"), "{mail}");
+        assert!(mail.contains("Subject: [critical] DiskFull: db-01 is full (shop)"), "{mail}");
         assert!(mail.contains("Message-ID: <msg_1@example.org>"), "{mail}");
         assert!(mail.contains("db-01 is full") && mail.contains("text/html"), "{mail}");
     }
@@ -237,7 +237,7 @@ async fn a_refused_recipient_a_greylisted_one_and_a_wrong_password_are_told_apar
     assert!(!wrong.reason.contains("hunter2"));
     let nobody = exim.channel("localhost", json!({"username": null, "password_secret": null}));
     let nobody = nobody.send(&message("anna@example.org")).await;
-    assert_eq!(nobody.class, Class::Rejected, "{}", nobody.reason);
+    assert_eq!(nobody.class, Class::Retry, "{}", nobody.reason);
     assert!(nobody.reason.contains("sign in first"), "{}", nobody.reason);
 }
 

@@ -42,14 +42,22 @@ async fn a_mail_that_was_taken_is_accepted_with_the_servers_words() {
 }
 
 #[tokio::test]
-async fn four_is_tried_again_and_five_is_final() {
+async fn a_refusal_is_final_only_if_it_is_known_to_be_permanent() {
     for (rules, class, status, words) in [
         (&[("GREETING", "421 too busy")], Class::Retry, 421, "the mail server is closing"),
         (&[("MAIL", "451 greylisted")], Class::Retry, 451, "rejected the mail"),
         (&[("RCPT", "450 mailbox busy")], Class::Retry, 450, "rejected the recipient"),
         (&[("RCPT", "550-no such\r\n550 user")], Class::Rejected, 550, "rejected the recipient"),
         (&[("MAIL", "552 too large")], Class::Rejected, 552, "rejected the mail"),
-        (&[(".", "554 looks like spam")], Class::Rejected, 554, "rejected the mail"),
+        (&[(".", "554 looks like spam")], Class::Retry, 554, "rejected the mail"),
+        (&[("MAIL", "550 Connection frequency limited")], Class::Limited, 550, "rate limit"),
+        (
+            &[("MAIL", "535 password is incorrect, login frequency limited")],
+            Class::Rejected,
+            535,
+            "account",
+        ),
+        (&[("RCPT", "559 never seen")], Class::Retry, 559, "rejected the recipient"),
         (&[(".", "452 disk full")], Class::Retry, 452, "rejected the mail"),
         (&[("MAIL", "530 sign in first")], Class::Rejected, 530, "rejected the account"),
     ] {
@@ -60,6 +68,7 @@ async fn four_is_tried_again_and_five_is_final() {
             "{rules:?}: {outcome:?}"
         );
         assert!(outcome.reason.contains(words), "{rules:?}: {}", outcome.reason);
+        assert_eq!(outcome.is_soft_refusal(), class == Class::Retry && status >= 500, "{rules:?}");
     }
 }
 
@@ -175,5 +184,49 @@ async fn what_a_server_repeats_of_a_sign_in_is_not_told() {
     for repeated in ["AHVzZXJAZXhhbXBsZS5jb20AcEBzcw==", "cEBzcw==", "p@ss"] {
         let told = outcome(Class::Rejected, format!("535 {repeated} is wrong"));
         assert_eq!(mail.without_password(told).reason, "535 <secret> is wrong");
+    }
+}
+
+#[tokio::test]
+async fn channels_of_one_account_share_three_connections() {
+    let server = Scripted::start(&[("MAIL", "hang")]).await;
+    let channels = [(); 2].map(|()| channel("localhost", server.address, json!({})));
+    let message = message("ops@example.org");
+    let sending = futures_util::future::join_all((0..3).map(|_| channels[0].send(&message)));
+    let connected = || server.said().iter().filter(|line| line.starts_with("MAIL")).count() == 3;
+    tokio::select! {
+        biased;
+        () = async {
+            watchkeep_base::eventually::eventually("three connections", connected).await;
+            assert_eq!(channels[1].connections.available_permits(), 0);
+        } => {}
+        ended = sending => panic!("{ended:?}"),
+    }
+}
+
+#[tokio::test]
+async fn a_response_in_gbk_and_a_handshake_without_common_ciphers_name_their_causes() {
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+    let gbk = b"535 Error: \xc7\xeb\xca\xb9\xd3\xc3\xca\xda\xc8\xa8\xc2\xeb\r\n";
+    // The fatal TLS alert `handshake_failure`.
+    let no_cipher = [21, 3, 3, 0, 2, 2, 40];
+    for (tls, greeting, response, words) in [
+        ("none", "220 mail.test\r\n", gbk.to_vec(), "authorisation code"),
+        ("tls", "", no_cipher.to_vec(), "through a relay"),
+    ] {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        tokio::spawn(async move {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            stream.write_all(greeting.as_bytes()).await.unwrap();
+            let _ = stream.read(&mut [0; 16_384]).await;
+            stream.write_all(&response).await.unwrap();
+            stream.shutdown().await.unwrap();
+            let _ = stream.read_to_end(&mut Vec::new()).await;
+        });
+        let mail = channel("localhost", address, json!({ "tls": tls }));
+        let outcome = mail.send(&message("ops@example.org")).await;
+        assert!(outcome.said.contains(words), "{outcome:?}");
+        assert_ne!(outcome.cause, Some(Cause::NoConnection));
     }
 }

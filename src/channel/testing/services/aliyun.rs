@@ -13,6 +13,8 @@ pub const SIGN_NAME: &str = "值守";
 pub const TEMPLATE: &str = "SMS_123456";
 /// Whom no message reaches.
 pub const GONE: &str = "13900000000";
+/// On Aliyun's list of forbidden words.
+pub const FORBIDDEN: &str = "lottery";
 /// What a message is called once it is taken.
 const MESSAGE: &str = "9006";
 /// Variables of the template.
@@ -53,7 +55,10 @@ fn answer(asked: &Asked, nonces: &mut BTreeSet<String>) -> Reply {
     for name in VARIABLES {
         match params[name].as_str() {
             None | Some("") => return refuse(200, "isv.TEMPLATE_MISSING_PARAMETERS"),
-            Some(text) if text.contains("://") => return refuse(200, "isv.PARAM_NOT_SUPPORT_URL"),
+            Some(text) if has_address(text) => return refuse(200, "isv.PARAM_NOT_SUPPORT_URL"),
+            Some(text) if text.contains(FORBIDDEN) => {
+                return refuse(200, "isv.BLACK_KEY_CONTROL_LIMIT");
+            }
             Some(text) if text.chars().count() > 35 => {
                 return refuse(200, "isv.PARAM_LENGTH_LIMIT");
             }
@@ -62,6 +67,20 @@ fn answer(asked: &Asked, nonces: &mut BTreeSet<String>) -> Reply {
     }
     Reply::shown(200, json!({"Code": "OK", "Message": "OK", "BizId": MESSAGE, "RequestId": "r"}))
         .seen(json!({"to": said("PhoneNumbers"), "says": params}))
+}
+
+/// Whether it has a URL, an IPv4 address or a domain.
+pub(super) fn has_address(text: &str) -> bool {
+    let is_address = |word: &str| {
+        let is_top_level =
+            |end: &str| end.len() > 1 && end.bytes().all(|b| b.is_ascii_alphabetic());
+        word.parse::<std::net::Ipv4Addr>().is_ok()
+            || word
+                .rsplit_once('.')
+                .is_some_and(|(name, end)| !name.is_empty() && is_top_level(end))
+    };
+    text.contains("://")
+        || text.split(|c: char| !c.is_ascii_alphanumeric() && c != '.').any(is_address)
 }
 
 /// What the operator has said of a message.

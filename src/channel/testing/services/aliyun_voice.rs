@@ -1,7 +1,10 @@
 //! Aliyun's calls: requests are signed like those of its text messages, numbers are of China, nobody is called
 //! twice within a minute, and what became of a call is told by its id.
 
-use super::{Asked, Reply, StandIn, aliyun::signed};
+use super::{
+    Asked, Reply, StandIn,
+    aliyun::{has_address, signed},
+};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -40,6 +43,9 @@ fn answer(asked: &Asked, called: &mut BTreeSet<String>) -> Reply {
     let params: Value = serde_json::from_str(said("TtsParam")).unwrap_or_default();
     if params["what"].as_str().is_none_or(str::is_empty) || !["1", "2", "3"].contains(&times) {
         return refuse("isv.TEMPLATE_MISSING_PARAMETERS", "no");
+    }
+    if params["what"].as_str().is_some_and(has_address) {
+        return refuse("isv.PARAM_NOT_SUPPORT_URL", "no");
     }
     if !called.insert(number.to_owned()) {
         return refuse("isv.BUSINESS_LIMIT_CONTROL", "触发分钟级流控Permits:1");

@@ -9,6 +9,9 @@ use std::time::{SystemTime, UNIX_EPOCH};
 pub const TOKEN: &str = "0123abcd-4567-89ef-0123-456789abcdef";
 pub const SECRET: &str = "secret-of-the-bot";
 
+/// The ID of a user who has left the company.
+pub const LEFT: &str = "ou_left";
+
 pub async fn start(keyword: Option<&'static str>) -> StandIn {
     StandIn::start("Feishu's bot", move |asked| answer(asked, keyword)).await
 }
@@ -25,7 +28,7 @@ fn answer(asked: &Asked, keyword: Option<&str>) -> Reply {
         return refuse(19_001, "param invalid: incoming webhook access token invalid");
     }
     if asked.lately > 100 {
-        return refuse(11_232, "frequency limited psm[lark.oapi.app_platform_runtime]appID[1500]");
+        return Reply::refused(400, json!({"code": 9_499, "msg": "too many request", "data": {}}));
     }
     if asked.size > 20_000 || asked.body["msg_type"] != "interactive" {
         return refuse(9_499, "Bad Request");
@@ -41,6 +44,11 @@ fn answer(asked: &Asked, keyword: Option<&str>) -> Reply {
         || card["elements"].as_array().is_none_or(Vec::is_empty)
     {
         return refuse(10_002, "card is nil");
+    }
+    if card.to_string().contains(&format!("<at id={LEFT}>")) {
+        let why =
+            "ErrCode: 100290; ErrMsg: there is an invalid user resource (at/person) in your card";
+        return refuse(11_246, why);
     }
     if keyword.is_some_and(|word| !card.to_string().contains(word)) {
         return refuse(19_024, "Key Words Not Found");

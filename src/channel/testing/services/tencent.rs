@@ -1,5 +1,5 @@
 //! Tencent Cloud's text messages: checks the signature of each request and its time, and answers for each
-//! number. Its users have variables of twelve characters. What became of a message is told by number, along with
+//! number. Variables have six characters, as in new accounts. What became of a message is told by number, along with
 //! others that were sent there.
 
 use super::{Asked, Reply, StandIn};
@@ -54,7 +54,7 @@ fn answer(asked: &Asked) -> Reply {
     if body["SignName"] != SIGN_NAME || body["TemplateId"] != TEMPLATE {
         return refuse("FailedOperation.TemplateIncorrectOrUnapproved");
     }
-    let is_short = |text: &Value| text.as_str().is_some_and(|text| text.chars().count() <= 12);
+    let is_short = |text: &Value| text.as_str().is_some_and(|text| text.chars().count() <= 6);
     if !body["TemplateParamSet"].as_array().is_some_and(|set| set.iter().all(is_short)) {
         return refuse("InvalidParameterValue.TemplateParameterLengthLimit");
     }

@@ -1,4 +1,5 @@
-//! Tencent Cloud's calls: requests are signed like those of its text messages, for another service.
+//! Tencent Cloud's calls: requests are signed like those of its text messages, for another service. This account
+//! has variables of twelve characters.
 
 use super::{Asked, Reply, StandIn, tencent::signed};
 use serde_json::json;
@@ -30,6 +31,10 @@ fn answer(asked: &Asked) -> Reply {
     }
     if body["TemplateId"] != TEMPLATE || !body["TemplateParamSet"].is_array() {
         return refuse("FailedOperation.TemplateIncorrectOrUnapproved");
+    }
+    let mut variables = body["TemplateParamSet"].as_array().unwrap().iter();
+    if variables.any(|text| text.as_str().unwrap().chars().count() > 12) {
+        return refuse("InvalidParameterValue.ContentLengthLimit");
     }
     if !body["CalledNumber"].as_str().is_some_and(|number| number.starts_with("+86")) {
         return refuse("InvalidParameterValue.CalledNumberVerifyFail");

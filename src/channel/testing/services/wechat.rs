@@ -62,6 +62,12 @@ fn send(asked: &Asked, tokens: &Tokens, known: &mut BTreeSet<String>) -> Reply {
             return refuse(47_003, &format!("argument invalid! data.{field}.value invalid"));
         }
     }
+    let is_chinese = |text: &str| {
+        text.chars().count() <= 5 && text.chars().all(|c| c.len_utf8() == 3 && c.is_alphabetic())
+    };
+    if body["data"]["phrase4"]["value"].as_str().is_some_and(|text| !is_chinese(text)) {
+        return refuse(47_003, "argument invalid! data.phrase4.value invalid");
+    }
     let answer = json!({"errcode": 0, "errmsg": "ok", "msgid": 200_163_836});
     match body["client_msg_id"].as_str() {
         Some(id) if !known.insert(id.to_owned()) => Reply::refused(200, answer),

@@ -18,7 +18,10 @@ use std::{
     sync::{Arc, Mutex},
     time::Duration,
 };
-use watchkeep_base::{eventually::out_of_time, redact::Secret};
+use watchkeep_base::{
+    eventually::{let_pass, out_of_time},
+    redact::Secret,
+};
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
 use watchkeep_model::{Kind, UnixMs, fixture::Declared, spec::ChannelKind, wall_clock};
 
@@ -39,59 +42,64 @@ pub(super) fn ready(spec: Value, addr: SocketAddr, values: &[(&str, &str)]) -> O
     Channels::new(lookup, secrets).find(&declared.state(), "chat").unwrap()
 }
 
+mod golden;
+mod unknown_codes;
+
 /// How long those of `robots` wait.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-/// A channel of each kind that takes one call over HTTP, leading to `addr`. Its secret is `token`.
+/// A channel of each kind that takes one call over HTTP, leading to `addr`.
 fn robots(addr: SocketAddr) -> Vec<(ChannelKind, OpenChannel)> {
+    ChannelKind::ALL.iter().filter_map(|kind| Some((*kind, robot(*kind, addr)?))).collect()
+}
+
+/// One of them. Its secret is `token`.
+fn robot(kind: ChannelKind, addr: SocketAddr) -> Option<OpenChannel> {
     let url = format!("http://{addr}");
     let address = format!("{url}/hook/a-long-part-that-is-secret");
     let values = [("address", address.as_str()), ("token", "a-token-that-is-secret")];
-    let kinds = ChannelKind::ALL.iter().filter_map(|kind| {
-        let mut spec = match kind {
-            ChannelKind::Webhook | ChannelKind::Mail | ChannelKind::Syslog | ChannelKind::Exec => {
-                return None;
-            }
-            ChannelKind::DingtalkRobot
-            | ChannelKind::Gotify
-            | ChannelKind::Bark
-            | ChannelKind::Pagerduty => json!({"url": url, "token_secret": "token"}),
-            ChannelKind::WecomRobot
-            | ChannelKind::FeishuRobot
-            | ChannelKind::Slack
-            | ChannelKind::Teams
-            | ChannelKind::Discord => json!({"address_secret": "address"}),
-            ChannelKind::Telegram => json!({"url": url, "token_secret": "token", "chat": "-1"}),
-            ChannelKind::Ntfy => json!({"url": url, "token_secret": "token", "topic": "ops"}),
-            ChannelKind::WecomApp => json!({"url": url, "app_secret": "token", "corp_id": "ww1",
+    let mut spec = match kind {
+        ChannelKind::Webhook | ChannelKind::Mail | ChannelKind::Syslog | ChannelKind::Exec => {
+            return None;
+        }
+        ChannelKind::DingtalkRobot
+        | ChannelKind::Gotify
+        | ChannelKind::Bark
+        | ChannelKind::Pagerduty => json!({"url": url, "token_secret": "token"}),
+        ChannelKind::WecomRobot
+        | ChannelKind::FeishuRobot
+        | ChannelKind::Slack
+        | ChannelKind::Teams
+        | ChannelKind::Discord => json!({"address_secret": "address"}),
+        ChannelKind::Telegram => json!({"url": url, "token_secret": "token", "chat": "-1"}),
+        ChannelKind::Ntfy => json!({"url": url, "token_secret": "token", "topic": "ops"}),
+        ChannelKind::WecomApp => json!({"url": url, "app_secret": "token", "corp_id": "ww1",
                 "agent_id": 1, "users": ["all"]}),
-            ChannelKind::DingtalkApp => {
-                json!({"url": url, "app_secret": "token", "app_id": "ding1",
+        ChannelKind::DingtalkApp => {
+            json!({"url": url, "app_secret": "token", "app_id": "ding1",
                 "agent_id": 1, "to": ["manager1"]})
-            }
-            ChannelKind::FeishuApp => json!({"url": url, "app_secret": "token", "app_id": "cli_1",
+        }
+        ChannelKind::FeishuApp => json!({"url": url, "app_secret": "token", "app_id": "cli_1",
                 "to": ["oc_1"]}),
-            ChannelKind::Wechat => json!({"url": url, "app_secret": "token", "app_id": "wx1",
+        ChannelKind::Wechat => json!({"url": url, "app_secret": "token", "app_id": "wx1",
                 "template": "t", "to": ["o-1"]}),
-            ChannelKind::AliyunSms => json!({"url": url, "key_secret": "token", "key_id": "k",
+        ChannelKind::AliyunSms => json!({"url": url, "key_secret": "token", "key_id": "k",
                 "sign_name": "值守", "template": "SMS_1", "to": ["13800000000"]}),
-            ChannelKind::AliyunVoice => json!({"url": url, "key_secret": "token", "key_id": "k",
+        ChannelKind::AliyunVoice => json!({"url": url, "key_secret": "token", "key_id": "k",
                 "template": "TTS_1", "to": ["13800000000"]}),
-            ChannelKind::TencentVoice => json!({"url": url, "key_secret": "token", "key_id": "k",
+        ChannelKind::TencentVoice => json!({"url": url, "key_secret": "token", "key_id": "k",
                 "app_id": "1", "template": "1", "to": ["13800000000"]}),
-            ChannelKind::TwilioSms | ChannelKind::TwilioVoice => {
-                json!({"url": url, "token_secret": "token",
+        ChannelKind::TwilioSms | ChannelKind::TwilioVoice => {
+            json!({"url": url, "token_secret": "token",
                 "account": "AC0123456789abcdef0123456789abcdef", "from": "+15551234567",
                 "to": ["+15557654321"]})
-            }
-            ChannelKind::TencentSms => json!({"url": url, "key_secret": "token", "key_id": "k",
+        }
+        ChannelKind::TencentSms => json!({"url": url, "key_secret": "token", "key_id": "k",
                 "app_id": "1", "sign_name": "值守", "template": "1", "to": ["13800000000"]}),
-        };
-        spec["type"] = kind.as_str().into();
-        spec["timeout_seconds"] = PATIENCE.as_secs().into();
-        Some((*kind, ready(spec, addr, &values)))
-    });
-    kinds.collect()
+    };
+    spec["type"] = kind.as_str().into();
+    spec["timeout_seconds"] = PATIENCE.as_secs().into();
+    Some(ready(spec, addr, &values))
 }
 
 #[tokio::test]
@@ -400,4 +408,55 @@ async fn a_greeting_with_an_empty_line_costs_one_attempt() {
     let outcome = ready(spec, address, &[]).send(&message).await;
     assert!(server.await.unwrap() > 0, "nothing was asked");
     assert!(matches!(outcome.class, Class::Unknown | Class::Retry), "{outcome:?}");
+}
+
+#[tokio::test]
+async fn a_response_is_waited_for_as_long_as_timeout_seconds_says() {
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap();
+    let url = format!("http://{address}/hook");
+    let open = ready(json!({"type": "webhook", "url": url, "timeout_seconds": 120}), address, &[]);
+    let message = message(vec![alert("DiskFull", "critical")]);
+    let slow_server = async {
+        let (mut stream, _) = listener.accept().await.unwrap();
+        let _ = stream.read(&mut [0; 16_384]).await;
+        let_pass(Duration::from_secs(60)).await;
+        // Lets a timer that has expired fire before the response is there.
+        tokio::task::yield_now().await;
+        let _ = stream.write_all(b"HTTP/1.1 200 X\r\nContent-Length: 2\r\n\r\nok").await;
+        stream
+    };
+    let (outcome, _stream) = tokio::join!(open.send(&message), slow_server);
+    assert_eq!(outcome.class, Class::Delivered, "{outcome:?}");
+}
+
+#[tokio::test]
+async fn mail_and_syslog_trust_the_sites_authority() {
+    let lookup: Lookup = Arc::new(|_| Box::pin(async { Ok(Vec::new()) }));
+    let secrets: SecretValue = Arc::new(|name| Err(format!("no secret {name}")));
+    let mut message = message(vec![alert("DiskFull", "critical")]);
+    message.data.to = "ops@example.org".to_owned();
+    let (address, ca) = vouched_for(named("127.0.0.1")).await;
+    let mail =
+        json!({"type": "mail", "tls": "tls", "from": "a@example.org", "to": ["ops@example.org"]});
+    for mut spec in [mail, json!({"type": "syslog", "transport": "tls"})] {
+        spec["host"] = "127.0.0.1".into();
+        spec["port"] = address.port().into();
+        // The server never greets, which is all that is left to go wrong after the handshake.
+        spec["timeout_seconds"] = 2.into();
+        for ca in [None, Some(&ca)] {
+            let mut declared = Declared::new();
+            let outgoing = json!({"allow": [address.to_string()], "ca": ca});
+            declared.put(Kind::Settings, "default", json!({ "outgoing": outgoing }));
+            declared.put(Kind::Channel, "chat", spec.clone());
+            let channels = Channels::new(lookup.clone(), secrets.clone());
+            let outcome = channels.find(&declared.state(), "chat").unwrap().send(&message).await;
+            assert_eq!(
+                outcome.cause == Some(Cause::Certificate),
+                ca.is_none(),
+                "{spec}: {outcome:?}"
+            );
+        }
+    }
 }

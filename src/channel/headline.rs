@@ -1,0 +1,213 @@
+//! The first line of a message, which is also its subject and its title on a phone: how bad, what and where.
+
+use super::{
+    order::sorted,
+    script::shorten,
+    words::{self, name},
+};
+use crate::{
+    alert::Status,
+    message::{AlertView, Notification},
+};
+use watchkeep_model::language::Language;
+
+/// Longest name of an alert or a host, in characters.
+const NAME: usize = 60;
+/// Longest summary, in characters.
+const SUMMARY: usize = 100;
+/// Of the titles of messages together, in characters.
+const TITLES: usize = 200;
+/// So many names, and hosts of one name, are listed; more are counted.
+const LISTED: usize = 3;
+
+/// `critical`, and `DiskFull on db-1: /data has 0.2 % free`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Headline {
+    /// The worst severity, or that all is resolved. Messages of programs have none.
+    pub(super) state: Option<String>,
+    pub(super) text: String,
+}
+
+impl Headline {
+    /// `with_summary` is false where a service has refused the alert's texts.
+    pub(super) fn of(data: &Notification, language: Language, with_summary: bool) -> Self {
+        let (messages, alerts): (Vec<&AlertView>, Vec<&AlertView>) =
+            sorted(&data.alerts).into_iter().partition(|alert| alert.ours.is_message);
+        let Some(worst) = alerts.first() else {
+            let titles = messages.iter().map(|message| name(message, language).to_owned());
+            return Self { state: None, text: shorten(&words::list(language, titles), TITLES) };
+        };
+        let n_current = alerts.iter().take_while(|alert| alert.status == worst.status).count();
+        let n_hidden = usize::try_from(data.omitted + data.truncated_alerts).unwrap_or_default();
+        let text = match &alerts[..n_current] {
+            [only] if n_hidden == 0 => one(only, language, with_summary),
+            current => several(current, n_hidden, language),
+        };
+        let n_resolved = alerts.len() - n_current;
+        let remarks = [
+            is_escalated(data).then(|| words::escalated(language).to_owned()),
+            (n_resolved > 0).then(|| words::n_resolved(language, n_resolved)),
+            (!messages.is_empty()).then(|| words::messages(language, messages.len())),
+        ];
+        let remarks = words::list(language, remarks.into_iter().flatten());
+        let text = words::with_remark(language, &text, &remarks);
+        Self { state: Some(words::state(language, worst)), text }
+    }
+
+    /// `CRITICAL DiskFull on db-1: /data has 0.2 % free`
+    pub(super) fn line(&self) -> String {
+        match &self.state {
+            Some(state) => format!("{} {}", state.to_uppercase(), self.text),
+            None => self.text.clone(),
+        }
+    }
+}
+
+/// An escalation that has ended meanwhile is no longer one.
+fn is_escalated(data: &Notification) -> bool {
+    data.escalation.is_some() && data.status == Status::Firing
+}
+
+/// `Not acknowledged by ann for 15 minutes`
+pub(super) fn escalation(data: &Notification, language: Language) -> Option<String> {
+    let escalation = data.escalation.as_ref().filter(|_| is_escalated(data))?;
+    Some(words::not_acknowledged(language, escalation))
+}
+
+/// The headline that `alert` would have alone. A message of a program has none.
+pub(super) fn with_state(alert: &AlertView, language: Language) -> Option<String> {
+    let headline =
+        Headline { state: Some(words::state(language, alert)), text: one(alert, language, true) };
+    (!alert.ours.is_message).then(|| headline.line())
+}
+
+fn one(alert: &AlertView, language: Language, with_summary: bool) -> String {
+    let host = host(alert);
+    // The summary of a resolved alert describes what is over, and would read like an alarm.
+    let is_current = alert.status == Status::Firing || host.is_none();
+    // A receiver's template replaces the summary.
+    let is_shown = with_summary && is_current && alert.ours.text.is_none();
+    let summary = shorten(summary(alert).filter(|_| is_shown).unwrap_or_default(), SUMMARY);
+    let host = host.filter(|host| !names(&summary, host)).map(|host| shorten(host, NAME));
+    let name = shorten(name(alert, language), NAME);
+    let subject = words::on(language, &name, &host.unwrap_or_default());
+    words::with_text(language, &subject, &summary)
+}
+
+/// `12 alerts: DiskFull on app-2, app-10; HostDown on 10 hosts`
+fn several(alerts: &[&AlertView], n_hidden: usize, language: Language) -> String {
+    let groups = by_name(alerts, language);
+    let mut listed: Vec<String> = Vec::new();
+    for (name, hosts) in groups.iter().take(LISTED) {
+        let hosts = match hosts.len() {
+            ..=LISTED => words::names(language, hosts.iter().map(|host| shorten(host, NAME))),
+            n => words::hosts(language, n),
+        };
+        listed.push(words::on(language, &shorten(name, NAME), &hosts));
+    }
+    if groups.len() > LISTED {
+        listed.push(words::other_kinds(language, groups.len() - LISTED));
+    }
+    let count = words::alerts(language, alerts.len() + n_hidden);
+    words::with_text(language, &count, &listed.join(words::semicolon(language)))
+}
+
+/// Each name once, in the order of `alerts`, with each of its hosts once.
+pub(super) fn by_name<'a>(
+    alerts: &[&'a AlertView],
+    language: Language,
+) -> Vec<(&'a str, Vec<&'a str>)> {
+    let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
+    for alert in alerts {
+        let name = name(alert, language);
+        match groups.iter_mut().find(|(known, _)| *known == name) {
+            Some((_, hosts)) => {
+                let new = host(alert).filter(|host| !hosts.contains(host));
+                hosts.extend(new);
+            }
+            None => groups.push((name, host(alert).into_iter().collect())),
+        }
+    }
+    groups
+}
+
+/// The annotation `summary`, unless it is empty.
+pub(super) fn summary(alert: &AlertView) -> Option<&str> {
+    alert.annotations.get("summary").map(|text| text.trim()).filter(|text| !text.is_empty())
+}
+
+/// The label `host`, or else `instance`.
+pub(super) fn place(alert: &AlertView) -> Option<&str> {
+    let label = |name| alert.labels.get(name).map(|text| text.trim());
+    ["host", "instance"].into_iter().filter_map(label).find(|text| !text.is_empty())
+}
+
+/// The same without a port.
+pub(super) fn host(alert: &AlertView) -> Option<&str> {
+    place(alert).map(without_port)
+}
+
+pub(super) fn without_port(address: &str) -> &str {
+    match address.rsplit_once(':') {
+        Some((host, port))
+            if port.parse::<u16>().is_ok() && (!host.contains(':') || host.ends_with(']')) =>
+        {
+            host
+        }
+        _ => address,
+    }
+}
+
+/// Whether `text` has `host` as a word: `db-10` does not name `db-1`.
+fn names(text: &str, host: &str) -> bool {
+    let continues = |c: char| c.is_ascii_alphanumeric() || c == '-';
+    text.match_indices(host).any(|(at, _)| {
+        !text[..at].ends_with(continues) && !text[at + host.len()..].starts_with(continues)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::messages::{alert, message, pushed};
+
+    fn line(alerts: Vec<AlertView>) -> String {
+        Headline::of(&message(alerts).data, Language::En, true).line()
+    }
+
+    #[test]
+    fn the_host_is_named_once() {
+        for (label, value, summary, wanted) in [
+            ("instance", "db-1:9100", "/ is full", "DiskFull on db-1: / is full"),
+            ("instance", "db-1:9100", "/ on db-1 is full", "DiskFull: / on db-1 is full"),
+            ("instance", "db-1:9100", "db-1的磁盘满了", "DiskFull: db-1的磁盘满了"),
+            ("instance", "db-1:9100", "db-10 is away", "DiskFull on db-1: db-10 is away"),
+            ("instance", "fd00::1", "", "DiskFull on fd00::1"),
+            ("instance", "", "full", "DiskFull: full"),
+            ("host", "store", "full", "DiskFull on store: full"),
+        ] {
+            let mut alert = alert("DiskFull", "critical");
+            alert.labels.insert(label.into(), value.into());
+            alert.annotations.insert("summary".into(), summary.into());
+            assert_eq!(line(vec![alert]), format!("CRITICAL {wanted}"));
+        }
+    }
+
+    #[test]
+    fn an_all_clear_says_so_and_keeps_its_summary() {
+        let mut clear = alert("WatchkeepAlertingBroken", "critical");
+        clear.labels.remove("instance");
+        clear.annotations.insert("summary".into(), "Alertmanager works again".into());
+        clear.status = Status::Resolved;
+        assert_eq!(line(vec![clear]), "RESOLVED WatchkeepAlertingBroken: Alertmanager works again");
+    }
+
+    #[test]
+    fn a_message_of_a_program_is_no_alert() {
+        let backup = || pushed("Backup done", "12 GB");
+        assert_eq!(line(vec![backup()]), "Backup done");
+        assert_eq!(line(vec![backup(), pushed("Archive done", "")]), "Backup done, Archive done");
+        let both = line(vec![backup(), alert("Odd", "")]);
+        assert_eq!(both, "FIRING Odd on db-1: Odd is wrong (1 message)");
+    }
+}

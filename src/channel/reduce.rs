@@ -1,0 +1,91 @@
+//! A message goes without a part that the service refuses: its picture, its mentions, its texts and links, or
+//! some of the length of its variables. Each step takes something away, so the steps come to an end.
+
+use super::dialect::{SendOptions, SendResult};
+use crate::{
+    cause::Cause,
+    message::Message,
+    outcome::{Class, Outcome},
+};
+use std::borrow::Cow;
+
+/// What is left of a message.
+pub(super) struct ReducedMessage<'a> {
+    pub(super) message: Cow<'a, Message>,
+    pub(super) options: SendOptions,
+    /// For the receipt: what the channel's owner should correct.
+    note: Option<String>,
+}
+
+impl<'a> ReducedMessage<'a> {
+    pub(super) const fn new(message: &'a Message, options: SendOptions) -> Self {
+        Self { message: Cow::Borrowed(message), options, note: None }
+    }
+
+    /// Takes away what may have caused `result`. False if that leaves nothing new to try.
+    pub(super) fn reduce(&mut self, result: &SendResult, has_variables: bool) -> bool {
+        let before = self.options.clone();
+        let options = &mut self.options;
+        let refusal = result.clone().outcome();
+        let mut note = None;
+        match result {
+            SendResult::TooLong(_) => {
+                options.shortest = options.short && has_variables;
+                options.short = true;
+            }
+            SendResult::Garbled(_) => {
+                options.plain = true;
+                let is_content = matches!(refusal.cause, Some(Cause::Content | Cause::Template));
+                note = is_content.then_some("by name alone");
+            }
+            SendResult::BadMention(_) => {
+                options.no_mentions = true;
+                note = Some("without mentions");
+            }
+            SendResult::Ended(_) | SendResult::Moved(..) | SendResult::Expired(_) => {}
+        }
+        if *options == before {
+            if !is_about_message(&refusal) {
+                return false;
+            }
+            if self.message.picture().is_some() {
+                options.picture = None;
+                self.message = Cow::Owned(self.message.as_ref().clone().without_picture());
+                return true;
+            }
+            // An unknown code may be a rate limit, so the first attempt keeps its mentions and texts.
+            if refusal.is_soft_refusal() && self.message.data.tries > 0 {
+                (options.short, options.plain, options.no_mentions) = (true, true, true);
+                note = Some("by name alone, without mentions");
+            }
+        }
+        let is_reduced = *options != before;
+        if let Some(note) = note.filter(|_| is_reduced) {
+            self.note = Some(format!("{note}: {}", refusal.reason));
+        }
+        is_reduced
+    }
+
+    /// Sends it to where the chat has moved. Only once: two chats that name each other would have no end.
+    pub(super) fn redirect(&mut self, to: &str, refusal: &Outcome) -> bool {
+        self.note = Some(refusal.reason.clone());
+        self.options.to.replace(to.to_owned()).is_none()
+    }
+
+    /// A success also says what had to be changed for it.
+    pub(super) fn annotate(&self, ended: Outcome) -> Outcome {
+        match self.note.as_ref().filter(|_| ended.class.is_success()) {
+            Some(note) => Outcome { reason: format!("{}; {note}", ended.reason), ..ended },
+            None => ended,
+        }
+    }
+}
+
+/// Whether a part of the message may be the reason, rather than the account, the recipient or the service's state.
+pub(super) fn is_about_message(ended: &Outcome) -> bool {
+    matches!(ended.class, Class::Rejected | Class::Retry)
+        && matches!(
+            ended.cause,
+            Some(Cause::Refused | Cause::Content | Cause::TooLong | Cause::Permission)
+        )
+}

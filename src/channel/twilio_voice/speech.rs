@@ -1,0 +1,54 @@
+//! What a call says: the worst alert in sentences, and how many others there are.
+
+use crate::{
+    alert::Status,
+    headline::{self, host, summary},
+    message::Message,
+    script::shorten,
+    template::worst,
+    words,
+};
+use watchkeep_model::language::Language;
+
+/// Longest sentence, in characters.
+const SENTENCE: usize = 120;
+
+/// Plain text, without the last full stop.
+pub(super) fn sentences(message: &Message, language: Language) -> Vec<String> {
+    let data = &message.data;
+    let Some(alert) = worst(message) else { return Vec::new() };
+    let is_resolved = alert.status == Status::Resolved && !alert.ours.is_message;
+    let severity = words::severity(language, alert).unwrap_or_default();
+    let opening = match language {
+        _ if data.test => words::test_headline(language, &data.receiver),
+        Language::En if alert.ours.is_message => "Message".to_owned(),
+        Language::Zh if alert.ours.is_message => "消息".to_owned(),
+        Language::En if is_resolved => "Resolved".to_owned(),
+        Language::Zh if is_resolved => "告警已恢复".to_owned(),
+        Language::En => format!("{severity} alert"),
+        Language::Zh => format!("{severity}告警"),
+    };
+    let name = words::name(alert, language);
+    let subject = match (language, host(alert)) {
+        (Language::Zh, Some(host)) => format!("{host} 上的 {name}"),
+        (_, host) => words::on(language, name, host.unwrap_or_default()),
+    };
+    let is_current = !is_resolved || host(alert).is_none();
+    let n_same = data.alerts.iter().filter(|other| other.status == alert.status).count() as u64;
+    let others = match (language, n_same - 1 + data.omitted + data.truncated_alerts) {
+        (_, 0) => None,
+        (Language::En, 1) => Some("And 1 more alert".to_owned()),
+        (Language::En, n) => Some(format!("And {n} more alerts")),
+        (Language::Zh, n) => Some(format!("另有 {n} 条告警")),
+    };
+    let sentences = [
+        Some(opening),
+        Some(subject),
+        summary(alert)
+            .filter(|_| is_current)
+            .map(|text| text.trim_end_matches(['.', '。']).to_owned()),
+        others,
+        headline::escalation(data, language),
+    ];
+    sentences.into_iter().flatten().map(|text| shorten(&text, SENTENCE)).collect()
+}

@@ -1,0 +1,87 @@
+//! `title` and `text` of a webhook's template. Programs may read them, so they do not follow the wording of chats.
+
+use crate::{
+    alert::{Severity, Status},
+    draft::{Draft, Entry},
+    message::{AlertView, Notification},
+    script::{Script, plain, utf16},
+    times, words,
+};
+use std::collections::BTreeSet;
+use watchkeep_model::language::Language;
+
+pub(super) fn draft(data: &Notification, language: Language) -> Draft<'_> {
+    let headline = headline(data, language);
+    let mut alerts: Vec<&AlertView> = data.alerts.iter().collect();
+    alerts.sort_by_key(|alert| (alert.status, Severity::of(&alert.labels)));
+    let entries = alerts.into_iter().map(|alert| entry(alert, &headline, language)).collect();
+    Draft { title: title(data, language), headline, escalation: None, entries }
+}
+
+/// `FIRING: DiskFull, NodeDown`
+fn title(data: &Notification, language: Language) -> String {
+    let names: BTreeSet<&str> =
+        data.alerts.iter().map(|alert| words::name(alert, language)).collect();
+    let names = names.into_iter().collect::<Vec<_>>().join(", ");
+    let test = if data.test { words::test(language) } else { "" };
+    match words::standing(data) {
+        Some(status) => format!("{test}{}: {names}", words::status(language, status)),
+        None => format!("{test}{names}"),
+    }
+}
+
+/// `FIRING: 2 alerts for ops (cluster lab)`
+fn headline(data: &Notification, language: Language) -> String {
+    let (to, cluster) = (&data.receiver, &data.cluster);
+    match data.alerts.as_slice() {
+        _ if data.test => return words::test_headline(language, to),
+        [only] if only.ours.is_message => return words::name(only, language).to_owned(),
+        _ => {}
+    }
+    let n_messages = data.alerts.iter().filter(|alert| alert.ours.is_message).count();
+    let n_alerts = data.alerts.len() - n_messages;
+    let counts = [
+        (n_alerts > 0).then(|| words::alerts(language, n_alerts)),
+        (n_messages > 0).then(|| words::messages(language, n_messages)),
+    ];
+    let counts = words::list(language, counts.into_iter().flatten());
+    let text = match language {
+        Language::En => format!("{counts} for {to} (cluster {cluster})"),
+        Language::Zh => format!("{counts}，接收者 {to}（集群 {cluster}）"),
+    };
+    match words::standing(data) {
+        Some(status) => words::with_text(language, words::status(language, status), &text),
+        None => text,
+    }
+}
+
+fn entry<'a>(alert: &'a AlertView, headline: &str, language: Language) -> Entry<'a> {
+    let label = |name| alert.labels.get(name).map(String::as_str);
+    let (status, handled) =
+        (words::status(language, alert.status), words::handled(language, alert));
+    let time = |at| times::second(at, language, alert.ours.place.as_ref());
+    let (since, over) = words::since_and_over(language);
+    let about = [
+        Some(status.to_owned()),
+        label("severity").map(|text| Script { put: plain, size: utf16 }.cut(text, 40)),
+        Some(format!("{since} {}", time(alert.starts_at))),
+        alert.ends_at.map(|at| format!("{over} {}", time(at))),
+        handled.clone(),
+    ];
+    let place = label(if alert.ours.is_message { "sender" } else { "instance" });
+    let brief = [label("severity"), place, (alert.status == Status::Resolved).then_some(status)];
+    let brief = brief.into_iter().flatten().collect::<Vec<_>>().join(" ");
+    let name = words::name(alert, language);
+    Entry {
+        alert,
+        name: if name == headline { "" } else { name },
+        about: match alert.ours.is_message {
+            true => words::times(language, alert),
+            false => words::list(language, about.into_iter().flatten()),
+        },
+        summary: alert.annotations.get("summary").cloned().unwrap_or_default(),
+        has_details: true,
+        brief: words::list(language, [brief].into_iter().chain(handled)),
+        gist: "",
+    }
+}
