@@ -118,9 +118,10 @@ async fn the_fallback_gets_one_message_however_often_the_channel_is_retried() {
     let node = site.start(SHORT).await;
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
     node.receipts(is_idle(1)).await;
+    // Each of the eight retries is followed by the message without its optional parts.
     assert_eq!(
         (site.service.requests().len(), site.messages(1).await),
-        (9, vec!["chat: X firing".to_owned()])
+        (1 + 2 * 8, vec!["chat: X firing".to_owned()])
     );
 }
 
