@@ -53,8 +53,9 @@ impl<'a> ReducedMessage<'a> {
                 self.message = Cow::Owned(self.message.as_ref().clone().without_picture());
                 return true;
             }
-            // An unknown code may be a rate limit, so the first attempt keeps its mentions and texts.
-            if refusal.is_soft_refusal() && self.message.data.tries > 0 {
+            // An unknown code may be a rate limit, so the first attempt keeps its mentions and texts. Only the
+            // second is reduced, since our rate limit does not count the extra request.
+            if refusal.is_soft_refusal() && self.message.data.tries == 1 {
                 (options.short, options.plain, options.no_mentions) = (true, true, true);
                 note = Some("by name alone, without mentions");
             }

@@ -61,15 +61,12 @@ impl OpenChannel {
         matches!(self.kind, ChannelKind::FeishuApp)
     }
 
-    /// Sends once, and says how long that took. What is refused with a picture may be taken without.
+    /// Sends once, and says how long that took.
     pub async fn send(&self, message: &Message) -> Outcome {
         let began = Instant::now();
         let read_there = self.place.as_ref().map(|place| message.clone().read_in(place));
         let message = read_there.as_ref().unwrap_or(message);
-        let mut outcome = self.attempt(message).await;
-        if outcome.class == Class::Rejected && message.picture().is_some() {
-            outcome = self.attempt(&message.clone().without_picture()).await;
-        }
+        let outcome = self.attempt(message).await;
         let took_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
         Outcome { took_ms, ..outcome }
     }

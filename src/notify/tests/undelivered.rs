@@ -118,10 +118,10 @@ async fn the_fallback_gets_one_message_however_often_the_channel_is_retried() {
     let node = site.start(SHORT).await;
     assert_eq!(node.post(&[("X", "firing", 1_000)], "").await, 200);
     node.receipts(is_idle(1)).await;
-    // Each of the eight retries is followed by the message without its optional parts.
+    // The second of the nine attempts is followed by the message without its optional parts.
     assert_eq!(
         (site.service.requests().len(), site.messages(1).await),
-        (1 + 2 * 8, vec!["chat: X firing".to_owned()])
+        (9 + 1, vec!["chat: X firing".to_owned()])
     );
 }
 
@@ -154,16 +154,20 @@ async fn a_receiver_with_another_channel_and_the_admins_get_one_notice_and_nobod
 
 #[tokio::test]
 async fn the_admins_get_an_alert_whose_fallback_has_failed_before_its_last_channel() {
-    let slow = Faulty::start(vec![FakeResponse::status(200, UNKNOWN_CODE)]).await;
-    let receiver = json!({"channels": ["robot"], "fallback": ["vendor"]});
+    let unknown = r#"{"error": "Conflict", "errorDescription": "never seen"}"#;
+    let slow = Faulty::start(vec![FakeResponse::status(409, unknown)]).await;
+    let receiver = json!({"channels": ["push"], "fallback": ["vendor"]});
     let site = Site::with(
         json!({"type": "webhook"}),
         FakeResponse::status(404, ""),
         receiver,
         |declared| {
-            let mut robot = robot();
-            robot["url"] = format!("http://{}", slow.addr).into();
-            declared.put(Kind::Channel, "robot", robot);
+            let url = format!("http://{}", slow.addr);
+            declared.put(
+                Kind::Channel,
+                "push",
+                json!({"type": "gotify", "url": url, "token_secret": "token"}),
+            );
             // The admin's preferred channel is the broken one.
             declared.put(Kind::Contact, "root", json!({"channels": ["vendor", "admin"]}));
             vec![slow.addr]
