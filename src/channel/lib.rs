@@ -5,6 +5,7 @@
 //! | `message`, `alert` | what is sent |
 //! | `outcome`, `cause`, `rate_limit` | how an attempt ended; the rate limit of a service |
 //! | `kinds` | what depends on a channel's kind alone: its rate limit, how it is opened |
+//! | `account` | which channels share a rate limit |
 //! | `registry` | the channels of the cluster, ready to send |
 //! | `headline`, `order`, `draft`, `words`, `times`, `measured` | what a message says, in each language |
 //! | `text` | fits that into the room that a chat gives |
