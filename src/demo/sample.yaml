@@ -4,7 +4,13 @@ name: default
 spec:
   site: Demo
   prometheus: {scrape_interval: 5s, scrape_timeout: 4s, evaluation_interval: 5s}
-  alertmanager: {group_by: [alertname, project], group_wait: 5s, group_interval: 15s, repeat_interval: 4h}
+  alertmanager:
+    group_by: [alertname, project]
+    group_wait: 5s
+    group_interval: 15s
+    repeat_interval: 4h
+    # Otherwise the first team's receiver would get the alerts of all others.
+    default_receiver: null
   outgoing: {allow: ["INBOX"]}
 ---
 kind: department
