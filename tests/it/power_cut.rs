@@ -75,7 +75,7 @@ impl Site {
         let settings = json!({
             "outgoing": {"allow": [self.inbox.addr.to_string()]},
             "prometheus": {"scrape_interval": "2s", "scrape_timeout": "2s", "evaluation_interval": "2s"},
-            "alertmanager": {"default_receiver": null, "group_wait": "1s", "group_interval": "2s"},
+            "alertmanager": {"default_receiver": null, "group_wait": "1s", "group_interval": "7s"},
         });
         self.put("settings/default", settings).await;
         self.put("projects/shop", json!({})).await;
@@ -119,7 +119,7 @@ impl Site {
         let ends: Value = known.as_array().unwrap().iter().filter(is_standing).map(end).collect();
         assert_ne!(ends, json!([]), "{known}");
         self.post(PATH, ends).await;
-        always("no end while a replica fires", Duration::from_secs(6), || async {
+        always("no end while a replica fires", Duration::from_secs(10), || async {
             self.compare(expected)
         })
         .await;

@@ -27,7 +27,7 @@ kind: settings
 name: default
 spec:
   prometheus: {scrape_interval: 5s, scrape_timeout: 5s, evaluation_interval: 5s}
-  alertmanager: {group_wait: 2s, group_interval: 5s, default_receiver: ops}
+  alertmanager: {group_wait: 2s, group_interval: 7s, default_receiver: ops}
   outgoing: {allow: ["@CHAT@", "@PHONE@"]}
 ---
 {kind: secret, name: twilio, spec: {}}
