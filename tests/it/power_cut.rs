@@ -2,7 +2,7 @@
 //! acknowledgement outlasts it. One round; twenty with `WATCHKEEP_TEST_LONG`.
 
 use crate::harness::{
-    home, is_long,
+    ask, home, http, is_long,
     node::{Node, PATIENCE, Plan, admin_token},
     nodes::end_leftovers,
     wait::{always, eventually},
@@ -118,7 +118,12 @@ impl Site {
         };
         let ends: Value = known.as_array().unwrap().iter().filter(is_standing).map(end).collect();
         assert_ne!(ends, json!([]), "{known}");
-        self.post(PATH, ends).await;
+        // Only a node's own programs may post alerts.
+        let (client, url) = (http().build().unwrap(), format!("http://{NET}.1:9093/api/v2/alerts"));
+        let mut request =
+            ask(&client, &self.nodes[0].plan.data(), &url).json(&ends).build().unwrap();
+        *request.method_mut() = reqwest::Method::POST;
+        client.execute(request).await.unwrap().error_for_status().unwrap();
         always("no end while a replica fires", Duration::from_secs(10), || async {
             self.compare(expected)
         })
