@@ -115,7 +115,10 @@ async fn compare(medium: &str, language: Language) {
     let file = folder.join(format!("{medium}.{}.txt", language.as_str()));
     if std::env::var_os("BLESS").is_some() {
         std::fs::create_dir_all(&folder).unwrap();
-        #[expect(clippy::disallowed_methods, reason = "a golden file of the tree, not state of a node")]
+        #[expect(
+            clippy::disallowed_methods,
+            reason = "a golden file of the tree, not state of a node"
+        )]
         std::fs::write(&file, &actual).unwrap();
     }
     let expected = std::fs::read_to_string(&file).unwrap();
