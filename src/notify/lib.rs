@@ -2,10 +2,8 @@
 //! receipts. See `DESIGN.md` beside this file.
 //!
 //! ```text
-//! Alertmanager ─► intake ─► payload ─► (leader) worker ─► plan, episode ─► rows of the store
-//!                    └─ no quorum ─► spool ─► local ┐                          │
-//!                                                   ▼                          ▼
-//!                                    receipt ◄─ attempt ◄─ queue ◄────────── deliver ─► channel
+//! Alertmanager ─► intake ─► (leader) episodes ─► sending ─► content ─► channel
+//!                    └─ no quorum ─► local ─────────┘ └─► receipt
 //! ```
 //!
 //! Invariants: a webhook answered with 200 is durable; a receiver is told once of each start and

@@ -105,7 +105,7 @@ impl Local {
         self.reached.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// See [`way_out`].
+    /// See [`reachability`].
     async fn reaches(&self, channel: &str) -> bool {
         let mut open_since = None;
         while self.leads() {
