@@ -114,6 +114,9 @@ pub const fn is_written_in_scope(kind: Kind) -> bool {
             | Kind::TimeInterval
             | Kind::Policy
             | Kind::Silence
+            | Kind::Threshold
+            | Kind::Maintenance
+            | Kind::Dependency
     )
 }
 

@@ -63,6 +63,9 @@ fn spec_schema(kind: Kind) -> Schema {
         Kind::TimeInterval => schema_for!(spec::TimeInterval),
         Kind::Policy => schema_for!(spec::Policy),
         Kind::Inhibition => schema_for!(spec::Inhibition),
+        Kind::Threshold => schema_for!(spec::Threshold),
+        Kind::Maintenance => schema_for!(spec::Maintenance),
+        Kind::Dependency => schema_for!(spec::Dependency),
         Kind::Token => schema_for!(spec::Token),
     }
 }

@@ -237,6 +237,9 @@ fn spec_schema(kind: Kind, generator: &mut SchemaGenerator) -> schemars::Schema 
         Kind::TimeInterval => generator.subschema_for::<spec::TimeInterval>(),
         Kind::Policy => generator.subschema_for::<spec::Policy>(),
         Kind::Inhibition => generator.subschema_for::<spec::Inhibition>(),
+        Kind::Threshold => generator.subschema_for::<spec::Threshold>(),
+        Kind::Maintenance => generator.subschema_for::<spec::Maintenance>(),
+        Kind::Dependency => generator.subschema_for::<spec::Dependency>(),
         Kind::Token => generator.subschema_for::<spec::Token>(),
     }
 }

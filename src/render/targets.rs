@@ -62,7 +62,7 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
         entries.insert(CENTRAL_JOB.to_owned(), central);
     }
     for resource in context.state.of(Kind::Target) {
-        let Target { job, project, targets, mut labels, shard } = spec(resource)?;
+        let Target { job, project, targets, mut labels, shard, .. } = spec(resource)?;
         if job == OWN_JOB {
             continue;
         }

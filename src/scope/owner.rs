@@ -42,6 +42,9 @@ impl Owner {
             | Kind::Channel
             | Kind::Rotation
             | Kind::Receiver
+            | Kind::Threshold
+            | Kind::Maintenance
+            | Kind::Dependency
             | Kind::TimeInterval => one(&spec["project"]).into_iter().collect(),
             Kind::RuleTest => {
                 let group = |name: &String| one(&state.get(Kind::RuleGroup, name)?.spec["project"]);

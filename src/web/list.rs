@@ -192,6 +192,9 @@ pub fn dimensions(state: &DeclaredState, object: &Resource) -> Option<Labels> {
         | Kind::Receiver
         | Kind::TimeInterval
         | Kind::Dashboard
+        | Kind::Threshold
+        | Kind::Maintenance
+        | Kind::Dependency
         | Kind::Exporter => {
             let project = object.spec.get("project")?.as_str().filter(|name| !name.is_empty())?;
             Some(state.project_labels(project))

@@ -77,6 +77,7 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
             rule_group::check(group, state, found);
         }),
         Kind::RuleTest => with(value, found, rule_group::test),
+        Kind::Threshold => with(value, found, of_right_shape::<spec::Threshold>),
         Kind::Dashboard => dashboard::check(value, found),
         Kind::Secret => with(value, found, of_right_shape::<spec::Secret>),
         Kind::Channel => with(value, found, |it: &spec::Channel, found| {
@@ -91,6 +92,8 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
         Kind::TimeInterval => with(value, found, routing::time_interval),
         Kind::Inhibition => with(value, found, routing::inhibition),
         Kind::Silence => with(value, found, alerting::silence),
+        Kind::Maintenance => with(value, found, of_right_shape::<spec::Maintenance>),
+        Kind::Dependency => with(value, found, of_right_shape::<spec::Dependency>),
         Kind::Settings => with(value, found, |it: &spec::Settings, found| {
             settings::check(declared.name.as_str(), it, state, found);
         }),

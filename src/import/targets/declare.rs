@@ -257,6 +257,7 @@ impl<'a> Declarer<'a> {
             targets: draft.targets.clone(),
             labels,
             shard: None,
+            check: None,
         };
         if let Some(other) = elsewhere.first() {
             let message = format!(

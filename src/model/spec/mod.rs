@@ -7,6 +7,7 @@ pub mod channel;
 mod daily_summary;
 mod dashboard;
 mod exporter;
+mod http_check;
 mod notification;
 mod on_call;
 mod organisation;
@@ -19,12 +20,14 @@ mod settings;
 mod sign_in;
 mod source;
 mod storage;
+mod tuning;
 
 pub use accounts::{Grant, NoWallPage, Role, RoleName, RoleRef, Token, User, Wall, WallPage};
 pub use channel::{Channel, ChannelKind, MailTls};
 pub use daily_summary::DailySummary;
 pub use dashboard::Dashboard;
 pub use exporter::{Asked, Exporter, ExporterSecret};
+pub use http_check::{HttpCheck, JsonCondition};
 pub use notification::{Receiver, Secret};
 pub use on_call::{OnCallDays, QuietHours, QuietSeverity, Rotation, TurnLength};
 pub use organisation::{Contact, Department, Project, Team};
@@ -47,6 +50,7 @@ pub use storage::{
     DirectoryPlace, S3Encryption, S3Place, SitePlace, StoragePlace, StorageRetention,
     StorageSettings,
 };
+pub use tuning::{Dependency, Maintenance, Recurrence, Threshold, Weekday};
 
 const fn yes() -> bool {
     true

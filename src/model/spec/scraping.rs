@@ -21,6 +21,9 @@ pub struct Target {
     /// Number of the shard that scrapes them, from 0; none = the one that their addresses give.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shard: Option<u16>,
+    /// Options for websites, in a job that probes through the nodes' `blackbox_exporter`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub check: Option<Box<super::HttpCheck>>,
 }
 
 /// Host, without brackets, and port of one of a target's addresses; `None` = something that an exporter is

@@ -1,0 +1,218 @@
+//! The windows of a maintenance. Pure.
+//!
+//! A window starts at a time on the clock and lasts for a real duration, so it is equally long on the nights on which
+//! the clocks change.
+
+use super::{
+    UnixMs,
+    duration::duration_ms,
+    spec::{Maintenance, Recurrence, Weekday},
+    wall_clock,
+};
+use jiff::{
+    civil::{self, Date, DateTime},
+    tz::TimeZone,
+};
+
+const DAY_MS: u64 = 86_400_000;
+const MAX_DURATION_MS: u64 = 366 * DAY_MS;
+/// Every recurrence has a window within this time.
+const LONGEST_GAP_MS: u64 = 62 * DAY_MS;
+
+/// From `start` up to, and not including, `end`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Window {
+    pub start: UnixMs,
+    pub end: UnixMs,
+}
+
+impl Window {
+    #[must_use]
+    pub fn contains(self, at: UnixMs) -> bool {
+        self.start <= at && at < self.end
+    }
+}
+
+/// The times of a valid maintenance.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Schedule {
+    starts: DateTime,
+    duration_ms: u64,
+    zone: TimeZone,
+    repeat: Option<Recurrence>,
+    last_day: Date,
+}
+
+/// A path below the spec, and what is wrong there.
+pub type FieldError = (&'static str, String);
+
+impl Schedule {
+    /// # Errors
+    /// All invalid fields; never empty.
+    pub fn parse(spec: &Maintenance) -> Result<Self, Vec<FieldError>> {
+        let starts = parse_start(&spec.starts)
+            .ok_or_else(|| ("starts", "write it like 2026-01-13T22:00".to_owned()));
+        let duration = duration_ms(&spec.duration)
+            .filter(|ms| (1..=MAX_DURATION_MS).contains(ms))
+            .ok_or_else(|| ("duration", "write it like 2h or 1h30m; at most 366d".to_owned()));
+        let zone = wall_clock::zone(&spec.zone).map_err(|message| ("zone", message));
+        let last_day = spec.repeat.as_ref().map(last_day).transpose();
+        match (starts, duration, zone, last_day) {
+            (Ok(starts), _, _, Ok(Some(last))) if last < starts.date() => {
+                Err(vec![("repeat/until", "must not be before `starts`".to_owned())])
+            }
+            (Ok(starts), Ok(duration_ms), Ok(zone), Ok(last_day)) => {
+                let last_day = last_day.unwrap_or_else(|| starts.date());
+                Ok(Self { starts, duration_ms, zone, repeat: spec.repeat.clone(), last_day })
+            }
+            (starts, duration, zone, last_day) => {
+                let errors = [starts.err(), duration.err(), zone.err(), last_day.err()];
+                Err(errors.into_iter().flatten().collect())
+            }
+        }
+    }
+
+    /// The windows that end after `from` and start before `to`, in order.
+    pub fn windows(&self, from: UnixMs, to: UnixMs) -> impl Iterator<Item = Window> + '_ {
+        // A day earlier, since a skipped hour can move a start into the next day.
+        let earliest = UnixMs(from.0.saturating_sub(self.duration_ms + DAY_MS));
+        let first_day = wall_clock::shown(&self.zone, earliest).0.max(self.starts.date());
+        std::iter::successors(Some(first_day), |day| day.tomorrow().ok())
+            .take_while(|day| *day <= self.last_day)
+            .filter(|day| self.repeat.as_ref().is_none_or(|repeat| recurs_on(repeat, *day)))
+            .map(|day| {
+                let start = wall_clock::when(&self.zone, day, self.starts.time());
+                Window { start, end: UnixMs(start.0.saturating_add(self.duration_ms)) }
+            })
+            .take_while(move |window| window.start < to)
+            .filter(move |window| window.end > from)
+    }
+
+    /// The window that is open at `now`, or else the next one; `None` after the last.
+    #[must_use]
+    pub fn next(&self, now: UnixMs) -> Option<Window> {
+        let first = wall_clock::when(&self.zone, self.starts.date(), self.starts.time());
+        self.windows(now, UnixMs(now.max(first).0.saturating_add(LONGEST_GAP_MS))).next()
+    }
+}
+
+/// Seconds are allowed, for a window that starts now.
+fn parse_start(text: &str) -> Option<DateTime> {
+    let start: DateTime = text.parse().ok()?;
+    let canonical = start.to_string();
+    let text = text.replacen(' ', "T", 1);
+    (canonical == text || canonical == format!("{text}:00")).then_some(start)
+}
+
+fn last_day(repeat: &Recurrence) -> Result<Date, FieldError> {
+    let error = |path, message: &str| Err((path, message.to_owned()));
+    match (repeat.weekdays.is_empty(), repeat.week, repeat.day) {
+        (false, None | Some(1..=4 | -1), None) | (true, None, Some(1..=31 | -1)) => {}
+        (false, Some(_), None) => return error("repeat/week", "1 to 4, or -1 for the last"),
+        (true, None, Some(_)) => return error("repeat/day", "1 to 31, or -1 for the last"),
+        _ => return error("repeat", "give `weekdays`, `weekdays` with `week`, or `day`"),
+    }
+    match repeat.until.as_deref().map(wall_clock::date) {
+        None => Ok(Date::MAX),
+        Some(Some(date)) => Ok(date),
+        Some(None) => error("repeat/until", "write it like 2026-12-31"),
+    }
+}
+
+fn recurs_on(repeat: &Recurrence, date: Date) -> bool {
+    let (day, last) = (date.day(), date.days_in_month());
+    if let Some(wanted) = repeat.day {
+        return day == if wanted < 0 { last } else { wanted.min(last) };
+    }
+    let in_week = |week| if week < 0 { last - day < 7 } else { (day + 6) / 7 == week };
+    repeat.weekdays.contains(&weekday(date)) && repeat.week.is_none_or(in_week)
+}
+
+fn weekday(date: Date) -> Weekday {
+    match date.weekday() {
+        civil::Weekday::Monday => Weekday::Monday,
+        civil::Weekday::Tuesday => Weekday::Tuesday,
+        civil::Weekday::Wednesday => Weekday::Wednesday,
+        civil::Weekday::Thursday => Weekday::Thursday,
+        civil::Weekday::Friday => Weekday::Friday,
+        civil::Weekday::Saturday => Weekday::Saturday,
+        civil::Weekday::Sunday => Weekday::Sunday,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+
+    fn parse(starts: &str, repeat: &Value) -> Result<Schedule, Vec<FieldError>> {
+        let spec = json!({"monitors": ["web-1"], "starts": starts, "duration": "2h",
+            "zone": "Europe/Berlin", "repeat": repeat});
+        Schedule::parse(&serde_json::from_value(spec).unwrap())
+    }
+
+    fn at(text: &str) -> UnixMs {
+        UnixMs::parse(&format!("{text}:00Z")).unwrap()
+    }
+
+    fn assert_starts(schedule: &Schedule, from: &str, to: &str, expected: &[&str]) {
+        let expected = expected.iter().map(|start| at(start));
+        let expected = expected.map(|start| Window { start, end: UnixMs(start.0 + 7_200_000) });
+        let windows: Vec<_> = schedule.windows(at(from), at(to)).collect();
+        assert_eq!(windows, expected.collect::<Vec<_>>());
+    }
+
+    #[test]
+    fn a_weekly_window_keeps_its_time_and_length_across_both_clock_changes() {
+        let sundays = parse("2026-01-01T02:30", &json!({"weekdays": ["sunday"]})).unwrap();
+        // 02:30 does not exist on 29 March: the window starts at 03:30.
+        let spring = ["2026-03-22T01:30", "2026-03-29T01:30", "2026-04-05T00:30"];
+        assert_starts(&sundays, "2026-03-20T00:00", "2026-04-06T00:00", &spring);
+        // It comes twice on 25 October: the first one counts.
+        let autumn = ["2026-10-18T00:30", "2026-10-25T00:30", "2026-11-01T01:30"];
+        assert_starts(&sundays, "2026-10-17T00:00", "2026-11-02T00:00", &autumn);
+    }
+
+    #[test]
+    fn monthly_windows_fall_on_the_named_day() {
+        let cases = [
+            (json!({"weekdays": ["tuesday"], "week": 2}), ["2026-01-13T22:00", "2026-02-10T22:00"]),
+            (json!({"weekdays": ["friday"], "week": -1}), ["2026-01-30T22:00", "2026-02-27T22:00"]),
+            (json!({"day": 30}), ["2026-01-30T22:00", "2026-02-28T22:00"]),
+            (json!({"day": -1}), ["2026-01-31T22:00", "2026-02-28T22:00"]),
+        ];
+        for (repeat, expected) in cases {
+            let schedule = parse("2026-01-01 23:00", &repeat).unwrap();
+            assert_starts(&schedule, "2025-01-01T00:00", "2026-03-01T00:00", &expected);
+        }
+    }
+
+    #[test]
+    fn next_is_the_open_window_until_it_ends() {
+        let once = parse("2026-06-01T23:00:00", &Value::Null).unwrap();
+        let window = Window { start: at("2026-06-01T21:00"), end: at("2026-06-01T23:00") };
+        assert_eq!(once.next(at("2025-01-01T00:00")), Some(window));
+        assert_eq!(once.next(at("2026-06-01T22:59")), Some(window));
+        assert_eq!(once.next(window.end), None);
+        let limited = parse("2026-01-01T10:00", &json!({"day": 5, "until": "2026-02-05"})).unwrap();
+        assert_eq!(limited.next(at("2026-01-06T00:00")).unwrap().start, at("2026-02-05T09:00"));
+        assert_eq!(limited.next(at("2026-02-06T00:00")), None);
+    }
+
+    #[test]
+    fn errors_name_their_fields() {
+        let cases = [
+            ("2026-01-01", Value::Null, "starts"),
+            ("2026-01-01T10:00+02:00", Value::Null, "starts"),
+            ("2026-01-01T10:00", json!({}), "repeat"),
+            ("2026-01-01T10:00", json!({"weekdays": ["monday"], "day": 1}), "repeat"),
+            ("2026-01-01T10:00", json!({"weekdays": ["monday"], "week": 5}), "repeat/week"),
+            ("2026-01-01T10:00", json!({"day": 0}), "repeat/day"),
+            ("2026-01-01T10:00", json!({"day": 1, "until": "2025-01-01"}), "repeat/until"),
+        ];
+        for (starts, repeat, path) in cases {
+            let paths: Vec<_> = parse(starts, &repeat).unwrap_err().iter().map(|it| it.0).collect();
+            assert_eq!(paths, [path], "{starts} {repeat}");
+        }
+    }
+}

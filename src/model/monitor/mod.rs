@@ -1,0 +1,173 @@
+//! Monitors: the things that people watch, as a view over hosts, exporters and targets. Nothing is stored. Pure.
+//!
+//! | declared | one monitor for | id | name |
+//! | --- | --- | --- | --- |
+//! | host | the machine | `host:web-3` | the host's |
+//! | target | each address | `target:NAME:HASH` | its label `host` or `instance`, else the address |
+//! | exporter | each host that runs it, and the nodes | `exporter:NAME:HOST` | the exporter's; `NAME@HOST` for several |
+//! | exporter that `asks` | each address, from each place | `exporter:NAME:HOST:HASH` | the address |
+//!
+//! The labels agree with `render::targets`, which a test there checks.
+
+mod select;
+#[cfg(test)]
+mod tests;
+
+pub use select::{covered, select};
+
+use crate::{
+    Kind, Resource,
+    cluster::DeclaredState,
+    fingerprint::Fingerprint,
+    host::{self, Choice},
+    label::Labels,
+    resource::Key,
+    spec::{Exporter, HOST_EXPORTER, Host, Target},
+};
+use std::collections::HashMap;
+
+/// Scrape jobs whose targets are machines, even before they have been scraped.
+pub const MACHINE_JOBS: [&str; 2] = ["node", HOST_EXPORTER];
+/// The labels that tell the series of one monitor from those of all others.
+pub const IDENTITY: [&str; 5] = ["project", "job", "instance", "exporter", "via"];
+
+/// One thing that is watched.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Monitor {
+    /// Unique, stable, and safe in a URL's path.
+    pub id: String,
+    /// What people call it. Not unique: a machine and an application on it may share one.
+    pub name: String,
+    /// The object that declares it.
+    pub source: Key,
+    /// What is scraped or probed; for an exporter, the host that runs it.
+    pub address: String,
+    /// Name of the machine that it is, or runs on, where that is declared.
+    pub machine: Option<String>,
+    /// The labels of its series before any relabelling, with `job` and `instance`.
+    pub labels: Labels,
+}
+
+impl Monitor {
+    /// Empty if it has no such label, as in Prometheus.
+    #[must_use]
+    pub fn label(&self, name: &str) -> &str {
+        self.labels.get(name).map_or("", String::as_str)
+    }
+
+    /// Empty if it belongs to none.
+    #[must_use]
+    pub fn project(&self) -> &str {
+        self.label("project")
+    }
+
+    #[must_use]
+    pub fn is_machine(&self) -> bool {
+        MACHINE_JOBS.contains(&self.label("job"))
+    }
+}
+
+/// All monitors: hosts, then targets, then exporters, each by name.
+#[must_use]
+pub fn all(state: &DeclaredState) -> Vec<Monitor> {
+    let mut projects = HashMap::new();
+    let mut monitors: Vec<_> = state.of(Kind::Host).filter_map(|it| of_host(it, state)).collect();
+    for object in state.of(Kind::Target) {
+        let Ok(target) = object.spec_as::<Target>() else { continue };
+        let dimensions = projects
+            .entry(target.project.clone())
+            .or_insert_with(|| state.project_labels(&target.project));
+        let of = |address: &String| of_target(object, &target, address, dimensions);
+        monitors.extend(target.targets.iter().map(of));
+    }
+    for object in state.of(Kind::Exporter) {
+        let Ok(exporter) = object.spec_as::<Exporter>() else { continue };
+        monitors.extend(of_exporter(object, &exporter, state));
+    }
+    monitors
+}
+
+fn of_host(object: &Resource, state: &DeclaredState) -> Option<Monitor> {
+    let name = object.name.as_str();
+    let labels = host::dimensions(object, state);
+    Some(Monitor {
+        id: format!("host:{name}"),
+        name: name.to_owned(),
+        source: object.key(),
+        address: object.spec_as::<Host>().ok()?.address,
+        machine: Some(name.to_owned()),
+        labels: with(labels, [("job", HOST_EXPORTER), ("instance", name)]),
+    })
+}
+
+fn of_target(object: &Resource, target: &Target, address: &str, dimensions: &Labels) -> Monitor {
+    let mut labels = with(Labels::new(), [("job", &target.job), ("instance", address)]);
+    labels.extend(target.labels.clone());
+    labels.extend(dimensions.clone());
+    let machine = labels.get("host").cloned();
+    // Labels are for all addresses of a target, so they cannot name one of several.
+    let named = machine.as_ref().or_else(|| labels.get("instance"));
+    let named = named.filter(|_| target.targets.len() == 1);
+    Monitor {
+        id: format!("target:{}:{}", object.name, hash(address)),
+        name: named.map_or(address, String::as_str).to_owned(),
+        source: object.key(),
+        address: address.to_owned(),
+        machine,
+        labels,
+    }
+}
+
+fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) -> Vec<Monitor> {
+    let (name, choice) = (object.name.as_str(), Choice::of(exporter));
+    // `None` stands for the nodes.
+    let hosts = state.of(Kind::Host).filter(|host| choice.takes(host)).map(Some);
+    let places: Vec<_> = hosts.chain(exporter.central.then_some(None)).collect();
+    let of_project = exporter.project.as_deref().map(|project| state.project_labels(project));
+    let labels = |inherited: Labels| {
+        let mut labels = exporter.labels.clone();
+        labels.extend(of_project.clone().unwrap_or(inherited));
+        with(labels, [("job", &exporter.program)])
+    };
+    let mut monitors = Vec::new();
+    for host in &places {
+        let host_name = host.map(|host| host.name.as_str());
+        let id = format!("exporter:{name}:{}", host_name.unwrap_or_default());
+        let Some(asked) = &exporter.asks else {
+            let inherited = host.map(|host| host::dimensions(host, state)).unwrap_or_default();
+            let instance = host_name.unwrap_or(name);
+            let shared = host_name.filter(|_| places.len() > 1);
+            monitors.push(Monitor {
+                id,
+                name: shared.map_or_else(|| name.to_owned(), |host| format!("{name}@{host}")),
+                source: object.key(),
+                address: instance.to_owned(),
+                machine: host_name.map(str::to_owned),
+                labels: with(labels(inherited), [("instance", instance), ("exporter", name)]),
+            });
+            continue;
+        };
+        monitors.extend(asked.targets.iter().map(|address| {
+            let mut labels = with(labels(Labels::new()), [("instance", address), ("via", name)]);
+            labels.extend(host_name.map(|host| ("host".to_owned(), host.to_owned())));
+            Monitor {
+                id: format!("{id}:{}", hash(address)),
+                name: address.clone(),
+                source: object.key(),
+                address: address.clone(),
+                machine: None,
+                labels,
+            }
+        }));
+    }
+    monitors
+}
+
+fn with<const N: usize>(mut labels: Labels, more: [(&str, &str); N]) -> Labels {
+    labels.extend(more.map(|(name, value)| (name.to_owned(), value.to_owned())));
+    labels
+}
+
+fn hash(address: &str) -> Fingerprint {
+    Fingerprint::of(&with(Labels::new(), [("", address)]))
+}

@@ -1,0 +1,68 @@
+use super::{select::host_of, *};
+use crate::fixture::put;
+use serde_json::json;
+use std::collections::BTreeSet;
+
+fn site() -> Vec<Monitor> {
+    let mut state = DeclaredState::default();
+    for project in ["shop", "bank"] {
+        put(&mut state, Kind::Project, project, json!({}));
+    }
+    for (name, address) in [("db-1", "10.0.0.1"), ("db-2", "10.0.0.2")] {
+        put(&mut state, Kind::Host, name, json!({"agent": name, "address": address}));
+    }
+    let redis = json!({"program": "redis_exporter", "hosts": ["db-1", "db-2"], "project": "shop"});
+    put(&mut state, Kind::Exporter, "redis", redis);
+    let snmp = json!({"program": "snmp_exporter", "hosts": ["db-1"],
+        "asks": {"path": "/snmp", "targets": ["10.0.0.254"]}});
+    put(&mut state, Kind::Exporter, "switches", snmp);
+    let machine = json!({"job": "node", "project": "shop", "targets": ["10.0.0.3:9100"],
+        "labels": {"host": "web-3"}});
+    put(&mut state, Kind::Target, "10-0-0-3-9100", machine);
+    let sites = ["http://10.0.0.3/", "https://WEB-3:8443/health", "http://10.0.0.1/"];
+    let sites = json!({"job": "blackbox-http", "project": "shop", "targets": sites});
+    put(&mut state, Kind::Target, "sites", sites);
+    let foreign = json!({"job": "blackbox-tcp", "project": "bank", "targets": ["10.0.0.3:22"]});
+    put(&mut state, Kind::Target, "ssh", foreign);
+    all(&state)
+}
+
+fn names<'m>(monitors: impl IntoIterator<Item = &'m Monitor>) -> String {
+    monitors.into_iter().map(|it| it.name.as_str()).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn every_watched_thing_has_a_name_and_an_id_of_its_own() {
+    let all = site();
+    assert_eq!(
+        names(&all),
+        "db-1 db-2 web-3 http://10.0.0.3/ https://WEB-3:8443/health http://10.0.0.1/ 10.0.0.3:22 \
+         redis@db-1 redis@db-2 10.0.0.254"
+    );
+    let ids: BTreeSet<_> = all.iter().map(|it| &it.id).collect();
+    assert_eq!(ids.len(), all.len());
+    assert!(ids.iter().all(|id| !id.contains(['/', '?', '#', '%'])), "{ids:?}");
+}
+
+#[test]
+fn a_machine_covers_its_exporters_and_probes_within_the_project() {
+    let all = site();
+    let covers = |project, name: &str| names(covered(&all, project, &[name.to_owned()]));
+    assert_eq!(covers(Some("shop"), "web-3"), "web-3 http://10.0.0.3/ https://WEB-3:8443/health");
+    assert!(covers(None, "web-3").ends_with(" 10.0.0.3:22"));
+    // The switch is only queried from there.
+    assert_eq!(covers(None, "host:db-1"), "db-1 http://10.0.0.1/ redis@db-1");
+    assert_eq!(covers(Some("bank"), "web-3"), "");
+    assert_eq!(covers(None, "http://10.0.0.3/"), "http://10.0.0.3/");
+    assert_eq!(names(select(&all, None, &["10.0.0.3:9100".to_owned()])), "web-3");
+}
+
+#[test]
+fn the_host_is_found_in_every_form_of_address() {
+    for address in ["h", "h:1", "http://h", "https://u:p@h:1/a:b?c", "h/x"] {
+        assert_eq!(host_of(address), "h", "{address}");
+    }
+    for address in ["fd00::1", "[fd00::1]:9100", "http://[fd00::1]/"] {
+        assert_eq!(host_of(address), "fd00::1", "{address}");
+    }
+}
