@@ -33,7 +33,7 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 
 /// Where to go on.
 #[derive(Deserialize)]
-pub(crate) struct Begin {
+pub(crate) struct StartQuery {
     #[serde(default)]
     next: Option<String>,
 }
@@ -45,7 +45,7 @@ pub(crate) struct Begin {
 async fn begin_oidc(
     State(front): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
-    Query(asked): Query<Begin>,
+    Query(asked): Query<StartQuery>,
     scheme: Option<Extension<Scheme>>,
     uri: Uri,
     headers: HeaderMap,
@@ -80,7 +80,7 @@ async fn finish_oidc(
     State(front): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     Extension(origin): Extension<Arc<Origin>>,
-    answer: Result<Query<oidc::Answer>, Problem>,
+    answer: Result<Query<oidc::CallbackQuery>, Problem>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let key = deps.key()?;

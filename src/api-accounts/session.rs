@@ -19,7 +19,7 @@ use watchkeep_web::{
     auth::{self, DEVICE_COOKIE, RemoteAddress, STRICT_DEVICE_COOKIE, cookie},
     deps::Deps,
     error::{CODE_NEEDED, Problem},
-    extract::{Hushed, ScopedDeps},
+    extract::{ScopedDeps, SecretJson},
     preferences::{Home, Preferences},
     router::GuardedRouter,
     routes,
@@ -147,8 +147,8 @@ async fn sign_in(
     let origin = watchkeep_web::origin::of(&parts);
     let headers = parts.headers.clone();
     let request = Request::from_parts(parts, body);
-    let Hushed(form) =
-        <Hushed<SignIn> as axum::extract::FromRequest<AppState>>::from_request(request, &front)
+    let SecretJson(form) =
+        <SecretJson<SignIn> as axum::extract::FromRequest<AppState>>::from_request(request, &front)
             .await?;
     // Of nobody's name nothing is kept: it may be a password in the wrong field.
     let named = account(&deps.whole(), &form.user).map_or_else(String::new, |_| form.user.clone());

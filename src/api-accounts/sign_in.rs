@@ -2,7 +2,7 @@
 //! code; else somebody the directory vouches for.
 
 use super::session::SignIn;
-use crate::outside::ldap::{self, Verdict};
+use crate::outside::ldap::{self, LoginResult};
 use axum::http::StatusCode;
 use std::{
     net::IpAddr,
@@ -104,9 +104,9 @@ async fn by_directory(
     origin: &Origin,
 ) -> Result<(Identity, String), Problem> {
     let person = match ldap::ask(deps, user, password).await {
-        Ok(Verdict::Known(person)) => Arc::from(person),
-        Ok(Verdict::Nobody) => return Err(wrong_password()),
-        Ok(Verdict::Unmapped) => {
+        Ok(LoginResult::Known(person)) => Arc::from(person),
+        Ok(LoginResult::Nobody) => return Err(wrong_password()),
+        Ok(LoginResult::Unmapped) => {
             let detail = "the directory knows you, but none of your groups has a role here";
             return Err(Problem::new(StatusCode::FORBIDDEN, "WK-2027", detail));
         }

@@ -1,6 +1,6 @@
 //! `POST /api/v1/sign-in/check`: could the providers of these settings be used?
 
-use crate::outside::trial::{self, Step};
+use crate::outside::connection_test::{self, Step};
 use serde::Serialize;
 use watchkeep_access::Policy;
 use watchkeep_model::spec::{RoleName, SignInSettings};
@@ -32,5 +32,5 @@ async fn check_sign_in(
     ScopedDeps(deps): ScopedDeps,
     Json(settings): Json<SignInSettings>,
 ) -> Result<axum::Json<SignInChecked>, Problem> {
-    Ok(axum::Json(SignInChecked { steps: trial::attempt(&deps, &settings).await }))
+    Ok(axum::Json(SignInChecked { steps: connection_test::attempt(&deps, &settings).await }))
 }

@@ -1,14 +1,14 @@
 //! `/api/v1/alerts`: what all reachable Alertmanagers hold, merged, with what became of it.
 
-mod chosen;
+mod filter;
 
 use super::{
-    care::{self, Acknowledged},
+    handling::{self, Acknowledged},
     receipts::Receipt,
     timeline::TimelineEntry,
 };
 use axum::extract::State as AxumState;
-use chosen::Chosen;
+use filter::AlertFilter;
 use serde::{Deserialize, Serialize};
 use std::{borrow::Borrow, collections::BTreeMap, sync::Arc};
 use watchkeep_access::Policy;
@@ -16,8 +16,8 @@ use watchkeep_base::clock::now;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_health::{
     alert::KnownAlert,
-    gathered::gather,
-    pending, remembered,
+    alertmanagers::gather,
+    past_alert, pending,
     timeline::{self, timeline},
 };
 use watchkeep_model::{NodeId, label::Labels, spec::RoleName};
@@ -32,7 +32,7 @@ use watchkeep_web::{
     list::{self, Page, Scope},
     router::GuardedRouter,
     routes,
-    shared::Shared,
+    single_flight::SingleFlight,
 };
 
 /// Receipts of a single alert.
@@ -175,8 +175,8 @@ async fn alerts(
     let (inside, outside): (Vec<&KnownAlert>, Vec<&KnownAlert>) =
         all.iter().filter(seen).partition(|alert| scope.holds(&alert.labels));
     let outside = outside.len();
-    let hands = care::hands(&deps, &inside)?;
-    let chosen = Chosen::new(&query, &hands)?;
+    let hands = handling::hands(&deps, &inside)?;
+    let chosen = AlertFilter::new(&query, &hands)?;
     let found: Vec<&KnownAlert> =
         inside.into_iter().filter(|alert| chosen.has_words(alert)).collect();
     let facets = chosen.facets(&found);
@@ -206,13 +206,13 @@ async fn alert(
     Path(fingerprint): Path<String>,
 ) -> Result<axum::Json<Alert>, Problem> {
     let wanted = parse(&fingerprint)?;
-    let Known { alert, episodes, states } = find(&front, &deps, wanted).await?;
+    let AlertSources { alert, episodes, states } = find(&front, &deps, wanted).await?;
     let filter = Filter { fingerprint: Some(wanted), ..Filter::default() };
     let receipts =
         deps.notify.receipts(&filter, None, RECEIPTS).map_err(Problem::internal)?.receipts;
     let silences = DeclaredSilence::all(&deps.state());
-    let (acknowledged, done) = care::of(&deps, wanted, &alert)?;
-    let known = timeline::Known {
+    let (acknowledged, done) = handling::of(&deps, wanted, &alert)?;
+    let known = timeline::TimelineSources {
         labels: &alert.labels,
         episodes: &episodes,
         receipts: &receipts,
@@ -226,7 +226,7 @@ async fn alert(
 }
 
 /// What is known of an alert.
-pub(super) struct Known {
+pub(super) struct AlertSources {
     pub(super) alert: KnownAlert,
     episodes: Vec<Episode>,
     states: Vec<Transition>,
@@ -246,13 +246,13 @@ pub(super) async fn find(
     front: &AppState,
     deps: &Deps,
     wanted: Fingerprint,
-) -> Result<Known, Problem> {
+) -> Result<AlertSources, Problem> {
     let gathered = everywhere(front, deps, false).await;
     let episodes = deps.notify.episodes(wanted).map_err(Problem::internal)?;
     let log = AlertLog::new(deps.store.clone());
-    let states = tokio::task::spawn_blocking(move || remembered::states(&log, wanted)).await;
+    let states = tokio::task::spawn_blocking(move || past_alert::states(&log, wanted)).await;
     let states = states.map_err(|error| Problem::internal(error.to_string()))??;
-    let memory = remembered::alert(&episodes, &states);
+    let memory = past_alert::alert(&episodes, &states);
     let text = wanted.to_string();
     let found = match gathered {
         Ok(all) => all.0.iter().find(|alert| alert.fingerprint == text).cloned(),
@@ -261,21 +261,21 @@ pub(super) async fn find(
     };
     let found = found.or(memory).filter(|alert| deps.seen.holds_labels(&alert.labels));
     let alert = found.ok_or_else(|| missing(wanted))?;
-    Ok(Known { alert, episodes, states })
+    Ok(AlertSources { alert, episodes, states })
 }
 
 /// All alerts, and the nodes whose Alertmanager did not answer.
-pub type Everything = (Vec<KnownAlert>, Vec<NodeId>);
+pub type AllAlerts = (Vec<KnownAlert>, Vec<NodeId>);
 
 /// The last look at everything.
-pub(crate) type Cache = Shared<Everything>;
+pub(crate) type Cache = SingleFlight<AllAlerts>;
 
 /// What the Alertmanagers hold, and what is pending in Prometheus.
 pub async fn everywhere(
     front: &AppState,
     deps: &Deps,
     strong: bool,
-) -> Result<Arc<Everything>, Problem> {
+) -> Result<Arc<AllAlerts>, Problem> {
     let (replicas, state) = (deps.replicas(), deps.whole());
     let look = move || async move {
         let (gathered, waiting) =

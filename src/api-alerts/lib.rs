@@ -3,14 +3,14 @@
 mod ack;
 mod alert_history;
 pub mod alerts;
-pub mod care;
+pub mod handling;
 mod messages;
 mod on_call;
 pub mod receipts;
 mod routing;
 pub mod silences;
+mod test_send;
 mod timeline;
-mod trials;
 mod why;
 
 use watchkeep_web::router::GuardedRouter;
@@ -22,13 +22,13 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         ack::routes,
         alert_history::routes,
         alerts::routes,
-        care::routes,
+        handling::routes,
         messages::routes,
         on_call::routes,
         receipts::routes,
         routing::routes,
         silences::routes,
-        trials::routes,
+        test_send::routes,
         why::routes,
     ])
 }

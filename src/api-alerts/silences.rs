@@ -10,7 +10,7 @@ use std::{
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{Expect, Put};
 use watchkeep_base::clock::now;
-use watchkeep_health::{alert::KnownAlert, gathered::gather, replica};
+use watchkeep_health::{alert::KnownAlert, alertmanagers::gather, replica};
 use watchkeep_model::{
     Kind, NodeId, UnixMs,
     resource::Declared,

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
-use watchkeep_health::why::{self, AFTER_MS, KEPT_MS, Known, Verdict};
+use watchkeep_health::why::{self, AFTER_MS, Evidence, KEPT_MS, Verdict};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
 use watchkeep_notify::{people::handling, receipt, sending::delivery::DeliveryId};
 use watchkeep_observe::rules::{AlertLog, Filter, Transition};
@@ -124,7 +124,7 @@ fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Why
     let receipts = receipts.map_err(Problem::internal)?.receipts;
     let episodes = deps.notify.episodes(fingerprint).map_err(Problem::internal)?;
     let done = handling::read(&deps.store, fingerprint)?.map(|(_, care)| care.done);
-    let known = Known {
+    let known = Evidence {
         labels: &labels,
         at,
         now,

@@ -1,7 +1,7 @@
 //! `/api/v1/observed/remote-storages`: how far every Prometheus is with sending to storage elsewhere.
 //! `POST /api/v1/remote-storages/NAME/test`: would that one take series?
 
-mod trial;
+mod connection_test;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -252,7 +252,7 @@ async fn test_remote_storage(
     let spec = request.puts.first().map(|put| put.declared.spec.clone()).unwrap_or_default();
     let storage: RemoteStorage =
         serde_json::from_value(spec).map_err(|error| Problem::malformed(error.to_string()))?;
-    let tried = trial::attempt(&deps, &state, &storage).await;
+    let tried = connection_test::attempt(&deps, &state, &storage).await;
     let node = state.members.get(&deps.node).map(|member| member.name.clone());
     Ok(axum::Json(RemoteStorageTest {
         ok: tried.meaning == Meaning::Good,

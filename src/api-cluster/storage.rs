@@ -1,16 +1,16 @@
 //! `/api/v1/storage`: where series are kept for years, and how far they got there.
 
 mod blocks;
-mod told;
+mod reports;
 
 use super::program::{self, PATIENCE};
 use crate::bucket::{self, StorageStep};
 use blocks::StorageBlocks;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, future::join_all};
+use reports::{StorageCompact, StorageNode, StorageReader, StorageUploads};
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
-use told::{StorageCompact, StorageNode, StorageReader, StorageUploads};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::check_storage;
 use watchkeep_model::{
@@ -183,7 +183,7 @@ impl Program<'_> {
         let mut told = StorageUploads::new(&self.shown, &self.name, metrics);
         if told.has_failed && told.error.is_empty() {
             let log = self.log(LAST_LINES).await;
-            told.error = self.shared(told::recent_error(&log, watchkeep_base::clock::now()));
+            told.error = self.shared(reports::recent_error(&log, watchkeep_base::clock::now()));
         }
         told
     }
@@ -191,7 +191,7 @@ impl Program<'_> {
     async fn reads(&self) -> StorageReader {
         let mut told = StorageReader::new(&self.shown, self.metrics().await);
         if told.has_failed && told.error.is_empty() {
-            told.error = self.shared(told::unread_by(&self.log(LAST_LINES).await));
+            told.error = self.shared(reports::unread_by(&self.log(LAST_LINES).await));
         }
         told
     }
@@ -199,9 +199,9 @@ impl Program<'_> {
     async fn compacts(&self) -> StorageCompact {
         let mut told = StorageCompact::new(&self.shown, self.metrics().await);
         if told.halted {
-            told.error = self.shared(told::halted_by(&self.log(LINES).await));
+            told.error = self.shared(reports::halted_by(&self.log(LINES).await));
         } else if told.has_failed && !told.is_silent {
-            told.error = self.shared(told::held_up_by(&self.log(LAST_LINES).await));
+            told.error = self.shared(reports::held_up_by(&self.log(LAST_LINES).await));
         }
         told
     }
@@ -242,7 +242,7 @@ impl Program<'_> {
 /// What is to be tried.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Tried {
+struct StorageTestRequest {
     /// None = the declared one.
     #[serde(default)]
     place: Option<StoragePlace>,
@@ -263,7 +263,7 @@ pub(crate) struct StorageChecked {
     responses((status = 200, description = "How it went", body = StorageChecked)))]
 async fn check_storage_place(
     ScopedDeps(deps): ScopedDeps,
-    Json(Tried { place }): Json<Tried>,
+    Json(StorageTestRequest { place }): Json<StorageTestRequest>,
 ) -> Result<axum::Json<StorageChecked>, Problem> {
     let place = place.or_else(|| declared(&deps.whole()));
     let place = place.ok_or_else(|| Problem::missing("place for series in the settings"))?;

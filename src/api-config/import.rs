@@ -3,16 +3,16 @@
 //! A file with problems changes nothing, unless `partial` is asked for. What exists is changed only
 //! for the one who has seen that: by the id of the plan.
 
-mod given;
-mod planned;
+mod plan;
+mod secret_values;
 
 use axum::{
     extract::State,
     response::{IntoResponse as _, Response},
 };
 use base64::Engine as _;
-use given::NewValue;
-use planned::Planned;
+use plan::ImportPlan;
+use secret_values::NewValue;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::{collections::BTreeSet, sync::Arc};
@@ -24,7 +24,7 @@ use watchkeep_model::{
     Kind, Resource, cluster::DeclaredState, label::Labels, resource::Key, spec::RoleName,
 };
 use watchkeep_web::{
-    apply::{self, BATCH_LIMIT_BYTES, Received},
+    apply::{self, BATCH_LIMIT_BYTES, ChangeRequest},
     change::action_text,
     context::INDEX,
     deps::Deps,
@@ -67,13 +67,13 @@ pub(crate) struct ImportQuery {
 /// Several files in one body.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Several {
-    files: Vec<Sent>,
+struct UploadBatch {
+    files: Vec<UploadedFile>,
 }
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Sent {
+struct UploadedFile {
     file: String,
     /// Base64.
     content: String,
@@ -202,12 +202,12 @@ async fn import(
         hidden: Arc::new(hidden(&deps)),
         ..Wishes::default()
     };
-    let Received { author, mime, body } = apply::receive(&front, identity, request).await?;
+    let ChangeRequest { author, mime, body } = apply::receive(&front, identity, request).await?;
     let sources = sources(&mime, query.file, body.to_vec())?;
     let state = deps.state();
     let read = tokio::task::spawn_blocking(move || import::read(&sources, &wishes, &state));
     let read = read.await.map_err(|error| Problem::internal(error.to_string()))?;
-    let mut plan = Planned::new(read, partial);
+    let mut plan = ImportPlan::new(read, partial);
     plan.settle_values(&deps, &author.identity)?;
     if !only_read {
         plan.settle(&deps, &author).await?;
@@ -240,10 +240,11 @@ fn hidden(deps: &Deps) -> BTreeSet<Key> {
 /// The files of a body. JSON may be a file itself: a list of targets, say.
 fn sources(mime: &str, name: Option<String>, body: Vec<u8>) -> Result<Vec<Source>, Problem> {
     let several = Some(&body).filter(|_| mime == "application/json" && name.is_none());
-    let Some(Several { files }) = several.and_then(|body| serde_json::from_slice(body).ok()) else {
+    let Some(UploadBatch { files }) = several.and_then(|body| serde_json::from_slice(body).ok())
+    else {
         return Ok(vec![Source { name: name.unwrap_or_else(|| "-".to_owned()), bytes: body }]);
     };
-    let decode = |sent: Sent| {
+    let decode = |sent: UploadedFile| {
         let bytes = base64::engine::general_purpose::STANDARD.decode(&sent.content);
         let bytes = bytes.map_err(|_| {
             Problem::malformed(format!("the content of {} is not base64", sent.file))
@@ -254,7 +255,7 @@ fn sources(mime: &str, name: Option<String>, body: Vec<u8>) -> Result<Vec<Source
 }
 
 /// How what became of files is told.
-impl Planned {
+impl ImportPlan {
     fn answer(&self, deps: &Deps, dry_run: bool, plan: String, index: Option<String>) -> Imported {
         let state = deps.state();
         let files = (0..self.files.len()).map(|at| self.file(at, &state)).collect();

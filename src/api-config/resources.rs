@@ -80,7 +80,7 @@ async fn list_objects(
     let page = Page::cut(found, window);
     let index = [(INDEX, state.index.to_string())];
     if hosts::is_observed(kind) {
-        let look = hosts::Look::of(&front, &deps, &identity).await?;
+        let look = hosts::HostView::of(&front, &deps, &identity).await?;
         return Ok((index, axum::Json(page.map(|object| look.with(object)))).into_response());
     }
     Ok((index, axum::Json(page)).into_response())
@@ -126,7 +126,7 @@ async fn read_object(
     let tag = etag(object);
     if hosts::is_observed(kind) {
         // What is seen of it changes without it.
-        let look = hosts::Look::of(&front, &deps, &identity).await?;
+        let look = hosts::HostView::of(&front, &deps, &identity).await?;
         let headers = [(header::ETAG, tag), (INDEX, index)];
         return Ok((headers, axum::Json(look.with(object))).into_response());
     }

@@ -13,7 +13,7 @@ use watchkeep_model::{
     spec::{RoleName, RuleTest},
 };
 use watchkeep_web::{
-    apply::{self, Applied, Received},
+    apply::{self, Applied, ChangeRequest},
     context::INDEX,
     error::Problem,
     extract::{Query, ScopedDeps, flag, unsupported},
@@ -54,7 +54,7 @@ async fn import_rules(
     let dry_run = flag("dry_run", query.dry_run.as_deref())?;
     let partial = flag("partial", query.partial.as_deref())?;
     let is_admin = identity.access.is_everywhere(RoleName::Admin);
-    let Received { author, mime, body } = apply::receive(&front, identity, request).await?;
+    let ChangeRequest { author, mime, body } = apply::receive(&front, identity, request).await?;
     if !apply::YAML.contains(&mime.as_str()) && mime != "text/plain" {
         return Err(unsupported(&mime, "application/yaml"));
     }

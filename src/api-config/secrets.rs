@@ -12,7 +12,7 @@ use watchkeep_store::{WriteError, command::Precondition};
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
-    extract::{Hushed, Path, ScopedDeps, parse_name},
+    extract::{Path, ScopedDeps, SecretJson, parse_name},
     router::GuardedRouter,
     routes,
 };
@@ -37,7 +37,7 @@ async fn set_secret(
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
     Path(name): Path<String>,
-    Hushed(form): Hushed<SecretValue>,
+    SecretJson(form): SecretJson<SecretValue>,
 ) -> Result<StatusCode, Problem> {
     set(&deps, &identity, &name, &Secret::new(form.value)).await?;
     Ok(StatusCode::NO_CONTENT)

@@ -1,6 +1,6 @@
 //! Exporters on hosts: which programs there are for them, and how they do.
 
-use super::{deployments::ObservedDeployment, renewals::ObservedRenewal};
+use super::{deployments::ObservedDeployment, version_rollouts::ObservedRenewal};
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;
-use watchkeep_pack::{Found, Product};
+use watchkeep_pack::{DetectedService, Product};
 
 /// A program that a host says runs there, and how it would be monitored.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
@@ -22,8 +22,8 @@ pub(super) struct FoundService {
     values: BTreeMap<String, String>,
 }
 
-impl From<Found> for FoundService {
-    fn from(Found { pack, product, port, values }: Found) -> Self {
+impl From<DetectedService> for FoundService {
+    fn from(DetectedService { pack, product, port, values }: DetectedService) -> Self {
         let (product, version) = product.map(|Product { name, version }| (name, version)).unzip();
         Self { pack: pack.name.to_string(), product, version, port, values }
     }

@@ -5,7 +5,7 @@ use super::{
     deployments::{self, ObservedDeployment},
     exporters::{ObservedExporter, OnHosts},
     found::FoundService,
-    renewals::{self, ObservedRenewal},
+    version_rollouts::{self, ObservedRenewal},
 };
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -20,12 +20,12 @@ use watchkeep_model::{
     shard::Shard,
     spec::{Exporter, HOST_EXPORTER, Host, RoleName},
 };
-use watchkeep_pack::Monitored;
+use watchkeep_pack::Coverage;
 use watchkeep_render::Placement;
 use watchkeep_store::{Store, StoreError, command::Space};
 use watchkeep_web::{
     AppState,
-    cache::Fresh,
+    cache::TimedCache,
     deps::{Deps, off_runtime},
     error::Problem,
 };
@@ -67,18 +67,18 @@ pub struct ObservedHost {
 /// What is seen of an object.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
-pub(super) enum Observed {
+pub(super) enum Observation {
     Host(Box<ObservedHost>),
     Exporter(Box<OnHosts>),
 }
 
 /// An object with what is seen of it.
 #[derive(Debug, Serialize)]
-pub struct With<'a> {
+pub struct ObservedObject<'a> {
     #[serde(flatten)]
     object: &'a Resource,
     #[serde(skip_serializing_if = "Option::is_none")]
-    observed: Option<Observed>,
+    observed: Option<Observation>,
 }
 
 /// What all hosts have said, by the id of their agent.
@@ -92,7 +92,7 @@ pub(crate) struct Reports {
 }
 
 /// The last look at them.
-pub(crate) type Cache = Fresh<Reports>;
+pub(crate) type Cache = TimedCache<Reports>;
 
 /// Whether more is seen of objects of this kind than is declared.
 pub const fn is_observed(kind: Kind) -> bool {
@@ -100,10 +100,10 @@ pub const fn is_observed(kind: Kind) -> bool {
 }
 
 /// What somebody sees of hosts, and of what runs there.
-pub struct Look {
+pub struct HostView {
     reports: Arc<Reports>,
     state: Arc<DeclaredState>,
-    monitored: Monitored,
+    monitored: Coverage,
     deployments: BTreeMap<String, ObservedDeployment>,
     /// By program.
     renewals: BTreeMap<String, ObservedRenewal>,
@@ -113,31 +113,31 @@ pub struct Look {
     refused: BTreeMap<String, String>,
 }
 
-impl Look {
+impl HostView {
     /// With everything that clients have been told of by now.
     pub async fn of(front: &AppState, deps: &Deps, identity: &Identity) -> Result<Self, Problem> {
         let reports = Reports::now(&front.cache::<Cache>(), deps).await?;
         let reads_logs = identity.access.within(RoleName::Operator).is_all();
         let state = deps.whole();
-        let (monitored, deployments) = (Monitored::of(state.clone()), deployments::all(deps)?);
-        let renewals = renewals::all(deps, &reports, reads_logs)?;
+        let (monitored, deployments) = (Coverage::of(state.clone()), deployments::all(deps)?);
+        let renewals = version_rollouts::all(deps, &reports, reads_logs)?;
         let refused = if reads_logs { refused(&deps.store)? } else { BTreeMap::new() };
         Ok(Self { reports, state, monitored, deployments, renewals, reads_logs, refused })
     }
 
     /// A declared host or exporter with what was said last of it.
-    pub fn with<'a>(&self, object: &'a Resource) -> With<'a> {
+    pub fn with<'a>(&self, object: &'a Resource) -> ObservedObject<'a> {
         let observed = match object.kind {
             Kind::Exporter => object
                 .spec_as()
                 .ok()
-                .map(|spec| Observed::Exporter(Box::new(self.on_hosts(object, &spec)))),
+                .map(|spec| Observation::Exporter(Box::new(self.on_hosts(object, &spec)))),
             _ => self
                 .reports
                 .of(object)
-                .map(|kept| Observed::Host(Box::new(self.host(object, kept)))),
+                .map(|kept| Observation::Host(Box::new(self.host(object, kept)))),
         };
-        With { object, observed }
+        ObservedObject { object, observed }
     }
 
     fn host(&self, object: &Resource, kept: &StoredHost) -> ObservedHost {

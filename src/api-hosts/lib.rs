@@ -10,9 +10,9 @@ mod http_sd;
 mod install;
 mod pack_list;
 mod packs;
-mod renewals;
 mod source_pulls;
 mod sources;
+mod version_rollouts;
 mod versions;
 
 use watchkeep_web::router::GuardedRouter;
@@ -28,7 +28,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         install::routes,
         pack_list::routes,
         packs::routes,
-        renewals::routes,
+        version_rollouts::routes,
         source_pulls::routes,
         sources::routes,
         versions::routes,

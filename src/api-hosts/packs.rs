@@ -22,7 +22,7 @@ use watchkeep_model::{
     resource::{Declared, Key},
 };
 use watchkeep_notify::secret::SecretError;
-use watchkeep_pack::{self as pack, Declaration, Given, PACK, Pack, SERVICE};
+use watchkeep_pack::{self as pack, Declaration, InputValue, PACK, Pack, SERVICE};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_store::command::Change;
 use watchkeep_web::{
@@ -32,7 +32,7 @@ use watchkeep_web::{
     context::INDEX,
     deps::Deps,
     error::Problem,
-    extract::{Hushed, Path, Query, ScopedDeps, flag},
+    extract::{Path, Query, ScopedDeps, SecretJson, flag},
     preferences,
     router::GuardedRouter,
     routes,
@@ -63,7 +63,7 @@ pub(crate) struct Monitored {
     /// What was filled in, by field: a text, or a list of texts.
     #[serde(default)]
     #[schema(value_type = Object)]
-    values: BTreeMap<String, Given>,
+    values: BTreeMap<String, InputValue>,
     /// Passwords, by field. They become values of secrets and are never shown again.
     #[serde(default)]
     secrets: BTreeMap<String, String>,
@@ -99,7 +99,7 @@ async fn monitor(
     let identity = &author.identity;
     let language = preferences::language(&deps, identity, &parts.headers, query.language);
     let request = axum::extract::Request::from_parts(parts, body);
-    let Hushed(form) = Hushed::<Monitored>::from_request(request, &front).await?;
+    let SecretJson(form) = SecretJson::<Monitored>::from_request(request, &front).await?;
     let (service, declaration) = declared(pack, form, language)?;
     let mut batch = author.request(&format!("monitors {service}"));
     if !dry_run {
@@ -144,7 +144,7 @@ fn declared(
 ) -> Result<(Name, Declaration), Problem> {
     let secrets = form.secrets.into_iter().map(|(field, value)| (field, Secret::new(value)));
     let answers = pack.answers(form.values, secrets.collect()).map_err(|wrong| {
-        let item = |it: pack::Wrong| {
+        let item = |it: pack::FieldError| {
             ProblemItem::new(format!("values/{}", it.field), "WK-1005", it.message)
         };
         Problem::invalid(wrong.into_iter().map(item).collect())

@@ -24,7 +24,7 @@ use watchkeep_scope::Projects;
 use watchkeep_store::StoreError;
 use watchkeep_web::{
     AppState,
-    cache::Fresh,
+    cache::TimedCache,
     deps::Deps,
     error::Problem,
     extract::{Query, ScopedDeps},
@@ -166,7 +166,7 @@ pub(crate) struct Observation {
 }
 
 /// The last observation.
-pub(crate) type Cache = Fresh<Observation>;
+pub(crate) type Cache = TimedCache<Observation>;
 
 /// Declared rules with their state, merged over both replicas.
 #[utoipa::path(get, path = "/api/v1/observed/rules", tag = "observed", params(RuleQuery),

@@ -123,12 +123,12 @@ async fn pass(
 ) -> Result<Response, Problem> {
     let marker = format!("/{}", program.name());
     let at = uri.path().find(&marker).map_or(0, |at| at + marker.len());
-    let asked = Asked { path: &uri.path()[at..], query: uri.query(), method, headers, body };
+    let asked = ProxyRequest { path: &uri.path()[at..], query: uri.query(), method, headers, body };
     answer(program, &deps, asked).await
 }
 
 /// A call as it came.
-pub(crate) struct Asked<'u> {
+pub(crate) struct ProxyRequest<'u> {
     /// The program's own, undecoded.
     pub(crate) path: &'u str,
     /// What stood after `?`.
@@ -142,10 +142,10 @@ pub(crate) struct Asked<'u> {
 pub(crate) async fn answer(
     program: &'static Known,
     deps: &Deps,
-    asked: Asked<'_>,
+    asked: ProxyRequest<'_>,
 ) -> Result<Response, Problem> {
     let component = program.name();
-    let Asked { path, query, method, headers, body } = asked;
+    let ProxyRequest { path, query, method, headers, body } = asked;
     let Some(entry) = entry(program, path, &method) else {
         let detail = format!("{method} {path} is not a query");
         return Err(Problem::new(StatusCode::FORBIDDEN, "WK-2034", detail));

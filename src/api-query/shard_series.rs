@@ -11,7 +11,7 @@ use bytes::Bytes;
 use http::StatusCode;
 use watchkeep_health::{
     Replicas,
-    read::{self, Unread},
+    read::{self, ReadError},
 };
 use watchkeep_store::Store;
 
@@ -29,9 +29,9 @@ async fn series(
         Ok(answer) => answer.map(Body::from),
         Err(why) => {
             let status = match why {
-                Unread::Missing(_) => StatusCode::NOT_FOUND,
-                Unread::Unreadable => StatusCode::BAD_REQUEST,
-                Unread::Silent { .. } => StatusCode::BAD_GATEWAY,
+                ReadError::Missing(_) => StatusCode::NOT_FOUND,
+                ReadError::Unreadable => StatusCode::BAD_REQUEST,
+                ReadError::Silent { .. } => StatusCode::BAD_GATEWAY,
             };
             (status, why.to_string()).into_response()
         }

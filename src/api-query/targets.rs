@@ -9,7 +9,7 @@ use std::{
 };
 use watchkeep_access::Policy;
 use watchkeep_discovery::SOURCE_LABEL;
-use watchkeep_health::targets::{SeenTargets, longer, see};
+use watchkeep_health::targets::{ObservedScrapes, longer, see};
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
@@ -19,7 +19,7 @@ use watchkeep_model::{
 use watchkeep_scope::Projects;
 use watchkeep_web::{
     AppState,
-    cache::{FRESH, Fresh},
+    cache::{FRESH, TimedCache},
     deps::{Deps, off_runtime},
     error::Problem,
     extract::{Query, ScopedDeps},
@@ -100,7 +100,7 @@ pub(crate) struct TargetQuery {
 }
 
 /// The last observation.
-pub(crate) type Cache = Fresh<SeenTargets>;
+pub(crate) type Cache = TimedCache<ObservedScrapes>;
 
 /// Declared targets with their health.
 #[utoipa::path(get, path = "/api/v1/observed/targets", tag = "observed", params(TargetQuery),
@@ -124,7 +124,7 @@ async fn observed_targets(
 
 fn page(
     deps: &Deps,
-    observation: &SeenTargets,
+    observation: &ObservedScrapes,
     query: &TargetQuery,
     window: (usize, usize),
 ) -> Result<Page<ObservedTarget>, Problem> {
@@ -147,7 +147,7 @@ fn in_job(target: &ObservedTarget, query: &TargetQuery) -> bool {
 }
 
 /// What Prometheus sees, asked at most once a second; less often on a large site.
-pub(super) async fn observe(front: &AppState, deps: &Deps) -> Arc<SeenTargets> {
+pub(super) async fn observe(front: &AppState, deps: &Deps) -> Arc<ObservedScrapes> {
     let state = deps.whole();
     let fetched = async { Ok::<_, Infallible>(see(&deps.replicas(), &state).await) };
     let Ok(observation) = front.cache::<Cache>().get_for(FRESH + longer(&state), fetched).await;
@@ -156,7 +156,7 @@ pub(super) async fn observe(front: &AppState, deps: &Deps) -> Arc<SeenTargets> {
 
 fn join(
     state: &DeclaredState,
-    observation: &SeenTargets,
+    observation: &ObservedScrapes,
     projects: &Projects,
     query: &TargetQuery,
 ) -> Vec<ObservedTarget> {
@@ -197,7 +197,7 @@ fn item(
     target: &spec::Target,
     address: &str,
     dimensions: &Labels,
-    (observation, projects): (&SeenTargets, &Projects),
+    (observation, projects): (&ObservedScrapes, &Projects),
 ) -> ObservedTarget {
     let mut declared = dimensions.clone();
     declared.extend(target.labels.clone());

@@ -9,12 +9,12 @@ use axum::{
 use watchkeep_api_query::grafana;
 use watchkeep_web::{
     AppState,
-    router::{Built, GuardedRouter, is_own, no_such_path},
+    router::{ApiRouter, GuardedRouter, is_own, no_such_path},
 };
 
 /// Builds the server.
 #[must_use]
-pub fn build(front: &AppState) -> Built {
+pub fn build(front: &AppState) -> ApiRouter {
     let subjects = [
         watchkeep_api_accounts::routes,
         watchkeep_api_alerts::routes,

@@ -15,7 +15,7 @@ use watchkeep_model::{
     spec::{self, RoleName},
 };
 use watchkeep_protocol::problem::ProblemBody;
-use watchkeep_web::router::Declared;
+use watchkeep_web::router::RoutePolicy;
 
 #[derive(utoipa::OpenApi)]
 #[openapi(
@@ -40,7 +40,7 @@ pub(crate) fn frame() -> OpenApi {
 }
 
 /// Adds what the routes' types do not say: the kinds, the policies, the problem answer.
-pub(crate) fn complete(api: &OpenApi, declared: &[Declared]) -> Value {
+pub(crate) fn complete(api: &OpenApi, declared: &[RoutePolicy]) -> Value {
     let mut document = serde_json::to_value(api).unwrap_or_default();
     add_kinds(&mut document);
     add_security(&mut document);
@@ -245,7 +245,7 @@ fn spec_schema(kind: Kind, generator: &mut SchemaGenerator) -> schemars::Schema 
 }
 
 /// The document as the code says it.
-pub(crate) fn document(built: watchkeep_web::router::Built) -> Value {
+pub(crate) fn document(built: watchkeep_web::router::ApiRouter) -> Value {
     let mut api = frame();
     built.descriptions.into_iter().for_each(|describe| describe(&mut api));
     complete(&api, &built.declared)

@@ -164,7 +164,7 @@ fn show(
         listener,
         public.tls.clone(),
         router.clone(),
-        web::listener::Terms { proxies, ..Default::default() },
+        web::listener::ListenerLimits { proxies, ..Default::default() },
         shutdown.clone(),
     ));
     tasks.spawn(web::socket::serve(socket, router, shutdown.clone()));

@@ -119,10 +119,10 @@ impl NotifyHandler for SharedNotifier {
 }
 
 impl deps::Notify for SharedNotifier {
-    fn accept(&self, inbound: Inbound) -> BoxFuture<'_, deps::IntakeAnswer> {
+    fn accept(&self, inbound: Inbound) -> BoxFuture<'_, deps::IntakeResponse> {
         Box::pin(async move {
             let answer = self.0.intake.receive(inbound).await;
-            deps::IntakeAnswer { status: answer.status, text: answer.text }
+            deps::IntakeResponse { status: answer.status, text: answer.text }
         })
     }
 

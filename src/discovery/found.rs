@@ -16,7 +16,7 @@ use watchkeep_model::{
     Kind, Name, Resource, cluster::DeclaredState, host::StoredHost, language::Language,
     name::NameError, spec::Host,
 };
-use watchkeep_pack::{FieldKind, Found, Given, Monitored};
+use watchkeep_pack::{Coverage, DetectedService, FieldKind, InputValue};
 use watchkeep_render as render;
 use watchkeep_store::{
     Store,
@@ -40,7 +40,7 @@ pub struct Finder {
 }
 
 /// The row that says that this was done.
-fn key(host: &Name, found: &Found) -> String {
+fn key(host: &Name, found: &DetectedService) -> String {
     format!("{DONE}{host}/{}", found.pack.name)
 }
 
@@ -110,9 +110,9 @@ impl Finder {
     }
 
     /// What of these packs could be monitored and is not, nor ever was by this.
-    fn missing(&self, packs: &[String]) -> Result<Vec<(Resource, Found)>, Failure> {
+    fn missing(&self, packs: &[String]) -> Result<Vec<(Resource, DetectedService)>, Failure> {
         let state = self.store.state();
-        let monitored = Monitored::of(state.clone());
+        let monitored = Coverage::of(state.clone());
         let mut missing = Vec::new();
         for host in state.of(Kind::Host) {
             let agent = host.spec_as::<Host>()?.agent;
@@ -132,7 +132,7 @@ impl Finder {
     async fn monitor(
         &self,
         host: &Resource,
-        found: Found,
+        found: DetectedService,
         language: Language,
         refused: &mut Refused,
     ) -> Result<(), Failure> {
@@ -176,17 +176,17 @@ impl Finder {
 /// What monitors a service; `None` where only people know what is still needed.
 fn declare(
     host: &Resource,
-    found: Found,
+    found: DetectedService,
     language: Language,
     state: &DeclaredState,
 ) -> Result<Option<Vec<Put>>, NameError> {
     let pack = found.pack;
-    let known = found.values.into_iter().map(|(field, text)| (field, Given::One(text)));
-    let mut values: BTreeMap<String, Given> = known.collect();
+    let known = found.values.into_iter().map(|(field, text)| (field, InputValue::One(text)));
+    let mut values: BTreeMap<String, InputValue> = known.collect();
     for field in pack.fields.iter().filter(|field| !field.optional) {
         let given = match field.kind {
-            FieldKind::Hosts => Some(Given::Many(vec![host.name.to_string()])),
-            FieldKind::Project => host.labels.get("project").cloned().map(Given::One),
+            FieldKind::Hosts => Some(InputValue::Many(vec![host.name.to_string()])),
+            FieldKind::Project => host.labels.get("project").cloned().map(InputValue::One),
             _ => None,
         };
         values.extend(given.map(|given| (field.name.clone(), given)));

@@ -4,8 +4,8 @@
 use super::{
     alert::KnownAlert,
     counts::{AlertCounts, RuleCounts, SilenceCounts, TargetCounts},
-    declared::{Declared, Project},
-    targets::{SeenTarget, SeenTargets},
+    declared::{DeclaredProjects, Project},
+    targets::{ObservedScrape, ObservedScrapes},
 };
 use std::collections::{BTreeMap, HashMap};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint};
@@ -22,8 +22,8 @@ pub const DAYS: usize = 7;
 
 /// What was seen.
 #[derive(Clone, Copy)]
-pub struct Seen<'s> {
-    pub targets: &'s SeenTargets,
+pub struct Observations<'s> {
+    pub targets: &'s ObservedScrapes,
     pub rules: &'s SeenRules,
     /// Of all Alertmanagers that answered; empty also when none did.
     pub alerts: &'s [KnownAlert],
@@ -33,7 +33,7 @@ pub struct Seen<'s> {
     pub now: UnixMs,
 }
 
-/// What is seen of one project; in the order of [`Declared::projects`].
+/// What is seen of one project; in the order of [`DeclaredProjects::projects`].
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Counts {
     pub targets: TargetCounts,
@@ -43,7 +43,7 @@ pub struct Counts {
     pub alerts: AlertCounts,
     pub critical_since: Option<String>,
     /// The oldest first.
-    pub untold: Vec<Untold>,
+    pub untold: Vec<UnnotifiedAlert>,
     pub silences: SilenceCounts,
     pub own_silences: SilenceCounts,
     pub rules: RuleCounts,
@@ -54,8 +54,8 @@ pub struct Counts {
 /// Counts for every project, and the alerts of none. `told_before`: whether somebody was told of
 /// an alert that has been firing since before notifications were counted.
 pub fn count(
-    declared: &Declared,
-    seen: Seen<'_>,
+    declared: &DeclaredProjects,
+    seen: Observations<'_>,
     told_before: &dyn Fn(Fingerprint) -> bool,
 ) -> (Vec<Counts>, AlertCounts) {
     let of = |project: &Project| {
@@ -88,7 +88,7 @@ pub fn count(
     (counts, elsewhere)
 }
 
-fn targets(project: &Project, seen: &SeenTargets) -> (TargetCounts, TargetCounts) {
+fn targets(project: &Project, seen: &ObservedScrapes) -> (TargetCounts, TargetCounts) {
     let (mut all, mut own) = (TargetCounts::default(), TargetCounts::default());
     for target in &project.targets {
         for address in &target.addresses {
@@ -106,7 +106,7 @@ fn targets(project: &Project, seen: &SeenTargets) -> (TargetCounts, TargetCounts
 }
 
 impl TargetCounts {
-    fn add(&mut self, seen: Option<&SeenTarget>) {
+    fn add(&mut self, seen: Option<&ObservedScrape>) {
         match seen.map(|seen| seen.health.as_str()) {
             Some("up") => self.up += 1,
             Some("down") => self.down += 1,
@@ -154,7 +154,7 @@ fn fired(project: &Project, daily: &BTreeMap<String, Vec<u64>>) -> Vec<u64> {
 fn add(
     counts: &mut Counts,
     alert: &KnownAlert,
-    seen: Seen<'_>,
+    seen: Observations<'_>,
     told_before: &dyn Fn(Fingerprint) -> bool,
 ) {
     let of_alert = AlertCounts::of(alert);
@@ -169,7 +169,7 @@ fn add(
 
 /// A critical alert that fires, is neither silenced nor inhibited, and that nobody was notified of.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Untold {
+pub struct UnnotifiedAlert {
     /// Alertmanager's.
     pub fingerprint: String,
     /// The label `alertname`.
@@ -224,9 +224,9 @@ fn severity(value: &str) -> Option<&'static str> {
 
 fn untold(
     alert: &KnownAlert,
-    seen: Seen<'_>,
+    seen: Observations<'_>,
     told_before: &dyn Fn(Fingerprint) -> bool,
-) -> Option<Untold> {
+) -> Option<UnnotifiedAlert> {
     let fingerprint: Fingerprint = alert.fingerprint.parse().ok()?;
     let since = UnixMs::parse(&alert.starts_at).ok()?;
     let how = match seen.tally.fates.get(&fingerprint) {
@@ -236,7 +236,7 @@ fn untold(
         None if since < seen.tally.since && told_before(fingerprint) => return None,
         None => "nobody",
     };
-    Some(Untold {
+    Some(UnnotifiedAlert {
         fingerprint: alert.fingerprint.clone(),
         name: alert.name.clone(),
         project: alert.project.clone(),

@@ -17,7 +17,7 @@ use watchkeep_silence::{
 
 /// Something with a title.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Named {
+pub struct TitledName {
     pub name: String,
     /// For people; may be empty.
     pub title: String,
@@ -28,9 +28,9 @@ pub struct Named {
 pub struct Project {
     pub name: String,
     pub title: String,
-    pub department: Option<Named>,
-    pub owner: Option<Named>,
-    pub team: Option<Named>,
+    pub department: Option<TitledName>,
+    pub owner: Option<TitledName>,
+    pub team: Option<TitledName>,
     /// Its dimension labels.
     pub labels: Labels,
     pub targets: Vec<Target>,
@@ -69,14 +69,14 @@ pub struct Silence {
 
 /// Everything declared that the overview needs.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct Declared {
+pub struct DeclaredProjects {
     /// By name.
     pub projects: Vec<Project>,
     /// Owner of each department that names one.
-    pub heads: BTreeMap<String, Named>,
+    pub heads: BTreeMap<String, TitledName>,
 }
 
-impl Declared {
+impl DeclaredProjects {
     /// Reads a state. What cannot be read is left out: admission lets none in.
     pub fn of(state: &DeclaredState) -> Self {
         let mut projects: Vec<Project> = state
@@ -116,10 +116,10 @@ fn project(state: &DeclaredState, name: &str, spec: spec::Project) -> Project {
     }
 }
 
-fn named(state: &DeclaredState, kind: Kind, name: String) -> Named {
+fn named(state: &DeclaredState, kind: Kind, name: String) -> TitledName {
     let object = state.get(kind, &name);
     let title = object.and_then(|object| object.spec.get("title")?.as_str()).unwrap_or_default();
-    Named { title: title.to_owned(), name }
+    TitledName { title: title.to_owned(), name }
 }
 
 fn rules(state: &DeclaredState, places: &HashMap<String, usize>, projects: &mut [Project]) {

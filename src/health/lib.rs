@@ -1,11 +1,11 @@
 //! Health: what is declared, joined with what is observed.
 //!
 //! ```text
-//! declared ───────────────┐
-//! Prometheus ── targets ──┼─► count ─► judge      the state of a project, and why
-//!            └─ pending ──┤
-//! Alertmanager ─ gathered ┴─► timeline            the life of one alert
-//! notifier ── remembered ─┴─► daily               what was critical, told once a day
+//! declared ────────────────────┐
+//! Prometheus ── targets ───────┼─► count ─► project_state   the state of a project, and why
+//!            └─ pending ───────┤
+//! Alertmanager ─ alertmanagers ┴─► timeline                 the life of one alert
+//! notifier ── past_alert ──────┴─► daily                    what was critical, sent once a day
 //! ```
 //!
 //! `replica` knows which instance of a program is asked, and `read` which Prometheus of a shard gives its
@@ -13,16 +13,16 @@
 //! what they may see: `web` does, and makes its answers of these types.
 
 pub mod alert;
+pub mod alertmanagers;
 pub mod count;
 pub mod counts;
 pub mod daily;
 pub mod declared;
-pub mod gathered;
-pub mod judge;
+pub mod past_alert;
 pub mod pending;
+pub mod project_state;
 pub mod read;
 pub mod receivers;
-pub mod remembered;
 pub mod remote;
 pub mod replica;
 pub mod replicas;

@@ -33,7 +33,7 @@ const LONGEST: usize = 1 << 20;
 
 /// Why there is no answer.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Unread {
+pub enum ReadError {
     /// No shard has this number.
     #[error("there is no shard {0}")]
     Missing(usize),
@@ -59,10 +59,10 @@ pub async fn answer(
     store: &Store,
     number: usize,
     body: &[u8],
-) -> Result<Response<Bytes>, Unread> {
-    let shard = Shard::any().nth(number).ok_or(Unread::Missing(number))?;
-    let message = message(shard, body).ok_or(Unread::Unreadable)?;
-    let times = request::times(&message).ok_or(Unread::Unreadable)?;
+) -> Result<Response<Bytes>, ReadError> {
+    let shard = Shard::any().nth(number).ok_or(ReadError::Missing(number))?;
+    let message = message(shard, body).ok_or(ReadError::Unreadable)?;
+    let times = request::times(&message).ok_or(ReadError::Unreadable)?;
     let state = store.state();
     let begin = times.iter().map(|[begin, _]| *begin).min().unwrap_or(0);
     let begin = UnixMs(not_before_formation(&state, begin));
@@ -81,7 +81,7 @@ pub async fn answer(
             }
         }
     }
-    of_one(replicas, &pair, &message).await.map_err(|why| Unread::Silent { number, why })
+    of_one(replicas, &pair, &message).await.map_err(|why| ReadError::Silent { number, why })
 }
 
 /// What the first one says that answers, or why there is none.

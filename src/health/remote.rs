@@ -140,7 +140,7 @@ fn judge(
     let placed = Placement::of(state).prometheus;
     let senders = |storage: &str| -> Vec<Sender> {
         let sender = |((shard, _), node): (&(Shard, _), &NodeId)| {
-            let of = Of { storage, node: &state.members.get(node)?.name, shard: *shard };
+            let of = Subject { storage, node: &state.members.get(node)?.name, shard: *shard };
             Some(of.judge(*node, queues, lost))
         };
         placed.iter().filter_map(sender).collect()
@@ -150,14 +150,14 @@ fn judge(
 }
 
 /// Whose metrics are looked at.
-struct Of<'a> {
+struct Subject<'a> {
     storage: &'a str,
     /// Name of the node.
     node: &'a str,
     shard: Shard,
 }
 
-impl Of<'_> {
+impl Subject<'_> {
     /// The first shard has no label.
     fn is_it(&self, sample: &Sample) -> bool {
         let label = |name: &str| sample.metric.get(name).map_or("", String::as_str);

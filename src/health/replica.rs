@@ -17,7 +17,7 @@ use watchkeep_peer::cluster::ReachError;
 
 /// Why a question has no answer.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Unanswered {
+pub enum QueryError {
     /// No instance that could answer does.
     #[error("{0}")]
     Silent(String),
@@ -65,7 +65,7 @@ pub async fn ask(
     state: &DeclaredState,
     component: &str,
     request: &Request<Bytes>,
-) -> Result<(NodeId, Response<Bytes>), Unanswered> {
+) -> Result<(NodeId, Response<Bytes>), QueryError> {
     if component != "prometheus" {
         return one(replicas, component, request).await;
     }
@@ -102,7 +102,7 @@ async fn one(
     replicas: &Replicas,
     component: &str,
     request: &Request<Bytes>,
-) -> Result<(NodeId, Response<Bytes>), Unanswered> {
+) -> Result<(NodeId, Response<Bytes>), QueryError> {
     let candidates = candidates(replicas, component);
     let mut reasons = Vec::new();
     let mut unwell = None;
@@ -120,7 +120,7 @@ async fn one(
         return Ok(answer);
     }
     let why = if reasons.is_empty() { "none is installed".to_owned() } else { reasons.join("; ") };
-    Err(Unanswered::Silent(format!("no {component} is responding: {why}")))
+    Err(QueryError::Silent(format!("no {component} is responding: {why}")))
 }
 
 const fn cannot_now(status: StatusCode) -> bool {

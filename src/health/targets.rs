@@ -18,7 +18,7 @@ const PATIENCE: Duration = Duration::from_secs(5);
 
 /// What Prometheus says of one address.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct SeenTarget {
+pub struct ObservedScrape {
     pub health: String,
     pub labels: Labels,
     pub last_scrape: Option<String>,
@@ -27,11 +27,11 @@ pub struct SeenTarget {
 }
 
 /// By job, then by address.
-type ByAddress = HashMap<String, HashMap<String, Vec<SeenTarget>>>;
+type ByAddress = HashMap<String, HashMap<String, Vec<ObservedScrape>>>;
 
 /// All that is seen, by job and address.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct SeenTargets {
+pub struct ObservedScrapes {
     /// By job and address; several where targets differ in their labels alone.
     by_address: ByAddress,
     /// When Prometheus answered; none when none did.
@@ -40,20 +40,20 @@ pub struct SeenTargets {
     pub replica: Option<NodeId>,
 }
 
-impl SeenTargets {
+impl ObservedScrapes {
     /// What Prometheus says of an address of a job whose series carry the `declared` labels.
     pub fn find(
         &self,
         job: &str,
         address: &str,
         declared: impl FnOnce() -> Labels,
-    ) -> Option<&SeenTarget> {
+    ) -> Option<&ObservedScrape> {
         match self.by_address.get(job)?.get(address).map_or(&[][..], Vec::as_slice) {
             // A job's relabelling may have changed the labels: the only one there is is the one.
             [only] => Some(only),
             several => {
                 let declared = declared();
-                let is_it = |seen: &&SeenTarget| {
+                let is_it = |seen: &&ObservedScrape| {
                     declared.iter().all(|(name, value)| seen.labels.get(name) == Some(value))
                 };
                 several.iter().find(is_it)
@@ -91,12 +91,12 @@ impl SeenTargets {
 }
 
 /// Asks a Prometheus of each shard; nothing is seen of targets whose shard does not answer.
-pub async fn see(replicas: &Replicas, state: &DeclaredState) -> SeenTargets {
+pub async fn see(replicas: &Replicas, state: &DeclaredState) -> ObservedScrapes {
     let mut request = replica::get("/api/v1/targets?state=active");
     // Those of 100,000 targets are longer than an answer may be, unless they are packed.
     request.headers_mut().insert(ACCEPT_ENCODING, HeaderValue::from_static("gzip"));
     let answers = replica::of_shards(replicas, state, &request, PATIENCE + longer(state)).await;
-    let read = tokio::task::spawn_blocking(move || SeenTargets::read(&answers)).await;
+    let read = tokio::task::spawn_blocking(move || ObservedScrapes::read(&answers)).await;
     read.unwrap_or_default()
 }
 
@@ -108,7 +108,7 @@ pub fn longer(state: &DeclaredState) -> Duration {
 fn active(answer: &Response<Bytes>) -> serde_json::Result<Vec<Active>> {
     let body = &answer.body()[..];
     let is_packed = answer.headers().get(CONTENT_ENCODING).is_some_and(|how| how == "gzip");
-    let answer: Answer = if is_packed {
+    let answer: TargetsResponse = if is_packed {
         serde_json::from_reader(BufReader::new(GzDecoder::new(body)))?
     } else {
         serde_json::from_slice(body)?
@@ -117,7 +117,7 @@ fn active(answer: &Response<Bytes>) -> serde_json::Result<Vec<Active>> {
 }
 
 #[derive(Deserialize)]
-struct Answer {
+struct TargetsResponse {
     data: Data,
 }
 
@@ -151,11 +151,11 @@ struct Discovered {
     address: Option<String>,
 }
 
-fn seen(active: Active) -> Option<((String, String), SeenTarget)> {
+fn seen(active: Active) -> Option<((String, String), ObservedScrape)> {
     let address = active.discovered_labels.address?;
     // Prometheus' zero time means: never.
     let scraped = !active.last_scrape.is_empty() && !active.last_scrape.starts_with("0001-");
-    let seen = SeenTarget {
+    let seen = ObservedScrape {
         health: if matches!(&*active.health, "up" | "down") {
             active.health
         } else {
@@ -189,7 +189,7 @@ mod tests {
             let answer = Response::builder().header(CONTENT_ENCODING, "gzip");
             (NodeId(node), answer.body(Bytes::from(packed.finish().unwrap())).unwrap())
         };
-        let seen = SeenTargets::read(&[
+        let seen = ObservedScrapes::read(&[
             answer(1, &[("node@@staying", "a:1", "up"), ("node@@moving", "b:1", "up")]),
             answer(2, &[("node", "b:1", "unknown"), ("node", "c:1", "down")]),
             answer(3, &[("node@@moving", "c:1", "unknown")]),
@@ -208,7 +208,7 @@ mod tests {
           {"discoveredLabels":{"__address__":"127.0.0.12:9100"},"labels":{},"scrapePool":"node",
            "lastError":"","lastScrape":"0001-01-01T00:00:00Z","lastScrapeDuration":0,"health":"unknown"}],
           "droppedTargets":[],"droppedTargetCounts":{}}}"#;
-        let answer: Answer = serde_json::from_str(text).unwrap();
+        let answer: TargetsResponse = serde_json::from_str(text).unwrap();
         let seen: HashMap<_, _> = answer.data.active.into_iter().filter_map(seen).collect();
         let up = &seen[&("node".to_owned(), "127.0.0.11:9100".to_owned())];
         assert_eq!((up.health.as_str(), up.scrape_ms), ("up", Some(12.5)));

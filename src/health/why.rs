@@ -40,7 +40,7 @@ const BEFORE_MS: u64 = 60_000;
 const NAMED: usize = 5;
 
 /// What is asked, and what is known of it.
-pub struct Known<'a> {
+pub struct Evidence<'a> {
     /// Of the alert, with what its project adds.
     pub labels: &'a Labels,
     /// The instant that is asked about.
@@ -90,7 +90,7 @@ fn latest(history: &[Transition]) -> impl Iterator<Item = &Transition> {
 ///
 /// # Errors
 /// A matcher that is none; never for what admission has let through.
-pub fn why(known: &Known<'_>) -> Result<Why, MatcherError> {
+pub fn why(known: &Evidence<'_>) -> Result<Why, MatcherError> {
     let mut steps = vec![rule(known)];
     let fired = fired(known);
     let since = fired.at.filter(|_| fired.what == "fired");
@@ -120,7 +120,7 @@ fn named(object: Option<&Resource>) -> String {
     object.map_or_else(|| "?".to_owned(), |object| object.name.to_string())
 }
 
-fn rule(known: &Known<'_>) -> Step {
+fn rule(known: &Evidence<'_>) -> Step {
     let Some(alert) = known.labels.get("alertname") else {
         return Step::new("rule_unnamed", Verdict::Unknown);
     };
@@ -146,7 +146,7 @@ fn rule(known: &Known<'_>) -> Step {
     disabled.unwrap_or_else(|| Step::new("rule_missing", Verdict::Unknown).about(alert, ""))
 }
 
-fn fired(known: &Known<'_>) -> Step {
+fn fired(known: &Evidence<'_>) -> Step {
     let own = Fingerprint::of(known.labels);
     let last = latest(known.history).find(|transition| transition.fingerprint == own);
     if let Some(last) = last {
@@ -169,7 +169,7 @@ fn fired(known: &Known<'_>) -> Step {
 }
 
 /// Inhibitions whose source fired then.
-fn inhibited(known: &Known<'_>) -> Result<Vec<Step>, MatcherError> {
+fn inhibited(known: &Evidence<'_>) -> Result<Vec<Step>, MatcherError> {
     let own = Fingerprint::of(known.labels);
     let firing: Vec<&Transition> = latest(known.history)
         .filter(|it| it.to == State::Firing && it.fingerprint != own)
@@ -199,7 +199,7 @@ fn inhibited(known: &Known<'_>) -> Result<Vec<Step>, MatcherError> {
     Ok(steps)
 }
 
-fn way(known: &Known<'_>, told: &Told<'_>) -> Step {
+fn way(known: &Evidence<'_>, told: &Told<'_>) -> Step {
     let Some(receiver) = told.branch().receiver.as_deref() else {
         return Step::new("nobody", Verdict::Stopped);
     };
@@ -223,7 +223,7 @@ fn way(known: &Known<'_>, told: &Told<'_>) -> Step {
 }
 
 /// Whoever had it then, and therefore kept it from being repeated.
-fn acknowledged(known: &Known<'_>, since: Option<UnixMs>) -> Option<Step> {
+fn acknowledged(known: &Evidence<'_>, since: Option<UnixMs>) -> Option<Step> {
     use watchkeep_notify::people::handling::AlertAction::{
         Acknowledged, Assigned, Commented, Released,
     };
@@ -239,7 +239,7 @@ fn acknowledged(known: &Known<'_>, since: Option<UnixMs>) -> Option<Step> {
 }
 
 /// What became of the notifications of that firing, one a receiver and channel.
-fn sent(known: &Known<'_>, since: Option<UnixMs>) -> Vec<Step> {
+fn sent(known: &Evidence<'_>, since: Option<UnixMs>) -> Vec<Step> {
     let from = since.unwrap_or(known.at).0.saturating_sub(BEFORE_MS);
     let to = known.at.0.saturating_add(AFTER_MS);
     let own = known.receipts.iter().filter(|receipt| {
@@ -290,7 +290,7 @@ fn of_receipt(receipt: &Receipt) -> Step {
 }
 
 /// What decides who is notified, and is not as it was then.
-fn changed(known: &Known<'_>) -> Option<Step> {
+fn changed(known: &Evidence<'_>) -> Option<Step> {
     const KINDS: [Kind; 8] = [
         Kind::Settings,
         Kind::Route,

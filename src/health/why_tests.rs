@@ -56,7 +56,7 @@ fn put(state: &mut DeclaredState, kind: Kind, name: &str, spec: Value) {
 
 fn ask(state: &DeclaredState, history: &[Transition], receipts: &[Receipt]) -> Why {
     let labels = disk_full();
-    why(&Known {
+    why(&Evidence {
         labels: &labels,
         at: AT,
         now: AT,
@@ -119,7 +119,7 @@ fn an_alert_that_did_not_fire_and_one_that_nobody_remembers_are_told_apart() {
     }
     assert_eq!(steps(&ask(&site(), &[], &[]))[1], "quiet");
     let (state, labels) = (site(), disk_full());
-    let long_ago = why(&Known {
+    let long_ago = why(&Evidence {
         labels: &labels,
         at: AT,
         now: UnixMs(AT.0 + KEPT_MS),

@@ -1,7 +1,7 @@
 //! A form that is filled in → the objects that monitor what it is about.
 
 use super::{
-    Answers, Pack, Template,
+    FormValues, Pack, Template,
     fill::{fill, fill_secret, fill_text},
 };
 use serde_json::{Map, Value};
@@ -33,7 +33,7 @@ pub struct Declaration {
 impl Pack {
     /// What a service is called that nobody gave a name: after the pack and the place that it is at.
     #[must_use]
-    pub fn usual_name(&self, answers: &Answers) -> String {
+    pub fn usual_name(&self, answers: &FormValues) -> String {
         let place = answers.place(self).map(plain).filter(|place| !place.is_empty());
         place.map_or_else(|| self.name.to_string(), |place| format!("{}-{place}", self.name))
     }
@@ -45,7 +45,7 @@ impl Pack {
     pub fn declare(
         &self,
         service: &Name,
-        mut answers: Answers,
+        mut answers: FormValues,
         language: Language,
     ) -> Result<Declaration, NameError> {
         answers.set(NAME, service.as_str());
@@ -88,7 +88,7 @@ impl Template {
     /// `None` = it is not needed.
     fn declare(
         &self,
-        answers: &Answers,
+        answers: &FormValues,
         labels: Labels,
         language: Language,
     ) -> Result<Option<Declared>, NameError> {

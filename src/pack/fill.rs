@@ -1,29 +1,29 @@
 //! Puts answers into the texts of a template. What has a field in it that was left empty goes, and so does
 //! what has nothing left in it: an optional field needs no condition.
 
-use super::Answers;
+use super::FormValues;
 use serde_json::{Map, Value};
 
 /// A field of a mapping that is none: the mapping is there only where the named field is filled in.
 const WHEN: &str = "when";
 
 /// Fills in a template; `None` = nothing of it is left.
-pub(super) fn fill(template: &Value, answers: &Answers) -> Option<Value> {
+pub(super) fn fill(template: &Value, answers: &FormValues) -> Option<Value> {
     Filling { answers, shows_secrets: false }.value(template)
 }
 
 /// As [`fill`], for the value of a secret: it may hold passwords.
-pub(super) fn fill_secret(template: &Value, answers: &Answers) -> Option<Value> {
+pub(super) fn fill_secret(template: &Value, answers: &FormValues) -> Option<Value> {
     Filling { answers, shows_secrets: true }.value(template)
 }
 
 /// Fills in one line; `None` = a field that it needs is empty.
-pub(super) fn fill_text(template: &str, answers: &Answers) -> Option<String> {
+pub(super) fn fill_text(template: &str, answers: &FormValues) -> Option<String> {
     Filling { answers, shows_secrets: false }.line(template)
 }
 
 struct Filling<'a> {
-    answers: &'a Answers,
+    answers: &'a FormValues,
     shows_secrets: bool,
 }
 
@@ -86,7 +86,7 @@ mod tests {
     use serde_json::json;
     use std::collections::BTreeMap;
 
-    fn answers() -> Answers {
+    fn answers() -> FormValues {
         let pack = json!({
             "name": "x", "title": {"en": "", "zh": ""}, "about": {"en": "", "zh": ""},
             "manual": {"en": "", "zh": ""},

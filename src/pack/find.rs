@@ -53,7 +53,7 @@ pub struct Product {
 
 /// Something that runs on a host and can be monitored.
 #[derive(Debug)]
-pub struct Found {
+pub struct DetectedService {
     /// By what.
     pub pack: &'static Pack,
     /// What it is, where the host knows that for sure.
@@ -66,7 +66,7 @@ pub struct Found {
 
 /// What listens on the host at `host` and can be monitored, at most once a pack.
 #[must_use]
-pub fn found(listening: &[Listening], host: IpAddr) -> Vec<Found> {
+pub fn found(listening: &[Listening], host: IpAddr) -> Vec<DetectedService> {
     all().iter().filter_map(|pack| pack.finds.as_ref()?.among(listening, host, pack)).collect()
 }
 
@@ -101,7 +101,12 @@ impl Pack {
 }
 
 impl Finds {
-    fn among(&self, listening: &[Listening], host: IpAddr, pack: &'static Pack) -> Option<Found> {
+    fn among(
+        &self,
+        listening: &[Listening],
+        host: IpAddr,
+        pack: &'static Pack,
+    ) -> Option<DetectedService> {
         let is_usual = |it: &Listening| self.port == Some(it.port);
         let is_it = |it: &&Listening| {
             let is_called = |names: &[String]| names.contains(&it.process);
@@ -120,7 +125,7 @@ impl Finds {
         let fill = |text: &String| text.replace("${address}", &address).replace("${host}", &host);
         let values = self.fills.iter().map(|(field, text)| (field.clone(), fill(text)));
         let product = it.package.as_ref().and_then(|package| self.product(package));
-        Some(Found { pack, product, port: it.port, values: values.collect() })
+        Some(DetectedService { pack, product, port: it.port, values: values.collect() })
     }
 
     fn product(&self, package: &Package) -> Option<Product> {

@@ -71,14 +71,14 @@ impl FieldKind {
 /// What somebody fills in.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(untagged)]
-pub enum Given {
+pub enum InputValue {
     /// A text; for a field with several, they are separated by commas or spaces.
     One(String),
     /// Several texts.
     Many(Vec<String>),
 }
 
-impl Given {
+impl InputValue {
     fn texts(self) -> Vec<String> {
         let texts = match self {
             Self::One(text) => {
@@ -93,7 +93,7 @@ impl Given {
 
 /// What is wrong with an answer.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Wrong {
+pub struct FieldError {
     /// Which field.
     pub field: String,
     /// For whoever filled it in; never holds the answer.
@@ -102,13 +102,13 @@ pub struct Wrong {
 
 /// A form that is filled in as it should be. Fields that were left empty are not there.
 #[derive(Debug, Default)]
-pub struct Answers {
+pub struct FormValues {
     texts: BTreeMap<String, String>,
     lists: BTreeMap<String, Vec<String>>,
     secrets: BTreeMap<String, Secret<String>>,
 }
 
-impl Answers {
+impl FormValues {
     /// Whether the field is filled in.
     pub(super) fn has(&self, field: &str) -> bool {
         self.texts.contains_key(field)
@@ -149,7 +149,7 @@ impl Answers {
     fn take(
         &mut self,
         field: &Field,
-        given: Option<Given>,
+        given: Option<InputValue>,
         secret: Option<Secret<String>>,
     ) -> Result<bool, String> {
         let name = field.name.clone();
@@ -162,20 +162,24 @@ impl Answers {
                 self.secrets.extend(secret.map(|secret| (name, secret)));
             }
             FieldKind::List | FieldKind::Hosts => {
-                let texts = given.unwrap_or_else(|| Given::One(field.default.clone())).texts();
+                let texts = given.unwrap_or_else(|| InputValue::One(field.default.clone())).texts();
                 texts.iter().try_for_each(|text| one_line(text))?;
                 self.lists.extend(Some((name, texts)).filter(|(_, texts)| !texts.is_empty()));
             }
             FieldKind::Words => {
-                let words =
-                    given.unwrap_or_else(|| Given::One(field.default.clone())).texts().join(",");
+                let words = given
+                    .unwrap_or_else(|| InputValue::One(field.default.clone()))
+                    .texts()
+                    .join(",");
                 one_line(&words)?;
                 self.texts.extend(Some((name, words)).filter(|(_, words)| !words.is_empty()));
             }
             FieldKind::Text | FieldKind::Project => {
                 let text = match given {
-                    Some(Given::One(text)) => text.trim().to_owned(),
-                    Some(Given::Many(_)) => return Err("takes one text, not several".to_owned()),
+                    Some(InputValue::One(text)) => text.trim().to_owned(),
+                    Some(InputValue::Many(_)) => {
+                        return Err("takes one text, not several".to_owned());
+                    }
                     None => field.default.clone(),
                 };
                 one_line(&text)?;
@@ -197,10 +201,10 @@ impl Pack {
     /// Everything that is missing, unknown or of another kind.
     pub fn answers(
         &self,
-        mut values: BTreeMap<String, Given>,
+        mut values: BTreeMap<String, InputValue>,
         mut secrets: BTreeMap<String, Secret<String>>,
-    ) -> Result<Answers, Vec<Wrong>> {
-        let mut answers = Answers::default();
+    ) -> Result<FormValues, Vec<FieldError>> {
+        let mut answers = FormValues::default();
         let mut wrong = Vec::new();
         for field in &self.fields {
             let name = &field.name;
@@ -214,12 +218,12 @@ impl Pack {
                 Ok(_) => "is missing".to_owned(),
                 Err(message) => message,
             };
-            wrong.push(Wrong { field: name.clone(), message });
+            wrong.push(FieldError { field: name.clone(), message });
         }
         let fields: Vec<&str> = self.fields.iter().map(|field| field.name.as_str()).collect();
         let message = format!("is not a field of {}; it has {}", self.name, fields.join(", "));
         let left = values.into_keys().chain(secrets.into_keys());
-        wrong.extend(left.map(|field| Wrong {
+        wrong.extend(left.map(|field| FieldError {
             field: field.chars().take(80).collect(),
             message: message.clone(),
         }));

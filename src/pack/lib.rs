@@ -16,17 +16,17 @@
 //!
 //! Pure. `web` declares with it, `cli` prints its pages.
 
+mod coverage;
 mod declare;
 mod fill;
 mod find;
 mod form;
-mod monitored;
 mod update;
 
+pub use coverage::Coverage;
 pub use declare::{Declaration, PACK, SERVICE};
-pub use find::{Found, Product, found, is_packaged};
-pub use form::{Answers, Field, FieldKind, Given, Wrong};
-pub use monitored::Monitored;
+pub use find::{DetectedService, Product, found, is_packaged};
+pub use form::{Field, FieldError, FieldKind, FormValues, InputValue};
 pub use update::Update;
 
 use find::Finds;

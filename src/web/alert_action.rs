@@ -23,7 +23,7 @@ use watchkeep_store::WriteError;
 const TRIES: usize = 8;
 
 /// Something that somebody does about an alert.
-pub(crate) struct Doing<'a> {
+pub(crate) struct PendingAction<'a> {
     /// Which alert.
     pub(crate) fingerprint: Fingerprint,
     /// When it began to fire, for one without an open episode.
@@ -40,14 +40,14 @@ pub async fn put(
     act: &Act,
     note: Note,
 ) -> Result<Option<Holder>, Problem> {
-    let holders = put_all(deps, &[Doing { fingerprint, starts_at, act }], &note).await?;
+    let holders = put_all(deps, &[PendingAction { fingerprint, starts_at, act }], &note).await?;
     Ok(holders.into_iter().next().flatten())
 }
 
 /// The same for several alerts in one write: all of it or nothing. Who has each of them then.
 pub(crate) async fn put_all(
     deps: &Deps,
-    all: &[Doing<'_>],
+    all: &[PendingAction<'_>],
     note: &Note,
 ) -> Result<Vec<Option<Holder>>, Problem> {
     let Some(first) = all.first() else { return Ok(Vec::new()) };
@@ -71,11 +71,11 @@ pub(crate) async fn put_all(
 /// What has to be written for it, as things are; nothing where all of it was done before.
 fn draft(
     deps: &Deps,
-    all: &[Doing<'_>],
+    all: &[PendingAction<'_>],
     note: &Note,
 ) -> Result<(Vec<Option<Holder>>, updates::Writes), Problem> {
     let (mut overlay, mut holders) = (Overlay::new(&deps.store), Vec::new());
-    for Doing { fingerprint, starts_at, act } in all {
+    for PendingAction { fingerprint, starts_at, act } in all {
         let read = handling::read(&overlay, *fingerprint)?;
         let firing = handling::firing(&overlay, *fingerprint, *starts_at)?;
         let revision = read.as_ref().map(|(revision, _)| *revision);

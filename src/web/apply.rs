@@ -1,10 +1,10 @@
 //! `POST /api/v1/apply`: a batch of declared objects, all or nothing.
 
-mod answer;
 mod batch;
+mod response;
 
-pub use answer::{Applied, applied};
 pub use batch::{Item, YAML, read, read_json, text};
+pub use response::{Applied, applied};
 
 use super::{
     change::{self, Author},
@@ -61,7 +61,7 @@ async fn apply(
 ) -> Result<Response, Problem> {
     let dry_run = flag("dry_run", query.dry_run.as_deref())?;
     let partial = flag("partial", query.partial.as_deref())?;
-    let Received { author, mime, body } = receive(&front, identity, request).await?;
+    let ChangeRequest { author, mime, body } = receive(&front, identity, request).await?;
     let (mut batch, parse_errors) = off_runtime(move || batch::parse(&mime, &body)).await??;
     batch.partial = partial;
     if let Some(selector) = query.prune.as_deref() {
@@ -74,7 +74,7 @@ async fn apply(
 }
 
 /// A request that changes something, with its body.
-pub struct Received {
+pub struct ChangeRequest {
     /// Who sends it.
     pub author: Author,
     /// Type of the body.
@@ -88,13 +88,13 @@ pub async fn receive(
     front: &crate::AppState,
     identity: Identity,
     request: axum::extract::Request,
-) -> Result<Received, Problem> {
+) -> Result<ChangeRequest, Problem> {
     let (parts, body) = request.into_parts();
     let author = Author::of(identity, &parts)?;
     let mime = media_type(&parts.headers);
     let again = axum::extract::Request::from_parts(parts, body);
     let Raw(body) = Raw::from_request(again, front).await?;
-    Ok(Received { author, mime, body })
+    Ok(ChangeRequest { author, mime, body })
 }
 
 /// Writes a batch, or says what it would do. `errors` are those of what could not even be read.

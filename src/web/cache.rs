@@ -12,15 +12,15 @@ pub const FRESH: Duration = Duration::from_millis(1_000);
 const PAUSE: Duration = Duration::from_millis(200);
 
 /// The last answer. Whoever comes while it is being fetched waits for it.
-pub struct Fresh<T>(Mutex<Option<(Instant, Arc<T>)>>);
+pub struct TimedCache<T>(Mutex<Option<(Instant, Arc<T>)>>);
 
-impl<T> Default for Fresh<T> {
+impl<T> Default for TimedCache<T> {
     fn default() -> Self {
         Self(Mutex::new(None))
     }
 }
 
-impl<T> Fresh<T> {
+impl<T> TimedCache<T> {
     /// The answer that is at hand while it is fresh, else what `fetch` brings.
     ///
     /// # Errors
@@ -29,7 +29,7 @@ impl<T> Fresh<T> {
         self.get_for(FRESH, fetch).await
     }
 
-    /// As [`Fresh::get`], asked at most once in `fresh`.
+    /// As [`TimedCache::get`], asked at most once in `fresh`.
     ///
     /// # Errors
     /// Those of `fetch`; nothing is kept then.
@@ -80,7 +80,7 @@ mod tests {
 
     #[tokio::test]
     async fn whoever_comes_meanwhile_gets_the_same_answer_and_a_failure_is_not_kept() {
-        let fresh = Fresh::default();
+        let fresh = TimedCache::default();
         assert_eq!(fresh.get(async { Err("down") }).await, Err("down"));
         let answer = |n: u8| fresh.get(async move { Ok::<_, Infallible>(n) });
         let (Ok(one), Ok(other)) = tokio::join!(answer(1), answer(2));
@@ -89,7 +89,7 @@ mod tests {
 
     #[tokio::test]
     async fn nobody_gets_an_answer_from_before_the_change_that_they_were_told_of() {
-        let fresh = Fresh::default();
+        let fresh = TimedCache::default();
         let as_of = |asked: u8, now: u8| {
             fresh.get_unless(move |known| *known < asked, async move { Ok::<_, Infallible>(now) })
         };

@@ -2,7 +2,8 @@
 //! proxy passed it on, writes problems with that id, and catches panics.
 
 use super::{
-    AppState, auth::RemoteAddress, error::Problem, guard::Recognised, language, proxies::Scheme,
+    AppState, auth::RemoteAddress, error::Problem, guard::AuthenticatedMarker, language,
+    proxies::Scheme,
 };
 use crate::origin::RequestId;
 use axum::{
@@ -40,7 +41,7 @@ pub async fn context(State(front): State<AppState>, mut request: Request, next: 
             }
         },
     };
-    let recognised = answer.extensions_mut().remove::<Recognised>().is_some();
+    let recognised = answer.extensions_mut().remove::<AuthenticatedMarker>().is_some();
     if let Some(problem) = answer.extensions_mut().remove::<Problem>() {
         log(&problem, &method, &path, &request_id);
         let allow = answer.headers_mut().remove(header::ALLOW);

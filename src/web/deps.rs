@@ -37,7 +37,7 @@ pub use watchkeep_peer::cluster::{Cluster, ObservedNode, ReachError};
 
 /// Answer of the alert intake.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct IntakeAnswer {
+pub struct IntakeResponse {
     /// 200 once durable, 400 for what is no webhook, 413 and 415 for a body that is not taken,
     /// 503 when it could be kept nowhere.
     pub status: u16,
@@ -48,7 +48,7 @@ pub struct IntakeAnswer {
 /// Alerts to people.
 pub trait Notify: Send + Sync + 'static {
     /// Takes a webhook of Alertmanager; reads as much of the body as it takes.
-    fn accept(&self, inbound: Inbound) -> BoxFuture<'_, IntakeAnswer>;
+    fn accept(&self, inbound: Inbound) -> BoxFuture<'_, IntakeResponse>;
 
     /// Reads receipts older than `before`, newest first.
     ///

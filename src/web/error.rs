@@ -12,7 +12,7 @@ use axum::{
 use watchkeep_access::AccessError;
 use watchkeep_admission::authorize::Denial;
 use watchkeep_base::error_chain::ErrorChain;
-use watchkeep_health::replica::Unanswered;
+use watchkeep_health::replica::QueryError;
 use watchkeep_model::{Revision, language::Language};
 use watchkeep_protocol::{
     codes,
@@ -206,11 +206,11 @@ impl From<StoreError> for Problem {
     }
 }
 
-impl From<Unanswered> for Problem {
-    fn from(why: Unanswered) -> Self {
+impl From<QueryError> for Problem {
+    fn from(why: QueryError) -> Self {
         match why {
-            Unanswered::Silent(why) => Self::no_replica(why),
-            Unanswered::Unreadable(why) => Self::internal(why),
+            QueryError::Silent(why) => Self::no_replica(why),
+            QueryError::Unreadable(why) => Self::internal(why),
         }
     }
 }

@@ -4,7 +4,7 @@ use super::{
     AppState,
     deps::{Deps, off_runtime},
     error::Problem,
-    guard::Seen,
+    guard::VisibleProjects,
     listener::body::TooSlow,
 };
 use axum::{
@@ -23,8 +23,8 @@ impl FromRequestParts<AppState> for ScopedDeps {
     type Rejection = Problem;
     async fn from_request_parts(parts: &mut Parts, front: &AppState) -> Result<Self, Problem> {
         let deps = front.deps()?.clone();
-        Ok(Self(match parts.extensions.get::<Seen>() {
-            Some(Seen(projects)) => deps.confined(projects.clone()),
+        Ok(Self(match parts.extensions.get::<VisibleProjects>() {
+            Some(VisibleProjects(projects)) => deps.confined(projects.clone()),
             None => deps,
         }))
     }
@@ -121,9 +121,9 @@ pub(crate) fn object<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
 }
 
 /// A JSON object that holds a secret: its errors say where, and never what was sent.
-pub struct Hushed<T>(pub T);
+pub struct SecretJson<T>(pub T);
 
-impl<T: DeserializeOwned> FromRequest<AppState> for Hushed<T> {
+impl<T: DeserializeOwned> FromRequest<AppState> for SecretJson<T> {
     type Rejection = Problem;
     async fn from_request(request: Request, front: &AppState) -> Result<Self, Problem> {
         hushed(&json_body(request, front).await?).map(Self)

@@ -2,8 +2,8 @@
 
 use super::{
     AppState, auth,
+    consistency::ConsistencyQuery,
     error::Problem,
-    fresh::Wish,
     listener::body::{OpenBody, whole_within},
 };
 use axum::{
@@ -19,11 +19,11 @@ use watchkeep_scope::Projects;
 
 /// The projects that a request is about at most; put there by the guard only.
 #[derive(Clone)]
-pub(crate) struct Seen(pub(crate) Projects);
+pub(crate) struct VisibleProjects(pub(crate) Projects);
 
 /// Marks the answer to somebody who showed who they are; for `super::context`.
 #[derive(Clone)]
-pub(crate) struct Recognised;
+pub(crate) struct AuthenticatedMarker;
 
 pub(crate) async fn guard(
     State((front, policy)): State<(AppState, Policy)>,
@@ -40,7 +40,7 @@ pub(crate) async fn guard(
             known = identity.is_some();
             if let Some(mut identity) = identity {
                 identity.origin = Arc::clone(&origin);
-                parts.extensions.insert(Seen(policy::seen(policy, &identity.access)));
+                parts.extensions.insert(VisibleProjects(policy::seen(policy, &identity.access)));
                 parts.extensions.insert(identity);
             }
             let body = match (known, parts.extensions.get::<OpenBody>()) {
@@ -52,7 +52,7 @@ pub(crate) async fn guard(
         Err(problem) => problem.into_response(),
     };
     if known {
-        answer.extensions_mut().insert(Recognised);
+        answer.extensions_mut().insert(AuthenticatedMarker);
     }
     if let (Some(who), Some(problem)) = (who, answer.extensions().get::<Problem>())
         && matches!(problem.status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN)
@@ -65,7 +65,7 @@ pub(crate) async fn guard(
 }
 
 /// Who was refused, for the audit: nobody who said nothing.
-struct Who {
+struct AuditActor {
     actor: String,
     via: Option<Via>,
 }
@@ -80,7 +80,7 @@ async fn admit(
     front: &AppState,
     policy: Policy,
     parts: &axum::http::request::Parts,
-    who: &mut Option<Who>,
+    who: &mut Option<AuditActor>,
 ) -> Result<Option<Identity>, Problem> {
     if policy == Policy::Link {
         return Ok(None);
@@ -100,13 +100,13 @@ async fn admit(
     let identity = match found {
         Ok(identity) => {
             let known = identity.as_ref();
-            *who = known.map(|it| Who { actor: it.actor.clone(), via: Some(it.via) });
+            *who = known.map(|it| AuditActor { actor: it.actor.clone(), via: Some(it.via) });
             identity
         }
         // An open route stays open to somebody whose token has ended, or without a store.
         Err(_) if policy == Policy::Open => None,
         Err(problem) => {
-            *who = Some(Who { actor: auth::claimed(front, parts), via: None });
+            *who = Some(AuditActor { actor: auth::claimed(front, parts), via: None });
             return Err(problem);
         }
     };
@@ -134,7 +134,7 @@ async fn admit(
         }
     }
     // Last of all: nobody waits here without a right to the answer.
-    Wish::of(parts)?.wait(front).await?;
+    ConsistencyQuery::of(parts)?.wait(front).await?;
     Ok(Some(identity))
 }
 

@@ -5,7 +5,7 @@
 //! and the taking of an answer each have their time, and no source has all connections.
 
 pub mod body;
-mod quiet;
+mod idle;
 mod slots;
 
 pub use slots::Limits;
@@ -25,7 +25,7 @@ use hyper_util::{
     rt::{TokioExecutor, TokioIo, TokioTimer},
     server::conn::auto,
 };
-use quiet::{Answer, Taken, Underway, Work};
+use idle::{OpenRequests, RequestGuard, ResponseBody, WriteTimeout};
 use slots::Slots;
 use std::{
     io,
@@ -61,7 +61,7 @@ pub enum PublicTls {
 
 /// How long the listener waits for those who say nothing.
 #[derive(Debug, Clone, Copy)]
-pub struct Patience {
+pub struct Timeouts {
     /// First byte, TLS handshake and header of a request each have so long.
     pub head: Duration,
     /// The whole body of somebody who is not signed in.
@@ -74,7 +74,7 @@ pub struct Patience {
     pub answer: Duration,
 }
 
-impl Default for Patience {
+impl Default for Timeouts {
     fn default() -> Self {
         let seconds = Duration::from_secs;
         Self {
@@ -89,11 +89,11 @@ impl Default for Patience {
 
 /// What the public port takes from whom.
 #[derive(Debug, Clone, Default)]
-pub struct Terms {
+pub struct ListenerLimits {
     /// Connections.
     pub limits: Limits,
     /// Time.
-    pub patience: Patience,
+    pub patience: Timeouts,
     /// Whose connections are those of many people.
     pub proxies: Proxies,
 }
@@ -103,7 +103,7 @@ pub async fn serve(
     listener: TcpListener,
     tls: PublicTls,
     router: Router,
-    terms: Terms,
+    terms: ListenerLimits,
     shutdown: Shutdown,
 ) {
     let tasks = tokio_util::task::TaskTracker::new();
@@ -149,13 +149,13 @@ async fn connection(
     from: SocketAddr,
     tls: PublicTls,
     router: Router,
-    patience: Patience,
+    patience: Timeouts,
     shutdown: Shutdown,
 ) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let remote = RemoteAddress(from.ip());
     let PublicTls::On(configs) = tls else {
-        let stream = Taken::new(stream, patience.answer);
+        let stream = WriteTimeout::new(stream, patience.answer);
         serve_stream(stream, router, marks(remote, Scheme::Http), patience, shutdown).await;
         return Ok(());
     };
@@ -165,7 +165,7 @@ async fn connection(
         return timeout(patience.head, redirect(stream)).await?;
     }
     let config = configs.borrow().clone();
-    let stream = Taken::new(stream, patience.answer);
+    let stream = WriteTimeout::new(stream, patience.answer);
     let stream = timeout(patience.head, TlsAcceptor::from(config).accept(stream)).await??;
     serve_stream(stream, router, marks(remote, Scheme::Https), patience, shutdown).await;
     Ok(())
@@ -183,13 +183,13 @@ pub(crate) async fn serve_stream<S, M>(
     stream: S,
     router: Router,
     mark: M,
-    patience: Patience,
+    patience: Timeouts,
     shutdown: Shutdown,
 ) where
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     M: Fn(&mut Extensions) + Send + 'static,
 {
-    let work = Work::new();
+    let work = OpenRequests::new();
     let (begun, quiet) = (work.clone(), work.quiet(patience));
     let service = hyper::service::service_fn(move |request: Request<hyper::body::Incoming>| {
         let underway = begun.begin();
@@ -225,12 +225,16 @@ pub(crate) async fn serve_stream<S, M>(
 }
 
 /// An answer whose request is under way until its body has ended.
-fn ended_with(mut answer: Response, version: Version, underway: Underway) -> Response<Answer> {
+fn ended_with(
+    mut answer: Response,
+    version: Version,
+    underway: RequestGuard,
+) -> Response<ResponseBody> {
     // What is left of the request is not waited for.
     if answer.status() == StatusCode::REQUEST_TIMEOUT && version < Version::HTTP_2 {
         answer.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
     }
-    answer.map(|body| Answer { body, _underway: underway })
+    answer.map(|body| ResponseBody { body, _underway: underway })
 }
 
 /// Answers a plain HTTP request on a TLS port with the same address under `https`.

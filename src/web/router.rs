@@ -17,7 +17,7 @@ pub const BODY_LIMIT_BYTES: usize = 1024 * 1024;
 
 /// One declared route, as tests and the documentation see it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Declared {
+pub struct RoutePolicy {
     /// `GET`, `PUT`, …
     pub method: String,
     /// With `{parameters}`.
@@ -30,15 +30,15 @@ pub struct Declared {
 pub struct GuardedRouter {
     front: AppState,
     router: Router<AppState>,
-    declared: Vec<Declared>,
+    declared: Vec<RoutePolicy>,
     descriptions: Vec<Description>,
 }
 
 /// The whole server.
-pub struct Built {
+pub struct ApiRouter {
     pub router: Router,
     /// Every route with its policy.
-    pub declared: Vec<Declared>,
+    pub declared: Vec<RoutePolicy>,
     /// Each adds its routes to an OpenAPI document.
     pub descriptions: Vec<Description>,
 }
@@ -51,7 +51,7 @@ impl GuardedRouter {
     }
 
     /// Completes the server; `fallback` takes the paths that no route has.
-    pub fn finish<H: Handler<T, AppState>, T: 'static>(self, fallback: H) -> Built {
+    pub fn finish<H: Handler<T, AppState>, T: 'static>(self, fallback: H) -> ApiRouter {
         let Self { front, router, declared, descriptions } = self;
         let router = router
             .fallback(fallback)
@@ -63,7 +63,7 @@ impl GuardedRouter {
             // Some reverse proxies strip the prefix, and clients of the node itself do not know it.
             prefix => Router::new().nest_service(prefix, router.clone()).fallback_service(router),
         };
-        Built { router, declared, descriptions }
+        ApiRouter { router, declared, descriptions }
     }
 
     /// Adds the routes of several modules.
@@ -86,7 +86,7 @@ impl GuardedRouter {
             .layer(from_fn_with_state((self.front.clone(), policy), guard::guard));
         for (path, methods) in routes.paths {
             self.router = self.router.route(&path, guarded.clone());
-            let declared = |method| Declared { method, path: path.clone(), policy };
+            let declared = |method| RoutePolicy { method, path: path.clone(), policy };
             self.declared.extend(methods.into_iter().map(declared));
         }
         self

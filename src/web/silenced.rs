@@ -2,11 +2,11 @@
 //! the messages, and on the alert's page, whichever way the silence was made.
 
 use super::change::Author;
-use crate::{alert_action::Doing, deps::Deps, language};
+use crate::{alert_action::PendingAction, deps::Deps, language};
 use watchkeep_admission::{Action, Outcome};
 use watchkeep_base::clock::now;
 use watchkeep_channel::format_time;
-use watchkeep_health::{alert::KnownAlert, gathered::gather};
+use watchkeep_health::{alert::KnownAlert, alertmanagers::gather};
 use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language};
 use watchkeep_notify::{
     content::link::zone,
@@ -47,9 +47,9 @@ pub async fn tell(deps: &Deps, author: &Author, outcome: &Outcome) {
     let doing = about.filter_map(|(act, alert)| {
         let (fingerprint, starts_at) =
             (alert.fingerprint.parse().ok()?, crate::alert_action::started(alert));
-        Some(Doing { fingerprint, starts_at, act })
+        Some(PendingAction { fingerprint, starts_at, act })
     });
-    let doing: Vec<Doing<'_>> = doing.collect();
+    let doing: Vec<PendingAction<'_>> = doing.collect();
     let note = author.identity.note(Verb::AlertComment);
     if let Err(problem) = crate::alert_action::put_all(deps, &doing, &note).await {
         tracing::warn!(code = problem.code, "nobody is told that alerts are silenced");

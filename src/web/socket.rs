@@ -70,7 +70,7 @@ pub async fn serve(listener: UnixListener, router: Router, shutdown: Shutdown) {
                 let mark = move |extensions: &mut Extensions| {
                     extensions.insert(peer);
                 };
-                let patience = listener::Patience::default();
+                let patience = listener::Timeouts::default();
                 let serving =
                     listener::serve_stream(stream, router, mark, patience, shutdown.clone());
                 tasks.spawn(serving);

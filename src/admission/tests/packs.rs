@@ -28,7 +28,7 @@ fn walk<'v>(value: &'v Value, field: &'v str, see: &mut dyn FnMut(&'v str, &'v V
 }
 
 /// What people fill in.
-fn filled(pack: &Pack, whole: bool) -> Answers {
+fn filled(pack: &Pack, whole: bool) -> FormValues {
     let (mut values, mut secrets) = (BTreeMap::new(), BTreeMap::new());
     let asked = pack.fields.iter().filter(|field| whole || !field.optional);
     for Field { name, kind, default, choices, .. } in asked {
@@ -49,7 +49,7 @@ fn filled(pack: &Pack, whole: bool) -> Answers {
             FieldKind::Text if !default.is_empty() => default,
             FieldKind::Text => choices.first().map_or("x", String::as_str),
         };
-        values.insert(name.clone(), Given::One(text.to_owned()));
+        values.insert(name.clone(), InputValue::One(text.to_owned()));
     }
     pack.answers(values, secrets).unwrap()
 }

@@ -2,14 +2,14 @@
 //! groups. Only over TLS. Sources: RFC 4511, 4513 (5.1.2: a bind with a name and no password
 //! succeeds without proving anything, so it is never made), 4515 (escaping in filters).
 
-mod talk;
+mod session;
 pub(super) mod trial;
 
+use session::LdapSession;
 use std::{
     net::{IpAddr, SocketAddr},
     time::Duration,
 };
-use talk::Talk;
 use watchkeep_access::external::{Person, Vouched, is_name, settings};
 use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::Guard;
@@ -47,7 +47,7 @@ pub(crate) enum LdapError {
 
 /// What became of a name and a password.
 #[derive(Debug)]
-pub(crate) enum Verdict {
+pub(crate) enum LoginResult {
     /// No directory is declared, or they do not belong together.
     Nobody,
     /// Right, but no group is mapped.
@@ -64,19 +64,19 @@ pub(crate) async fn ask(
     deps: &Deps,
     user: &str,
     password: &Secret<String>,
-) -> Result<Verdict, LdapError> {
-    let vouched = converse(deps, user, password, Ask::Whether).await?;
-    let Some(vouched) = vouched else { return Ok(Verdict::Nobody) };
+) -> Result<LoginResult, LdapError> {
+    let vouched = converse(deps, user, password, Lookup::Whether).await?;
+    let Some(vouched) = vouched else { return Ok(LoginResult::Nobody) };
     let (name, groups) = (vouched.name.clone(), vouched.groups.join(", "));
     Ok(match Person::of(&settings(&deps.whole()), vouched) {
-        Some(person) => Verdict::Known(Box::new(person)),
+        Some(person) => LoginResult::Known(Box::new(person)),
         None => {
             tracing::warn!(
                 name,
                 groups,
                 "no group of somebody in the directory is mapped to a role"
             );
-            Verdict::Unmapped
+            LoginResult::Unmapped
         }
     })
 }
@@ -92,12 +92,12 @@ pub(crate) async fn ask_in_vain(
     user: &str,
     password: &Secret<String>,
 ) -> Result<(), LdapError> {
-    converse(deps, user, password, Ask::InVain).await.map(drop)
+    converse(deps, user, password, Lookup::InVain).await.map(drop)
 }
 
 /// What is asked of somebody.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Ask {
+enum Lookup {
     /// Whether the password is theirs.
     Whether,
     /// Nothing about the password.
@@ -108,7 +108,7 @@ async fn converse(
     deps: &Deps,
     user: &str,
     password: &Secret<String>,
-    what: Ask,
+    what: Lookup,
 ) -> Result<Option<Vouched>, LdapError> {
     let state = deps.whole();
     let Some(settings) = settings(&state).ldap else { return Ok(None) };
@@ -123,8 +123,8 @@ async fn converse(
     let (user, password) = (user.to_owned(), password.clone());
     // On its own: the library panics on an entry that it cannot read.
     let talk = tokio::spawn(async move {
-        let talk = Talk { settings, bind };
-        talk.person(to, &user, (what == Ask::Whether).then_some(&password)).await
+        let talk = LdapSession { settings, bind };
+        talk.person(to, &user, (what == Lookup::Whether).then_some(&password)).await
     });
     let lost = |why: &str| LdapError::Unreachable { url: url.clone(), why: why.to_owned() };
     match tokio::time::timeout(TIMEOUT, talk).await {

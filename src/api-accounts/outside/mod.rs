@@ -1,5 +1,5 @@
 //! Asking those who vouch for people who have no account here: an OpenID provider, a directory.
 
+pub(crate) mod connection_test;
 pub(crate) mod ldap;
 pub mod oidc;
-pub(crate) mod trial;

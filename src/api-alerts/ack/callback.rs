@@ -3,7 +3,7 @@
 //! not reach.
 
 use super::{
-    Looked, Nothing, failed, look, look_at,
+    LinkedAlert, NoAlert, failed, look, look_at,
     words::{theirs, words},
 };
 use axum::{
@@ -150,8 +150,8 @@ async fn take(
     name: &str,
     channel: &spec::Channel,
     taken: &Acknowledgement,
-) -> Result<(Person, bool), Nothing> {
-    let Looked { episode, told, .. } = match &taken.what {
+) -> Result<(Person, bool), NoAlert> {
+    let LinkedAlert { episode, told, .. } = match &taken.what {
         AlertRef::Ticket(text) => look(deps, text)?,
         // Whoever may speak for a service speaks for what that was told, and for nothing else.
         AlertRef::Item(item) => {
@@ -161,7 +161,7 @@ async fn take(
                 ..Filter::default()
             };
             let page = deps.notify.receipts(&filter, None, 1).map_err(failed)?;
-            look_at(deps, *item, page.receipts.first().ok_or(Nothing::Unknown)?)?
+            look_at(deps, *item, page.receipts.first().ok_or(NoAlert::Unknown)?)?
         }
     };
     let by = taken.by.as_ref().map_or(told, |(id, called)| {
@@ -183,22 +183,22 @@ async fn take(
         Err(problem) => {
             let cause = problem.log.as_deref().unwrap_or(&problem.detail);
             tracing::warn!(%fingerprint, code = problem.code, cause, "alert not taken in a chat");
-            return Err(Nothing::NotNow);
+            return Err(NoAlert::NotNow);
         }
     };
-    let has = has.ok_or(Nothing::NotNow)?.person;
+    let has = has.ok_or(NoAlert::NotNow)?.person;
     let is_theirs = has.id == by.id;
     Ok((has, is_theirs))
 }
 
 /// For whoever has pressed the button.
-fn said(came: Result<(Person, bool), Nothing>, language: Language) -> String {
+fn said(came: Result<(Person, bool), NoAlert>, language: Language) -> String {
     let words = words(language);
     match came {
         Ok((_, true)) => words.yours.to_owned(),
         Ok((person, false)) => theirs(language, &person.name),
-        Err(Nothing::Over) => words.over.to_owned(),
-        Err(Nothing::Unknown) => words.unknown.to_owned(),
-        Err(Nothing::NotNow) => format!("{} {}", words.not_now, words.not_now_more),
+        Err(NoAlert::Over) => words.over.to_owned(),
+        Err(NoAlert::Unknown) => words.unknown.to_owned(),
+        Err(NoAlert::NotNow) => format!("{} {}", words.not_now, words.not_now_more),
     }
 }

@@ -16,7 +16,7 @@ use axum::{
     http::HeaderMap,
     response::{IntoResponse as _, Redirect, Response},
 };
-use page::{Nothing, Shown};
+use page::{AlertView, NoAlert};
 use serde::Deserialize;
 use std::sync::Arc;
 use watchkeep_access::{Origin, Policy};
@@ -57,7 +57,7 @@ pub(crate) struct AckQuery {
 }
 
 /// The alert of a link, and for whom the link was made.
-struct Looked {
+struct LinkedAlert {
     episode: Episode,
     told: Person,
     holder: Option<Holder>,
@@ -81,7 +81,7 @@ async fn ack_page(
         Ok(looked) => {
             let labels = &looked.episode.alert.labels;
             let silenced = silence::until(&deps.whole(), labels, now(), language);
-            let shown = Shown { silenced, ..shown(&front, &looked, &query.t) };
+            let shown = AlertView { silenced, ..shown(&front, &looked, &query.t) };
             shown.answer(language, product)
         }
         Err(nothing) => nothing.answer(language, product),
@@ -112,8 +112,8 @@ async fn ack(
     }
 }
 
-async fn take(deps: &Deps, origin: &Origin, query: &AckQuery) -> Result<(), Nothing> {
-    let Looked { episode, told, .. } = look(deps, &query.t)?;
+async fn take(deps: &Deps, origin: &Origin, query: &AckQuery) -> Result<(), NoAlert> {
+    let LinkedAlert { episode, told, .. } = look(deps, &query.t)?;
     let wish = ActionRequest::Take { over: query.over.is_some() };
     let act = Act { by: told, at: now(), wish, text: String::new() };
     let mut note = origin.note(&act.by.id, Verb::AlertAcknowledge);
@@ -128,33 +128,33 @@ async fn take(deps: &Deps, origin: &Origin, query: &AckQuery) -> Result<(), Noth
         Err(problem) => {
             let cause = problem.log.as_deref().unwrap_or(&problem.detail);
             tracing::warn!(%fingerprint, code = problem.code, cause, "alert not taken by its link");
-            Err(Nothing::NotNow)
+            Err(NoAlert::NotNow)
         }
     }
 }
 
-fn failed(error: String) -> Nothing {
+fn failed(error: String) -> NoAlert {
     tracing::error!(error, "the alert of a link cannot be read");
-    Nothing::NotNow
+    NoAlert::NotNow
 }
 
 /// What a link leads to, while its alert fires.
-fn look(deps: &Deps, text: &str) -> Result<Looked, Nothing> {
+fn look(deps: &Deps, text: &str) -> Result<LinkedAlert, NoAlert> {
     let key = deps.key().map_err(|problem| failed(problem.log.unwrap_or_default()))?;
-    let ticket = Signer::new(key.derive(PURPOSE)).read(text).ok_or(Nothing::Unknown)?;
-    let receipt = deps.notify.receipt(ticket.message).map_err(failed)?.ok_or(Nothing::Over)?;
+    let ticket = Signer::new(key.derive(PURPOSE)).read(text).ok_or(NoAlert::Unknown)?;
+    let receipt = deps.notify.receipt(ticket.message).map_err(failed)?.ok_or(NoAlert::Over)?;
     look_at(deps, ticket.item, &receipt)
 }
 
 /// An alert that fires, of which `receipt` is.
-fn look_at(deps: &Deps, item: Item, receipt: &Receipt) -> Result<Looked, Nothing> {
+fn look_at(deps: &Deps, item: Item, receipt: &Receipt) -> Result<LinkedAlert, NoAlert> {
     let fingerprint = item.fingerprint;
     let episodes = deps.notify.episodes(fingerprint).map_err(failed)?;
     let is_meant = |episode: &Episode| episode.item() == item && is_open(episode);
-    let episode = episodes.into_iter().next().filter(is_meant).ok_or(Nothing::Over)?;
+    let episode = episodes.into_iter().next().filter(is_meant).ok_or(NoAlert::Over)?;
     let holder = holder(&deps.store, fingerprint, began(&episode.span));
     let holder = holder.map_err(|error| failed(error.to_string()))?;
-    Ok(Looked { told: told(&deps.whole(), receipt), episode, holder })
+    Ok(LinkedAlert { told: told(&deps.whole(), receipt), episode, holder })
 }
 
 /// Whom a message went to: the contact with that address, the address, or all who read a channel.
@@ -180,11 +180,11 @@ fn told(state: &DeclaredState, receipt: &Receipt) -> Person {
     }
 }
 
-fn shown(front: &AppState, looked: &Looked, link: &str) -> Shown {
-    let Looked { episode, told, holder } = looked;
+fn shown(front: &AppState, looked: &LinkedAlert, link: &str) -> AlertView {
+    let LinkedAlert { episode, told, holder } = looked;
     let alert = &episode.alert;
     let holder = holder.as_ref();
-    Shown {
+    AlertView {
         link: link.to_owned(),
         name: alert.label("alertname").to_owned(),
         severity: alert.label("severity").to_owned(),

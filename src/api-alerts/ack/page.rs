@@ -33,7 +33,7 @@ fieldset button{color:#74c0fc;border-color:#74c0fc}}";
 
 /// Why there is no alert to see.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Nothing {
+pub(super) enum NoAlert {
     /// Its alert does not fire any more.
     Over,
     /// Not a link of ours.
@@ -43,7 +43,7 @@ pub(super) enum Nothing {
 }
 
 /// The alert of the link.
-pub(super) struct Shown {
+pub(super) struct AlertView {
     /// What the link holds.
     pub(super) link: String,
     pub(super) name: String,
@@ -64,7 +64,7 @@ pub(super) struct Shown {
     pub(super) portal: String,
 }
 
-impl Nothing {
+impl NoAlert {
     pub(super) fn answer(self, language: Language, product: &str) -> Response {
         let words = words(language);
         let (status, title, more) = match self {
@@ -76,7 +76,7 @@ impl Nothing {
     }
 }
 
-impl Shown {
+impl AlertView {
     pub(super) fn answer(&self, language: Language, product: &str) -> Response {
         page(StatusCode::OK, &self.name, &question(self, language), language, product)
     }
@@ -105,7 +105,7 @@ fn said(text: &str) -> String {
     format!("<p class=\"quiet\">{}</p>", escape(text))
 }
 
-fn question(shown: &Shown, language: Language) -> String {
+fn question(shown: &AlertView, language: Language) -> String {
     let words: &Words = words(language);
     let lasted = lasted(shown.since, shown.now, language);
     let facts = [shown.severity.as_str(), shown.place.as_str(), lasted.as_str()];

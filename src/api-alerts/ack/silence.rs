@@ -2,7 +2,7 @@
 //! ordinary silence that matches all labels of this one alert.
 
 use super::{
-    Looked, Nothing, failed, look,
+    LinkedAlert, NoAlert, failed, look,
     words::{silenced, silenced_by},
 };
 use jiff::{
@@ -75,10 +75,10 @@ pub(super) async fn put(
     link: &str,
     length: &str,
     language: Language,
-) -> Result<(), Nothing> {
+) -> Result<(), NoAlert> {
     let length = Length::ALL.into_iter().find(|it| it.as_str() == length);
-    let length = length.ok_or(Nothing::Unknown)?;
-    let Looked { episode, told, .. } = look(deps, link)?;
+    let length = length.ok_or(NoAlert::Unknown)?;
+    let LinkedAlert { episode, told, .. } = look(deps, link)?;
     let (state, now) = (deps.whole(), now());
     let labels = &episode.alert.labels;
     if ends(&state, labels, now).is_some() {
@@ -109,12 +109,12 @@ pub(super) async fn put(
         Ok(outcome) => {
             let errors = outcome.plan.errors;
             tracing::warn!(%fingerprint, ?errors, "alert not silenced by its link");
-            return Err(Nothing::NotNow);
+            return Err(NoAlert::NotNow);
         }
         Err(error) => {
             let cause = ErrorChain(&error);
             tracing::warn!(%fingerprint, %cause, "alert not silenced by its link");
-            return Err(Nothing::NotNow);
+            return Err(NoAlert::NotNow);
         }
     }
     // Others who were told see it as what was last said of the alert.
@@ -135,7 +135,7 @@ fn matcher((name, value): (&String, &String)) -> SilenceMatcher {
 }
 
 /// Under a name that nobody has, which says when it was made.
-fn declared(silence: &spec::Silence, now: UnixMs) -> Result<Put, Nothing> {
+fn declared(silence: &spec::Silence, now: UnixMs) -> Result<Put, NoAlert> {
     let digits: String = now.to_string().chars().filter(char::is_ascii_digit).take(12).collect();
     let (day, minute) = digits.split_at(8);
     let name = format!("s-{day}-{minute}-{:06x}", unguessable::id128() & 0xff_ffff);

@@ -50,13 +50,13 @@ pub(crate) struct StorageSpan {
 }
 
 #[derive(Deserialize)]
-struct Answer {
-    data: Listed,
+struct BlocksResponse {
+    data: BlockList,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Listed {
+struct BlockList {
     blocks: Option<Vec<Block>>,
     refreshed_at: String,
 }
@@ -103,7 +103,8 @@ impl Block {
 impl StorageBlocks {
     /// From the answer of a Store of `cluster`; `None` = it does not know yet, or it is no such answer.
     pub(super) fn read(answer: &[u8], cluster: &str) -> Option<Self> {
-        let Listed { blocks, refreshed_at } = serde_json::from_slice::<Answer>(answer).ok()?.data;
+        let BlockList { blocks, refreshed_at } =
+            serde_json::from_slice::<BlocksResponse>(answer).ok()?.data;
         // As Go writes a time that there was not.
         let mut blocks = blocks.filter(|_| !refreshed_at.starts_with("0001-"))?;
         blocks.sort_by_key(|block| (block.min_time, block.max_time));

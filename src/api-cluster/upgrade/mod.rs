@@ -1,10 +1,10 @@
 //! `/api/v1/upgrade`: a new binary or new programs for all nodes, how far that is, and the way back.
 
-mod told;
+mod view;
 
 use axum::{body::Body, http::StatusCode};
 use serde::{Deserialize, Serialize};
-use told::{Upgrade, UpgradeBuild, answer};
+use view::{Upgrade, UpgradeBuild, answer};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_base::clock::now;
 use watchkeep_base::{disk, error_chain::ErrorChain, random};

@@ -4,7 +4,7 @@
 //! Whoever has an older one is answered at once; else the answer is made anew after each change that concerns
 //! it, and sent when it differs.
 
-use super::{checks, query::Asked};
+use super::{checks, query::ConsulQuery};
 use axum::{
     http::HeaderName,
     response::{IntoResponse, Response},
@@ -40,7 +40,7 @@ pub(super) enum Source<'a> {
 }
 
 /// An answer as of now.
-pub(super) struct Made<T> {
+pub(super) struct Snapshot<T> {
     pub(super) body: T,
     /// Then it may be another one although nothing has changed: checks grow old.
     pub(super) until: Option<UnixMs>,
@@ -48,7 +48,7 @@ pub(super) struct Made<T> {
     pub(super) index: u64,
 }
 
-impl<T> Made<T> {
+impl<T> Snapshot<T> {
     /// One that only a change can make another one.
     pub(super) const fn of(body: T) -> Self {
         Self { body, until: None, index: 0 }
@@ -58,10 +58,10 @@ impl<T> Made<T> {
 /// Answers with what `make` gives, once that is wanted and to whom it was when the wait began.
 pub(super) async fn answer<T: Serialize + PartialEq>(
     deps: &Deps,
-    asked: &Asked,
+    asked: &ConsulQuery,
     source: Source<'_>,
     mut lasting: StreamAuth,
-    make: impl Fn(&Deps) -> Result<Made<T>, Problem>,
+    make: impl Fn(&Deps) -> Result<Snapshot<T>, Problem>,
 ) -> Result<Response, Problem> {
     let until = Instant::now() + asked.patience();
     let (changes, since) = (deps.store.changes(), deps.whole().index);
@@ -74,7 +74,7 @@ pub(super) async fn answer<T: Serialize + PartialEq>(
                 Some(Reports { events: deps.store.subscribe(since), service, deps })
             }
         };
-        made = other(made, News { changes, reports }, until, make).await?;
+        made = other(made, ChangeSources { changes, reports }, until, make).await?;
         if !lasting.holds() {
             return Err(Problem::sign_in(
                 "the token counts no more, or has other rights: ask anew",
@@ -89,20 +89,20 @@ pub(super) async fn answer<T: Serialize + PartialEq>(
 /// which would mean "do not wait".
 fn as_of<T>(
     deps: &Deps,
-    make: impl Fn(&Deps) -> Result<Made<T>, Problem>,
-) -> Result<Made<T>, Problem> {
+    make: impl Fn(&Deps) -> Result<Snapshot<T>, Problem>,
+) -> Result<Snapshot<T>, Problem> {
     let declared = *deps.store.changes().borrow();
     let made = make(deps)?;
-    Ok(Made { index: made.index.max(declared).max(1), ..made })
+    Ok(Snapshot { index: made.index.max(declared).max(1), ..made })
 }
 
 /// The first answer that is not the one that was made; the same as of then where there was none until then.
 async fn other<T: PartialEq>(
-    mut made: Made<T>,
-    mut news: News<'_>,
+    mut made: Snapshot<T>,
+    mut news: ChangeSources<'_>,
     until: Instant,
-    make: impl Fn() -> Result<Made<T>, Problem>,
-) -> Result<Made<T>, Problem> {
+    make: impl Fn() -> Result<Snapshot<T>, Problem>,
+) -> Result<Snapshot<T>, Problem> {
     loop {
         let left = until.saturating_duration_since(Instant::now());
         if left.is_zero() {
@@ -123,12 +123,12 @@ async fn other<T: PartialEq>(
 }
 
 /// What may make an answer another one.
-struct News<'a> {
+struct ChangeSources<'a> {
     changes: watch::Receiver<u64>,
     reports: Option<Reports<'a>>,
 }
 
-impl News<'_> {
+impl ChangeSources<'_> {
     async fn next(&mut self) {
         let Self { changes, reports } = self;
         let reported = async {
@@ -190,11 +190,11 @@ mod tests {
             let lasts = || lasts_ms.map(|ms| UnixMs(now().0 + ms));
             let make = || {
                 let n_before = n_made.fetch_add(1, Ordering::Relaxed);
-                Ok(Made { until: lasts(), ..Made::of(n_before) })
+                Ok(Snapshot { until: lasts(), ..Snapshot::of(n_before) })
             };
-            let first = Made { until: lasts(), ..Made::of(0) };
+            let first = Snapshot { until: lasts(), ..Snapshot::of(0) };
             let (_changes, changes) = watch::channel(1);
-            let news = News { changes, reports: None };
+            let news = ChangeSources { changes, reports: None };
             let until = Instant::now() + patience;
             other(first, news, until, make).await.unwrap();
             n_made.into_inner()

@@ -1,9 +1,9 @@
 //! `/v1/catalog` and `/v1/health`: which services there are, and where.
 
 use super::{
-    blocking::{Made, Source, answer},
+    blocking::{Snapshot, Source, answer},
     checks::{self, Status},
-    query::Asked,
+    query::ConsulQuery,
     services::{Instance, instances},
 };
 use axum::response::Response;
@@ -145,7 +145,7 @@ impl From<&Instance> for AgentService {
     responses((status = 200, description = "By name", body = BTreeMap<String, Vec<String>>)))]
 async fn catalog_services(
     ScopedDeps(deps): ScopedDeps,
-    asked: Asked,
+    asked: ConsulQuery,
     lasting: StreamAuth,
 ) -> Result<Response, Problem> {
     answer(&deps, &asked, Source::Declared, lasting, |deps| {
@@ -153,7 +153,7 @@ async fn catalog_services(
         for instance in instances(&deps.state(), None, &BTreeMap::new()) {
             services.entry(instance.service).or_default().extend(instance.tags);
         }
-        Ok(Made::of(services))
+        Ok(Snapshot::of(services))
     })
     .await
 }
@@ -169,7 +169,7 @@ async fn catalog_services(
 async fn catalog_service(
     ScopedDeps(deps): ScopedDeps,
     Path(name): Path<String>,
-    asked: Asked,
+    asked: ConsulQuery,
     lasting: StreamAuth,
 ) -> Result<Response, Problem> {
     answer(&deps, &asked, Source::Declared, lasting, |deps| {
@@ -188,7 +188,7 @@ async fn catalog_service(
             service_meta: it.meta,
             modify_index: it.revision,
         };
-        Ok(Made::of(wanted.map(entry).collect::<Vec<_>>()))
+        Ok(Snapshot::of(wanted.map(entry).collect::<Vec<_>>()))
     })
     .await
 }
@@ -205,7 +205,7 @@ async fn catalog_service(
 async fn health_service(
     ScopedDeps(deps): ScopedDeps,
     Path(name): Path<String>,
-    asked: Asked,
+    asked: ConsulQuery,
     lasting: StreamAuth,
 ) -> Result<Response, Problem> {
     let source = Source::Checks(&name);
@@ -215,9 +215,9 @@ async fn health_service(
 fn health(
     deps: &Deps,
     name: &str,
-    asked: &Asked,
+    asked: &ConsulQuery,
     now: UnixMs,
-) -> Result<Made<Vec<HealthService>>, Problem> {
+) -> Result<Snapshot<Vec<HealthService>>, Problem> {
     let state = deps.state();
     let (known, index) = checks::of_service(deps, name, &state)?;
     let all = instances(&state, Some(name), &known);
@@ -235,7 +235,7 @@ fn health(
         service: AgentService::from(&it),
         checks: it.checks.iter().map(|(id, check)| check_of(&it, id, check, now)).collect(),
     };
-    Ok(Made { body: all.into_iter().filter(is_wanted).map(entry).collect(), until, index })
+    Ok(Snapshot { body: all.into_iter().filter(is_wanted).map(entry).collect(), until, index })
 }
 
 fn check_of(it: &Instance, id: &str, check: &checks::Check, now: UnixMs) -> HealthCheck {

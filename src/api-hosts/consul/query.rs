@@ -12,7 +12,7 @@ const WAIT: Duration = Duration::from_mins(5);
 
 /// What a question says besides its path.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(super) struct Asked {
+pub(super) struct ConsulQuery {
     /// Index of the last answer: wait for another one.
     pub(super) index: Option<u64>,
     /// For how long.
@@ -23,7 +23,7 @@ pub(super) struct Asked {
     pub(super) passing: bool,
 }
 
-impl FromRequestParts<AppState> for Asked {
+impl FromRequestParts<AppState> for ConsulQuery {
     type Rejection = Problem;
     async fn from_request_parts(parts: &mut Parts, _: &AppState) -> Result<Self, Problem> {
         let pairs = axum::extract::Query::<Vec<(String, String)>>::try_from_uri(&parts.uri);
@@ -32,7 +32,7 @@ impl FromRequestParts<AppState> for Asked {
     }
 }
 
-impl Asked {
+impl ConsulQuery {
     pub(super) fn of(pairs: &[(String, String)]) -> Result<Self, Problem> {
         let mut asked = Self::default();
         for (name, value) in pairs {

@@ -2,7 +2,7 @@
 
 use super::{
     checks::{Check, Status},
-    query::Asked,
+    query::ConsulQuery,
     register::{Registration, read, service},
     services::{Instance, instances},
 };
@@ -136,7 +136,7 @@ fn a_question_is_read_as_consul_reads_it() {
     let of = |pairs: &[(&str, &str)]| {
         let pairs: Vec<_> =
             pairs.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        Asked::of(&pairs)
+        ConsulQuery::of(&pairs)
     };
     let asked = of(&[("index", "7"), ("wait", "1m30s"), ("stale", ""), ("passing", "")]).unwrap();
     assert_eq!(

@@ -14,7 +14,7 @@ use watchkeep_health::replica;
 use watchkeep_model::{Kind, spec::RoleName};
 use watchkeep_render::grafana::{NAME, PERSON_COOKIE, ROLE_HEADER, TITLE_HEADER};
 use watchkeep_scope::Access;
-use watchkeep_web::{AppState, auth::handed, error::Problem, extract::Raw};
+use watchkeep_web::{AppState, auth::delegation, error::Problem, extract::Raw};
 
 /// What Grafana learns of a request besides who it is from.
 const PASS_IN: [HeaderName; 6] = [
@@ -55,7 +55,7 @@ impl Visitor {
     ) -> Result<Self, Problem> {
         let deps = front.deps()?;
         let title = Session::of(deps, &identity).title;
-        let cookie = format!("{PERSON_COOKIE}={}", handed::seal(front, parts)?);
+        let cookie = format!("{PERSON_COOKIE}={}", delegation::seal(front, parts)?);
         let mut headers = HeaderMap::new();
         for (name, text) in [
             (keys::user_header(&deps.key()?)?, quoted_printable(&identity.actor)),

@@ -14,11 +14,11 @@ mod call;
 mod gate;
 mod keys;
 mod link;
-mod own;
 mod paths;
 mod query;
 mod save;
-mod seen;
+mod user_state;
+mod visibility;
 
 pub use gate::router;
 pub use keys::files;

@@ -3,8 +3,8 @@
 
 use super::{
     call::{Call, outward},
-    gate, link, own, save,
-    seen::{self, Seen},
+    gate, link, save, user_state,
+    visibility::{self, Visibility},
 };
 use axum::{
     Json, Router,
@@ -160,7 +160,7 @@ async fn pass(State(front): State<AppState>, call: Call) -> Result<Response, Pro
 async fn pass_own(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
     let answer = call.pass(&front).await?;
     if answer.status().is_success() {
-        own::copy(&front, &call).await?;
+        user_state::copy(&front, &call).await?;
     }
     Ok(answer)
 }
@@ -184,7 +184,7 @@ async fn others(State(front): State<AppState>, call: Call) -> Result<Response, P
     }
     let is_page = is_reading && !is_api && !path.starts_with("/render");
     if is_page && gate::is_page(&call.parts) {
-        own::give_back(&front, &call).await;
+        user_state::give_back(&front, &call).await;
     }
     if is_page || call.visitor.is_admin() {
         return call.pass(&front).await;
@@ -221,13 +221,13 @@ async fn queries(State(front): State<AppState>, mut call: Call) -> Result<Respon
     call.pass(&front).await
 }
 
-fn seen_by(front: &AppState, call: &Call) -> Result<Seen, Problem> {
-    Ok(Seen::by(&call.visitor.identity, front.deps()?))
+fn seen_by(front: &AppState, call: &Call) -> Result<Visibility, Problem> {
+    Ok(Visibility::by(&call.visitor.identity, front.deps()?))
 }
 
 async fn dashboard(
     State(front): State<AppState>,
-    Path(path): Path<Named>,
+    Path(path): Path<PathParams>,
     call: Call,
 ) -> Result<Response, Problem> {
     if !seen_by(&front, &call)?.has(&path.uid) {
@@ -238,16 +238,16 @@ async fn dashboard(
 
 /// What of a path names something.
 #[derive(Deserialize)]
-struct Named {
+struct PathParams {
     uid: String,
 }
 
 async fn list(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
     let seen = seen_by(&front, &call)?;
-    if matches!(seen, Seen::All) {
+    if matches!(seen, Visibility::All) {
         return call.pass(&front).await;
     }
-    let (query, page) = seen::whole(call.parts.uri.query())?;
+    let (query, page) = visibility::whole(call.parts.uri.query())?;
     let target = format!("{}?{query}", call.path());
     let answer = call.read(&front, &target).await?;
     if !answer.status().is_success() {
@@ -259,10 +259,10 @@ async fn list(State(front): State<AppState>, call: Call) -> Result<Response, Pro
 /// Counted here for those who do not see all: Grafana would count those of every project.
 async fn tags(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
     let seen = seen_by(&front, &call)?;
-    if matches!(seen, Seen::All) {
+    if matches!(seen, Visibility::All) {
         return call.pass(&front).await;
     }
-    let (query, _) = seen::whole(Some("type=dash-db"))?;
+    let (query, _) = visibility::whole(Some("type=dash-db"))?;
     let answer = call.read(&front, &format!("/api/search?{query}")).await?;
     if !answer.status().is_success() {
         return Ok(outward(answer));
@@ -272,12 +272,12 @@ async fn tags(State(front): State<AppState>, call: Call) -> Result<Response, Pro
 
 async fn folder(
     State(front): State<AppState>,
-    Path(path): Path<Named>,
+    Path(path): Path<PathParams>,
     call: Call,
 ) -> Result<Response, Problem> {
     let seen = seen_by(&front, &call)?;
     // What stands above all folders.
-    if matches!(seen, Seen::All) || path.uid == "general" {
+    if matches!(seen, Visibility::All) || path.uid == "general" {
         return call.pass(&front).await;
     }
     let answer = call.read(&front, call.target()).await?;
@@ -287,7 +287,7 @@ async fn folder(
 }
 
 async fn of_all(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
-    if matches!(seen_by(&front, &call)?, Seen::All) {
+    if matches!(seen_by(&front, &call)?, Visibility::All) {
         return call.pass(&front).await;
     }
     Err(Problem::forbidden(format!("{} shows more than your projects", call.path())))
@@ -296,7 +296,7 @@ async fn of_all(State(front): State<AppState>, call: Call) -> Result<Response, P
 /// What people noted in graphs: of one dashboard, for those who do not see all.
 async fn annotations(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
     let seen = seen_by(&front, &call)?;
-    if !matches!(seen, Seen::All) {
+    if !matches!(seen, Visibility::All) {
         let query = call.parts.uri.query().unwrap_or_default();
         let asked = params::read("the address", query.as_bytes())
             .map_err(|refused| Problem::bad_query(refused.to_string()))?;

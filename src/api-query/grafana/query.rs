@@ -1,7 +1,7 @@
 //! `/query` on the loopback port: what Grafana's one source of data is. Who asks is in a cookie that the gate
 //! made and Grafana hands on, so nobody sees more there than in the portal.
 
-use crate::proxy::{self, Asked};
+use crate::proxy::{self, ProxyRequest};
 use axum::{
     Json, Router,
     extract::{DefaultBodyLimit, FromRequest as _, Request, State},
@@ -13,7 +13,7 @@ use watchkeep_model::spec::RoleName;
 use watchkeep_render::{PROMETHEUS, grafana::PERSON_COOKIE};
 use watchkeep_web::{
     AppState,
-    auth::{self, handed},
+    auth::{self, delegation},
     error::Problem,
     extract::Raw,
 };
@@ -36,14 +36,14 @@ async fn query(State(front): State<AppState>, request: Request) -> Response {
 async fn answer(front: &AppState, request: Request) -> Result<Response, Problem> {
     let person = auth::cookie(request.headers(), PERSON_COOKIE)
         .ok_or_else(|| Problem::sign_in("this source answers people who come through port 8430"))?;
-    let identity = handed::open(front, person)?;
+    let identity = delegation::open(front, person)?;
     identity.must_be_somewhere(RoleName::Viewer, "a query")?;
     let seen = policy::seen(Policy::Within(RoleName::Viewer), &identity.access);
     let deps = front.deps()?.clone().confined(seen);
     let (uri, method) = (request.uri().clone(), request.method().clone());
     let headers = request.headers().clone();
     let Raw(body) = Raw::from_request(request, front).await?;
-    let asked = Asked { path: uri.path(), query: uri.query(), method, headers, body };
+    let asked = ProxyRequest { path: uri.path(), query: uri.query(), method, headers, body };
     proxy::answer(&PROMETHEUS, &deps, asked).await
 }
 

@@ -30,7 +30,7 @@ const FOLDER: &str = "grafana.app/folder";
 const MESSAGE: &str = "grafana.app/message";
 
 /// What somebody saves.
-struct Saved {
+struct SaveRequest {
     /// In whatever form.
     dashboard: Value,
     /// As Grafana knows it; empty = it is new.
@@ -60,7 +60,7 @@ pub(super) async fn form(
     if uid.is_empty() && form.dashboard.get("id").is_some_and(|id| !id.is_null()) {
         return Err(Problem::malformed("name the dashboard by its uid: ids differ between nodes"));
     }
-    let saved = Saved {
+    let saved = SaveRequest {
         dashboard: form.dashboard.clone().into(),
         uid,
         folder: form.folder_uid.clone(),
@@ -109,7 +109,8 @@ pub(super) async fn resource(
         "apiVersion": format!("dashboard.grafana.app/{}", place.version),
         "spec": resource.spec,
     });
-    let uid = declare(&front, &call, Saved { dashboard, uid, folder: Some(folder), why }).await?;
+    let uid =
+        declare(&front, &call, SaveRequest { dashboard, uid, folder: Some(folder), why }).await?;
     // Nothing is refused any more because somebody else was quicker.
     resource
         .metadata
@@ -126,7 +127,7 @@ pub(super) async fn resource(
 }
 
 /// Declares it in the name of whoever saves. Gives the uid that it has from then on.
-async fn declare(front: &AppState, call: &Call, saved: Saved) -> Result<String, Problem> {
+async fn declare(front: &AppState, call: &Call, saved: SaveRequest) -> Result<String, Problem> {
     let uid = match saved.uid.as_str() {
         "" => HEXLOWER.encode(&unguessable::bytes::<7>()),
         uid if uid::is_one(uid) => saved.uid,

@@ -5,12 +5,12 @@
 //! at most every ten seconds. What is declared is read once for each state, everything is counted
 //! once for each set of answers, and a request only picks what it may see.
 
-mod answer;
+mod response;
 mod view;
 
 use super::{observed_rules, targets};
-use answer::{AlertCounts, Overview, ProjectHealth, Untold};
 use axum::extract::State as AxumState;
+use response::{AlertCounts, Overview, ProjectHealth, Untold};
 use serde::Deserialize;
 use std::{
     cell::Cell,
@@ -18,22 +18,22 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
     time::Duration,
 };
-use view::Answered;
+use view::Responders;
 use watchkeep_access::Policy;
-use watchkeep_api_alerts::alerts::{self, Everything};
+use watchkeep_api_alerts::alerts::{self, AllAlerts};
 use watchkeep_base::clock::now;
 use watchkeep_health::{
-    count::{self, Counts, DAYS, Seen},
+    count::{self, Counts, DAYS, Observations},
     counts,
-    declared::Declared,
-    targets::SeenTargets,
+    declared::DeclaredProjects,
+    targets::ObservedScrapes,
 };
 use watchkeep_model::{UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, spec::RoleName};
 use watchkeep_notify::{Lacking, lacking, receipt::tally::Tally};
 use watchkeep_observe::rules::AlertLog;
 use watchkeep_web::{
     AppState,
-    cache::Fresh,
+    cache::TimedCache,
     deps::{Deps, Notify},
     error::Problem,
     extract::{Query, ScopedDeps},
@@ -97,7 +97,7 @@ impl OverviewQuery {
 
 /// Notifications of a day, firings of a week.
 #[derive(Debug, Default)]
-struct Past {
+struct History {
     tally: Tally,
     daily: BTreeMap<String, Vec<u64>>,
 }
@@ -106,11 +106,11 @@ struct Past {
 #[derive(Clone)]
 struct Inputs {
     state: Arc<DeclaredState>,
-    targets: Arc<SeenTargets>,
+    targets: Arc<ObservedScrapes>,
     rules: Arc<observed_rules::Observation>,
     /// `None`: no Alertmanager is responding.
-    alerts: Option<Arc<Everything>>,
-    past: Arc<Past>,
+    alerts: Option<Arc<AllAlerts>>,
+    past: Arc<History>,
 }
 
 impl Inputs {
@@ -129,9 +129,9 @@ impl Inputs {
 }
 
 /// Counted once for everybody.
-struct Counted {
+struct Snapshot {
     inputs: Inputs,
-    declared: Arc<Declared>,
+    declared: Arc<DeclaredProjects>,
     counts: Vec<Counts>,
     elsewhere: counts::AlertCounts,
 }
@@ -139,8 +139,8 @@ struct Counted {
 /// The last count.
 #[derive(Default)]
 pub(crate) struct Cache {
-    past: Fresh<Past>,
-    last: Mutex<Option<Arc<Counted>>>,
+    past: TimedCache<History>,
+    last: Mutex<Option<Arc<Snapshot>>>,
 }
 
 /// Every project in sight with its state and why, and the sums of departments.
@@ -159,14 +159,14 @@ async fn overview(
 }
 
 fn answer(
-    counted: &Counted,
+    counted: &Snapshot,
     deps: &Deps,
     query: &OverviewQuery,
     window: (usize, usize),
 ) -> Result<Overview, Problem> {
-    let Counted { inputs, declared, counts, elsewhere } = counted;
+    let Snapshot { inputs, declared, counts, elsewhere } = counted;
     let (scope, whole) = (query.scope(), deps.seen.is_all());
-    let answered = Answered {
+    let answered = Responders {
         prometheus: inputs.targets.as_of.is_some(),
         alertmanager: inputs.alerts.is_some(),
     };
@@ -178,7 +178,7 @@ fn answer(
         .iter()
         .map(|(project, counts)| view::health(project, counts, answered, whole))
         .collect();
-    let mut untold: Vec<&count::Untold> =
+    let mut untold: Vec<&count::UnnotifiedAlert> =
         visible.iter().flat_map(|(_, counts)| &counts.untold).collect();
     untold.sort_by(|a, b| (&a.since, &a.fingerprint).cmp(&(&b.since, &b.fingerprint)));
     let departments = view::departments(declared, &all);
@@ -212,7 +212,7 @@ fn answer(
 }
 
 /// Everything counted, from the newest answers.
-async fn counted(front: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Counted>, Problem> {
+async fn counted(front: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Snapshot>, Problem> {
     let cache = &front.cache::<Cache>();
     let (targets, rules, alerts, past) = tokio::join!(
         targets::observe(front, deps),
@@ -237,9 +237,13 @@ async fn counted(front: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Coun
     Ok(counted)
 }
 
-fn count_all(inputs: Inputs, known: Option<Arc<Declared>>, notify: &dyn Notify) -> Counted {
-    let declared = known.unwrap_or_else(|| Arc::new(Declared::of(&inputs.state)));
-    let seen = Seen {
+fn count_all(
+    inputs: Inputs,
+    known: Option<Arc<DeclaredProjects>>,
+    notify: &dyn Notify,
+) -> Snapshot {
+    let declared = known.unwrap_or_else(|| Arc::new(DeclaredProjects::of(&inputs.state)));
+    let seen = Observations {
         targets: &inputs.targets,
         rules: inputs.rules.rules(),
         alerts: inputs.alerts.as_ref().map_or(&[], |alerts| &alerts.0),
@@ -253,7 +257,7 @@ fn count_all(inputs: Inputs, known: Option<Arc<Declared>>, notify: &dyn Notify) 
         left.get() > 0 && was_told(notify, alert)
     };
     let (counts, elsewhere) = count::count(&declared, seen, &told_before);
-    Counted { inputs, declared, counts, elsewhere }
+    Snapshot { inputs, declared, counts, elsewhere }
 }
 
 /// Whether somebody was told of the firing that is under way.
@@ -265,12 +269,12 @@ fn was_told(notify: &dyn Notify, alert: Fingerprint) -> bool {
     episodes.first().is_some_and(|latest| latest.span.ends_at.is_none() && !latest.told.is_empty())
 }
 
-async fn past(deps: &Deps) -> Result<Past, Problem> {
+async fn past(deps: &Deps) -> Result<History, Problem> {
     let (notify, log) = (Arc::clone(&deps.notify), AlertLog::new(deps.store.clone()));
-    let read = move || -> Result<Past, Problem> {
+    let read = move || -> Result<History, Problem> {
         let now = now();
         let tally = notify.tally(UnixMs(now.0.saturating_sub(TOLD_MS)));
-        Ok(Past { tally: tally.map_err(Problem::internal)?, daily: log.fired_daily(now, DAYS)? })
+        Ok(History { tally: tally.map_err(Problem::internal)?, daily: log.fired_daily(now, DAYS)? })
     };
     let read = tokio::task::spawn_blocking(read).await;
     read.map_err(|error| Problem::internal(error.to_string()))?

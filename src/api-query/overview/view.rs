@@ -1,6 +1,6 @@
 //! Which projects are asked for, in which order, and the sums over them. Pure.
 
-use super::answer::{
+use super::response::{
     AlertCounts, DepartmentHealth, Named, NotificationCounts, ProjectHealth, RuleCounts,
     SilenceCounts, TargetCounts, Untold, Why,
 };
@@ -10,14 +10,14 @@ use std::{
 };
 use watchkeep_health::{
     count::{Counts, DAYS},
-    declared::{Declared, Project},
-    judge::{Known, State, judge},
+    declared::{DeclaredProjects, Project},
+    project_state::{ProjectFacts, State, judge},
 };
 use watchkeep_web::{error::Problem, list};
 
 /// Who answered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Answered {
+pub(super) struct Responders {
     pub(super) prometheus: bool,
     pub(super) alertmanager: bool,
 }
@@ -26,7 +26,7 @@ pub(super) struct Answered {
 pub(super) fn health(
     project: &Project,
     counts: &Counts,
-    Answered { prometheus, alertmanager }: Answered,
+    Responders { prometheus, alertmanager }: Responders,
     whole: bool,
 ) -> ProjectHealth {
     let (targets, silences) = match whole {
@@ -34,7 +34,8 @@ pub(super) fn health(
         false => (counts.own_targets, counts.own_silences),
     };
     let (alerts, rules) = (counts.alerts, counts.rules);
-    let (state, findings) = judge(Known { targets, alerts, rules, prometheus, alertmanager });
+    let (state, findings) =
+        judge(ProjectFacts { targets, alerts, rules, prometheus, alertmanager });
     ProjectHealth {
         project: project.name.clone(),
         title: project.title.clone(),
@@ -125,7 +126,7 @@ const fn worst(project: &ProjectHealth) -> Worst {
 
 /// Sums over each department, the worst first; those without one last.
 pub(super) fn departments(
-    declared: &Declared,
+    declared: &DeclaredProjects,
     projects: &[ProjectHealth],
 ) -> Vec<DepartmentHealth> {
     let mut sums: BTreeMap<Option<&str>, DepartmentHealth> = BTreeMap::new();
@@ -144,7 +145,7 @@ pub(super) fn departments(
     sums
 }
 
-fn begin(declared: &Declared, project: &ProjectHealth) -> DepartmentHealth {
+fn begin(declared: &DeclaredProjects, project: &ProjectHealth) -> DepartmentHealth {
     let department = project.department.clone();
     DepartmentHealth {
         owner: department

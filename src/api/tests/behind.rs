@@ -1,6 +1,6 @@
 //! The portal below a path of another web server, under another name.
 
-use super::{Answer, get, settings};
+use super::{TestResponse, get, settings};
 use crate::testing::service;
 use axum::http::StatusCode;
 use tokio::sync::watch;
@@ -12,7 +12,7 @@ fn behind(brand: Brand) -> AppState {
     AppState::new(Settings { base_path: "/a/b/".into(), brand, ..settings() }, waiting)
 }
 
-fn text(answer: &Answer) -> String {
+fn text(answer: &TestResponse) -> String {
     String::from_utf8_lossy(&answer.body).into_owned()
 }
 

@@ -21,7 +21,7 @@ fn the_document_has_every_declared_route_with_its_policy() {
         }
     }
     // The proxy's wildcards are written out, path by path.
-    let is_wild = |route: &&watchkeep_web::router::Declared| route.path.contains("{*path}");
+    let is_wild = |route: &&watchkeep_web::router::RoutePolicy| route.path.contains("{*path}");
     let (wild, plain): (Vec<_>, Vec<_>) = built.declared.iter().partition(is_wild);
     for route in plain {
         let pointer = route.path.replace("{*", "{").replace('/', "~1");

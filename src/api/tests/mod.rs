@@ -26,5 +26,5 @@ use tokio::sync::watch;
 use tower::ServiceExt as _;
 use watchkeep_web::{
     AppState, Settings,
-    testing::{Answer, closed, get, send, settings},
+    testing::{TestResponse, closed, get, send, settings},
 };

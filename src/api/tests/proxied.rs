@@ -16,7 +16,12 @@ fn from(peer: &str, request: Builder, body: Body) -> Request<Body> {
     request
 }
 
-async fn sign_in(site: &Site, peer: &str, lines: &[&str], headers: &[(&str, &str)]) -> Answer {
+async fn sign_in(
+    site: &Site,
+    peer: &str,
+    lines: &[&str],
+    headers: &[(&str, &str)],
+) -> TestResponse {
     let mut request = Request::post("/api/v1/session").header("content-type", "application/json");
     for line in lines {
         request = request.header("x-forwarded-for", *line);
@@ -29,7 +34,7 @@ async fn sign_in(site: &Site, peer: &str, lines: &[&str], headers: &[(&str, &str
 }
 
 /// Where the newest session was opened, as people see it.
-async fn opened_from(site: &Site, answer: &Answer) -> String {
+async fn opened_from(site: &Site, answer: &TestResponse) -> String {
     assert_eq!(answer.status, StatusCode::CREATED);
     let cookie = answer.header("set-cookie").split(';').next().unwrap().to_owned();
     let all = site.call(&cookie, "GET", "/api/v1/sessions", Value::Null).await;

@@ -6,7 +6,7 @@ use watchkeep_access::{Policy, policy};
 use watchkeep_model::{Kind, spec::RoleName};
 
 /// An answer without a trace of the other tenant.
-fn clean(path: &str, answer: &Answer) {
+fn clean(path: &str, answer: &TestResponse) {
     let text = String::from_utf8_lossy(&answer.body);
     let told = match answer.status {
         // The name that was asked for comes back, as that of anything that does not exist.

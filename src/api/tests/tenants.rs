@@ -48,11 +48,11 @@ impl Tenants {
         Self { site, developer }
     }
 
-    pub(crate) async fn get(&self, path: &str) -> Answer {
+    pub(crate) async fn get(&self, path: &str) -> TestResponse {
         self.site.bearer(&self.developer, "GET", path, Value::Null).await
     }
 
-    pub(crate) async fn put(&self, path: &str, spec: Value) -> Answer {
+    pub(crate) async fn put(&self, path: &str, spec: Value) -> TestResponse {
         self.site.bearer(&self.developer, "PUT", path, json!({ "spec": spec })).await
     }
 }

@@ -8,7 +8,7 @@ use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
 use watchkeep_peer::port_clash;
 use watchkeep_reconcile::database;
 use watchkeep_render::{NodeFacts, grafana};
-use watchkeep_web::{self as web, listener::Terms};
+use watchkeep_web::{self as web, listener::ListenerLimits};
 
 /// After the port could not be had.
 const AGAIN: Duration = Duration::from_secs(30);
@@ -21,8 +21,10 @@ impl Node {
         tasks: &mut JoinSet<()>,
     ) {
         let address = SocketAddr::new(self.options.listen, self.me.ports.grafana);
-        let terms =
-            Terms { proxies: self.options.public.trusted_proxies.clone(), ..Terms::default() };
+        let terms = ListenerLimits {
+            proxies: self.options.public.trusted_proxies.clone(),
+            ..ListenerLimits::default()
+        };
         let (tls, notes) = (self.public.tls.clone(), self.notes.clone());
         let (router, shutdown) =
             (watchkeep_api_query::grafana::router(&self.front), self.signals.public.clone());

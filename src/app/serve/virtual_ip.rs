@@ -12,7 +12,7 @@ use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
 use watchkeep_peer::{port_clash, server::PeerServer};
 use watchkeep_reconcile::virtual_ip::{self, Keeper};
 use watchkeep_render::NodeFacts;
-use watchkeep_web::{self as web, listener::Terms};
+use watchkeep_web::{self as web, listener::ListenerLimits};
 
 /// Between two looks whether a port is free there.
 const AGAIN: Duration = Duration::from_secs(5);
@@ -116,7 +116,10 @@ impl Node {
                     let end = here.clone();
                     match &port.serves {
                         Serves::People(router) => {
-                            let terms = Terms { proxies: proxies.clone(), ..Terms::default() };
+                            let terms = ListenerLimits {
+                                proxies: proxies.clone(),
+                                ..ListenerLimits::default()
+                            };
                             let (tls, router) = (tls.clone(), router.clone());
                             web::listener::serve(listener, tls, router, terms, end).await;
                         }

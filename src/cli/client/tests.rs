@@ -20,7 +20,7 @@ use watchkeep_peer::{
 use watchkeep_store::testing::PATIENCE;
 use watchkeep_web::socket;
 use watchkeep_web::{
-    listener::{self, PublicTls, Terms},
+    listener::{self, ListenerLimits, PublicTls},
     testing::{closed, site::Site},
 };
 
@@ -61,7 +61,7 @@ async fn tls_listener(site: &Site, authority: &Authority, shutdown: &Shutdown) -
         listener,
         PublicTls::On(configs),
         router,
-        Terms::default(),
+        ListenerLimits::default(),
         shutdown,
     ));
     address
@@ -148,7 +148,7 @@ async fn a_node_that_is_only_starting_is_passed_over() {
     for router in [service(&closed()), site.router.clone()] {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         servers.push(format!("http://{}", listener.local_addr().unwrap()));
-        let (terms, end) = (Terms::default(), shutdown.clone());
+        let (terms, end) = (ListenerLimits::default(), shutdown.clone());
         tokio::spawn(listener::serve(listener, PublicTls::Off, router, terms, end));
     }
     let token = token(&site, "aa").await;

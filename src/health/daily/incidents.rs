@@ -9,7 +9,7 @@ use watchkeep_notify::people::handling::{ActionRecord, AlertAction};
 use watchkeep_observe::rules::Firing;
 
 /// A firing with who took it.
-pub(super) type Taken = (Firing, Option<String>);
+pub(super) type HandledFiring = (Firing, Option<String>);
 
 /// The critical alerts of one rule in one project.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -44,8 +44,8 @@ pub(super) fn taken_by(done: &[ActionRecord], firing: &Firing) -> Option<String>
 }
 
 /// What still fires first, then what lasted longest.
-pub(super) fn incidents(firings: Vec<Taken>, now: UnixMs) -> Vec<Incident> {
-    let mut rules: BTreeMap<(String, String), Vec<Taken>> = BTreeMap::new();
+pub(super) fn incidents(firings: Vec<HandledFiring>, now: UnixMs) -> Vec<Incident> {
+    let mut rules: BTreeMap<(String, String), Vec<HandledFiring>> = BTreeMap::new();
     for one in firings {
         let rule = (label(&one.0.labels, "alertname"), label(&one.0.labels, "project"));
         rules.entry(rule).or_default().push(one);

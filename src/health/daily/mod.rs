@@ -14,7 +14,7 @@ mod incidents;
 mod words;
 
 use due::{Due, due};
-use incidents::{Incident, Taken, incidents, taken_by};
+use incidents::{HandledFiring, Incident, incidents, taken_by};
 use jiff::civil::Date;
 use std::{sync::Arc, time::Duration};
 use watchkeep_base::clock::now;
@@ -131,7 +131,7 @@ fn happened(store: &Store, due: Due, now: UnixMs) -> Result<Vec<Incident>, Store
     let is_critical = |labels: &Labels| Severity::of(labels) == Severity::Critical;
     let firings = AlertLog::new(store.clone()).firings(due.since, is_critical)?.into_iter();
     let before_it = firings.filter(|firing| firing.from < due.at);
-    let taken = before_it.map(|firing| -> Result<Taken, StoreError> {
+    let taken = before_it.map(|firing| -> Result<HandledFiring, StoreError> {
         let done = handling::read(store, firing.fingerprint)?.map(|(_, care)| care.done);
         let by = taken_by(&done.unwrap_or_default(), &firing);
         Ok((firing, by))

@@ -33,20 +33,20 @@ pub(super) async fn of(
 ) -> Vec<Span> {
     let [begin, end] = times;
     let begin = not_before_formation(state, begin);
-    let look = Look::at([begin, end], interval_ms(state), now().0);
+    let look = Resolution::at([begin, end], interval_ms(state), now().0);
     let question = look.question();
     let scraped = replicas.iter().map(|replica| scraped(prometheus, *replica, &question));
     look.spans(&turns(&join_all(scraped).await, 1), times)
 }
 
 /// How a time is looked at: from the first point to the last one.
-struct Look {
+struct Resolution {
     points: [u64; 2],
     step_ms: u64,
     interval_ms: u64,
 }
 
-impl Look {
+impl Resolution {
     fn at([begin, end]: [u64; 2], interval_ms: u64, now: u64) -> Self {
         let last = end.min(now);
         let length = last.saturating_sub(begin);
@@ -90,7 +90,7 @@ pub(super) mod tests {
 
     /// Whose turn it is by what two replicas have scraped, at these moments.
     pub(in crate::read) fn spans(scraped: [&[u64]; 2], times: [u64; 2]) -> Vec<Span> {
-        let look = Look::at(times, INTERVAL, times[1]);
+        let look = Resolution::at(times, INTERVAL, times[1]);
         let [first, last] = look.points;
         let step = usize::try_from(look.step_ms).unwrap();
         let counts = scraped.map(|moments| {
@@ -141,9 +141,10 @@ pub(super) mod tests {
 
     #[test]
     fn a_long_time_is_looked_at_in_a_thousand_parts_and_none_lies_ahead() {
-        let look = Look::at([BEGIN, BEGIN + 30_000_000_000], INTERVAL, BEGIN + 20_000_000_000);
+        let look =
+            Resolution::at([BEGIN, BEGIN + 30_000_000_000], INTERVAL, BEGIN + 20_000_000_000);
         assert_eq!((look.points, look.step_ms), ([BEGIN, BEGIN + 20_000_000_000], 20_000_000));
-        let look = Look::at([BEGIN, BEGIN + 100_000], INTERVAL, u64::MAX);
+        let look = Resolution::at([BEGIN, BEGIN + 100_000], INTERVAL, u64::MAX);
         assert_eq!((look.points, look.step_ms), ([BEGIN + 10_000, BEGIN + 100_000], 30_000));
     }
 }

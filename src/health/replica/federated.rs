@@ -4,7 +4,7 @@
 //! What a centre copies of this cluster is recorded by no shard, which would have a part of each total: it is
 //! worked out here. A total without one of the shards would look whole, so there is none then.
 
-use super::{super::replicas::Replicas, Unanswered, get, query, sharded};
+use super::{super::replicas::Replicas, QueryError, get, query, sharded};
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use http::{HeaderValue, Request, Response, StatusCode, header::CONTENT_TYPE};
@@ -38,7 +38,7 @@ struct Selector {
 
 /// Of an instant query.
 #[derive(Deserialize)]
-struct Answer {
+struct QueryResponse {
     data: Data,
     /// Nodes whose Prometheus did not take part.
     #[serde(default)]
@@ -63,7 +63,7 @@ pub(super) async fn ask(
     replicas: &Replicas,
     state: &DeclaredState,
     request: &Request<Bytes>,
-) -> Result<(NodeId, Response<Bytes>), Unanswered> {
+) -> Result<(NodeId, Response<Bytes>), QueryError> {
     let selectors = match selectors(request.uri().query().unwrap_or_default()) {
         Ok(selectors) => selectors,
         Err(why) => return Ok((replicas.me, answer(StatusCode::BAD_REQUEST, why))),
@@ -128,22 +128,22 @@ async fn instant(
     replicas: &Replicas,
     state: &DeclaredState,
     expression: &str,
-) -> Result<Vec<Sample>, Unanswered> {
+) -> Result<Vec<Sample>, QueryError> {
     let request = get(&format!("/api/v1/query?{}", form(&[("query", expression)])));
     let (node, answer) = match query::ask(replicas, state, &request).await {
         Some(answer) => answer,
         None => sharded::ask(replicas, state, &request).await?,
     };
     if answer.status() != StatusCode::OK {
-        return Err(Unanswered::Silent(format!("{node} answered {}", answer.status())));
+        return Err(QueryError::Silent(format!("{node} answered {}", answer.status())));
     }
-    let answer: Answer = serde_json::from_slice(answer.body())
-        .map_err(|why| Unanswered::Unreadable(format!("a query answered by {node}: {why}")))?;
+    let answer: QueryResponse = serde_json::from_slice(answer.body())
+        .map_err(|why| QueryError::Unreadable(format!("a query answered by {node}: {why}")))?;
     match silent(state, &answer.missing) {
         None => Ok(answer.data.result),
         Some(shard) => {
             let shard = shard.number();
-            Err(Unanswered::Silent(format!("no Prometheus of shard {shard} is responding")))
+            Err(QueryError::Silent(format!("no Prometheus of shard {shard} is responding")))
         }
     }
 }

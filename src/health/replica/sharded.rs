@@ -4,7 +4,7 @@
 //! Series are Query's to tell, or where there is none those of the Prometheus that reads all shards. Where
 //! neither answers nobody does, since the answer of one shard would look whole.
 
-use super::{super::replicas::Replicas, Unanswered, joined, one, query::in_words};
+use super::{super::replicas::Replicas, QueryError, joined, one, query::in_words};
 use bytes::Bytes;
 use futures_util::future::join_all;
 use http::{Request, Response, StatusCode};
@@ -21,7 +21,7 @@ pub(super) async fn ask(
     replicas: &Replicas,
     state: &DeclaredState,
     request: &Request<Bytes>,
-) -> Result<(NodeId, Response<Bytes>), Unanswered> {
+) -> Result<(NodeId, Response<Bytes>), QueryError> {
     let path = request.uri().path();
     if entry::answers(path) {
         return series(replicas, state, request).await;
@@ -30,7 +30,7 @@ pub(super) async fn ask(
         let detail = format!(
             "targets are spread over several shards, and no program answers {path} for all"
         );
-        return Err(Unanswered::Silent(detail));
+        return Err(QueryError::Silent(detail));
     }
     let asked = Shard::all(state)
         .map(|shard| async move { (shard, one(replicas, shard.prometheus(), request).await) });
@@ -46,7 +46,7 @@ pub(super) async fn ask(
     }
     let Some(node) = heard.first().map(|(node, _)| *node) else {
         let reasons: Vec<String> = silent.into_iter().map(|(_, why)| why).collect();
-        return Err(Unanswered::Silent(reasons.join("; ")));
+        return Err(QueryError::Silent(reasons.join("; ")));
     };
     let missing = silent.into_iter().map(|(shard, why)| {
         format!("shard {} is not responding, its targets are missing here: {why}", shard.number())
@@ -61,9 +61,9 @@ pub(super) async fn ask(
         Err(why) => Err(why.to_string()),
     };
     let joined =
-        joined.map_err(|why| Unanswered::Unreadable(format!("{path} of a shard: {why}")))?;
+        joined.map_err(|why| QueryError::Unreadable(format!("{path} of a shard: {why}")))?;
     let answer = Response::builder().header("content-type", "application/json").body(joined);
-    answer.map(|answer| (node, answer)).map_err(|why| Unanswered::Unreadable(why.to_string()))
+    answer.map(|answer| (node, answer)).map_err(|why| QueryError::Unreadable(why.to_string()))
 }
 
 /// Asks the Prometheus that reads all shards. It warns of each that it cannot read; that is said by the names of
@@ -72,7 +72,7 @@ async fn series(
     replicas: &Replicas,
     state: &DeclaredState,
     request: &Request<Bytes>,
-) -> Result<(NodeId, Response<Bytes>), Unanswered> {
+) -> Result<(NodeId, Response<Bytes>), QueryError> {
     let Ok((node, answer)) = one(replicas, entry::NAME, request).await else {
         // It starts with the second shard, and until that has settled the first one scrapes everything.
         if Spread::of(state).before == Some(1) {
@@ -80,7 +80,7 @@ async fn series(
         }
         let detail = "targets are spread over several shards, and nothing that sees all of them is \
                       responding";
-        return Err(Unanswered::Silent(detail.to_owned()));
+        return Err(QueryError::Silent(detail.to_owned()));
     };
     let (parts, body) = answer.into_parts();
     let named = Placement::of(state).prometheus.into_iter().filter_map(|((shard, _), at)| {
@@ -88,6 +88,6 @@ async fn series(
     });
     match in_words(body, &named.collect::<Vec<_>>(), None) {
         Some(body) => Ok((node, Response::from_parts(parts, body))),
-        None => Err(Unanswered::Silent("no shard is responding".to_owned())),
+        None => Err(QueryError::Silent("no shard is responding".to_owned())),
     }
 }

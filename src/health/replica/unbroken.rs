@@ -41,9 +41,9 @@ const COUNTED: u64 = 3;
 const APART: f64 = 1.0;
 
 /// A point's time, in the order of time.
-type At = u64;
+type PointTime = u64;
 /// From when on which replica has the word.
-type Turns = Vec<(At, usize)>;
+type ReplicaSpans = Vec<(PointTime, usize)>;
 
 /// The answer to a question, where the replica that is asked first has a gap in what it looks at and another one
 /// has not; `None` = the first is to be asked, or the question is another one.
@@ -52,7 +52,7 @@ pub(super) async fn ask(
     state: &DeclaredState,
     request: &Request<Bytes>,
 ) -> Option<(NodeId, Response<Bytes>)> {
-    let asked = Asked::read(request)?;
+    let asked = RangeRequest::read(request)?;
     let mut replicas = prometheus.replicas();
     replicas.retain(|replica| replica.ready_since.is_some());
     if replicas.len() < 2 {
@@ -100,7 +100,7 @@ pub(super) async fn ask(
 }
 
 /// A question whose answer may need what lies further back than a replica knows.
-struct Asked {
+struct RangeRequest {
     question: QueryRequest,
     /// Not over a span of time.
     is_of_one_moment: bool,
@@ -112,7 +112,7 @@ struct Asked {
     end: String,
 }
 
-impl Asked {
+impl RangeRequest {
     fn read(request: &Request<Bytes>) -> Option<Self> {
         let path = request.uri().path_and_query()?;
         let is_of_one_moment = path.path() == OF_ONE_MOMENT;
@@ -212,12 +212,12 @@ fn length_ms(text: &str) -> Option<u64> {
 }
 
 /// Numbers above zero are in the order of their bits, and equal ones are written alike by all replicas.
-fn at(point: &Value) -> At {
+fn at(point: &Value) -> PointTime {
     point[0].as_f64().map_or(0, f64::to_bits)
 }
 
 /// The same in milliseconds.
-pub(crate) fn at_ms(at: At) -> u64 {
+pub(crate) fn at_ms(at: PointTime) -> u64 {
     let since = Duration::try_from_secs_f64(f64::from_bits(at)).unwrap_or_default();
     u64::try_from(since.saturating_add(Duration::from_micros(500)).as_millis()).unwrap_or(u64::MAX)
 }
@@ -227,7 +227,7 @@ pub(crate) async fn scraped(
     prometheus: &dyn Prometheus,
     replica: Replica,
     question: &QueryRequest,
-) -> BTreeMap<At, f64> {
+) -> BTreeMap<PointTime, f64> {
     let answer = tokio::time::timeout(PATIENCE, prometheus.ask(replica, question)).await;
     let Ok(Ok((200, answer))) = answer else { return BTreeMap::new() };
     let answer: Value = serde_json::from_slice(&answer).unwrap_or_default();
@@ -238,10 +238,11 @@ pub(crate) async fn scraped(
 /// Whose turn it is: of those whose last gap is longest ago, or more than `enough` points, whoever stays so for
 /// longest; it keeps the word until then. `scraped` is what each has counted at each point, and a gap is where
 /// another one has counted more.
-pub(crate) fn turns(scraped: &[BTreeMap<At, f64>], enough: u64) -> Turns {
-    let times: BTreeSet<At> = scraped.iter().flat_map(BTreeMap::keys).copied().collect();
-    let most = |at: &At| scraped.iter().filter_map(|it| it.get(at)).copied().fold(0.0, f64::max);
-    let since_gap = |counts: &BTreeMap<At, f64>| -> Vec<u64> {
+pub(crate) fn turns(scraped: &[BTreeMap<PointTime, f64>], enough: u64) -> ReplicaSpans {
+    let times: BTreeSet<PointTime> = scraped.iter().flat_map(BTreeMap::keys).copied().collect();
+    let most =
+        |at: &PointTime| scraped.iter().filter_map(|it| it.get(at)).copied().fold(0.0, f64::max);
+    let since_gap = |counts: &BTreeMap<PointTime, f64>| -> Vec<u64> {
         let mut n_points = 0;
         let whole = times.iter().map(|at| counts.get(at).is_some_and(|n| n + APART >= most(at)));
         let count = |is_whole| {
@@ -253,7 +254,7 @@ pub(crate) fn turns(scraped: &[BTreeMap<At, f64>], enough: u64) -> Turns {
     let since_gap: Vec<Vec<u64>> = scraped.iter().map(since_gap).collect();
     let is_best =
         |who: usize, n: usize| since_gap.iter().all(|other| other[n] <= since_gap[who][n]);
-    let mut turns = Turns::new();
+    let mut turns = ReplicaSpans::new();
     for (n, at) in times.iter().enumerate() {
         if turns.last().is_some_and(|(_, who)| is_best(*who, n)) {
             continue;
@@ -266,8 +267,8 @@ pub(crate) fn turns(scraped: &[BTreeMap<At, f64>], enough: u64) -> Turns {
 }
 
 /// One answer in which each point is that of whose turn it is.
-fn joined(turns: &[(At, usize)], answers: &[(usize, Bytes)]) -> Option<Bytes> {
-    let turn = |at: At| {
+fn joined(turns: &[(PointTime, usize)], answers: &[(usize, Bytes)]) -> Option<Bytes> {
+    let turn = |at: PointTime| {
         let next = turns.partition_point(|(from, _)| *from <= at);
         turns[next.saturating_sub(1)].1
     };

@@ -8,7 +8,7 @@ const START: u64 = 1_800_000_000;
 const STEP: u64 = 60;
 
 /// So many scrapes since the point before; 0 = it was down.
-fn counted(counts: &[u32]) -> BTreeMap<At, f64> {
+fn counted(counts: &[u32]) -> BTreeMap<PointTime, f64> {
     let at = |n: usize| u64::try_from(n).unwrap();
     let points = counts.iter().enumerate().filter(|(_, count)| **count > 0);
     points.map(|(n, count)| (at(n), f64::from(*count))).collect()

@@ -67,7 +67,7 @@ impl Entry<'_> {
 }
 
 /// What is known of an alert.
-pub struct Known<'a> {
+pub struct TimelineSources<'a> {
     /// Its own.
     pub labels: &'a Labels,
     /// What the notifier was told of.
@@ -83,7 +83,7 @@ pub struct Known<'a> {
 }
 
 /// Everything known of an alert, oldest first.
-pub fn timeline<'a>(known: &Known<'a>, now: UnixMs) -> Vec<Entry<'a>> {
+pub fn timeline<'a>(known: &TimelineSources<'a>, now: UnixMs) -> Vec<Entry<'a>> {
     let mut entries = Vec::new();
     let firings = states::of_states(known.episodes, known.states, &mut entries);
     for episode in known.episodes {

@@ -69,7 +69,8 @@ fn story(
     silences: &[DeclaredSilence],
 ) -> Vec<(String, String)> {
     let labels = [("project".to_owned(), "shop".to_owned())].into();
-    let known = Known { labels: &labels, episodes, receipts, states, silences, done: &[] };
+    let known =
+        TimelineSources { labels: &labels, episodes, receipts, states, silences, done: &[] };
     let entries = timeline(&known, at(100));
     let times: Vec<UnixMs> = entries.iter().map(|entry| entry.at).collect();
     assert!(times.is_sorted(), "{times:?}");
@@ -112,7 +113,7 @@ fn what_is_on_its_way_has_no_end_and_attempts_keep_their_numbers() {
     let attempt = |n: u32| json!({"n": n, "at": at(2), "node": "1", "term": 1});
     let pending = receipt(json!({"state": "pending", "ended": null, "n_attempts": 32,
         "attempts": [attempt(31), attempt(32)]}));
-    let known = Known {
+    let known = TimelineSources {
         labels: &Labels::default(),
         episodes: &[],
         receipts: &[pending],

@@ -4,11 +4,7 @@ use super::Monitor;
 use std::collections::HashSet;
 
 /// The monitors whose id, name or address is among `names`. With a `project`, only its own.
-pub fn select<'m>(
-    all: &'m [Monitor],
-    project: Option<&str>,
-    names: &[String],
-) -> Vec<&'m Monitor> {
+pub fn select<'m>(all: &'m [Monitor], project: Option<&str>, names: &[String]) -> Vec<&'m Monitor> {
     let names: HashSet<&str> = names.iter().map(String::as_str).collect();
     within(all, project).filter(|monitor| is_named(monitor, &names)).collect()
 }

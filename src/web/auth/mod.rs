@@ -1,7 +1,7 @@
 //! What a request shows of who sends it: a cookie, a header, the node's own socket. Who that is and
 //! what they may do says `access`.
 
-pub mod handed;
+pub mod delegation;
 mod same_origin;
 pub mod stream_auth;
 pub(crate) mod wall;

@@ -16,12 +16,12 @@ use watchkeep_model::{
 };
 
 /// What a component on a node answers: status and body; `None` = unreachable.
-type Says = Option<(u16, String)>;
+type CannedResponse = Option<(u16, String)>;
 
 #[derive(Default)]
 pub struct FakeCluster {
     pub nodes: Mutex<Vec<ObservedNode>>,
-    pub says: Mutex<BTreeMap<(u64, String), Says>>,
+    pub says: Mutex<BTreeMap<(u64, String), CannedResponse>>,
     /// By path, before what the component says to everything.
     answers: Mutex<BTreeMap<(u64, String, String), String>>,
     pub asked: Mutex<Vec<(u64, String)>>,
@@ -43,7 +43,7 @@ impl FakeCluster {
         *self.follows.lock().unwrap() = true;
     }
 
-    pub fn component(&self, node: u64, name: &str, state: ProcessState, says: Says) {
+    pub fn component(&self, node: u64, name: &str, state: ProcessState, says: CannedResponse) {
         let component = ComponentStatus {
             node: NodeId(node),
             name: name.into(),

@@ -1,6 +1,6 @@
 //! A notifier with one receipt and two alerts, which sends nothing.
 
-use crate::deps::{IntakeAnswer, Notify};
+use crate::deps::{IntakeResponse, Notify};
 use axum::body::Bytes;
 use futures_util::{FutureExt as _, StreamExt as _, future::BoxFuture};
 use watchkeep_base::redact::Secret;
@@ -29,7 +29,7 @@ use watchkeep_store::command::{Change, Precondition, Space};
 pub(super) struct FakeNotify;
 
 impl Notify for FakeNotify {
-    fn accept(&self, inbound: Inbound) -> BoxFuture<'_, IntakeAnswer> {
+    fn accept(&self, inbound: Inbound) -> BoxFuture<'_, IntakeResponse> {
         async move {
             let Inbound { receiver, sender, encoding, body } = inbound;
             let chunks: Vec<Bytes> = body.map(|chunk| chunk.unwrap()).collect().await;
@@ -40,7 +40,10 @@ impl Notify for FakeNotify {
                 (None, Some(b'{')) => 200,
                 _ => 400,
             };
-            IntakeAnswer { status, text: format!("{receiver} from {sender}: {} bytes", body.len()) }
+            IntakeResponse {
+                status,
+                text: format!("{receiver} from {sender}: {} bytes", body.len()),
+            }
         }
         .boxed()
     }

@@ -145,7 +145,7 @@ impl Site {
         answer.header("set-cookie").split(';').next().unwrap().to_owned()
     }
 
-    pub async fn sign_in(&self, user: &str, password: &str, from: &str) -> Answer {
+    pub async fn sign_in(&self, user: &str, password: &str, from: &str) -> TestResponse {
         let body = serde_json::json!({ "user": user, "password": password });
         self.sign_in_with(&body, from).await
     }
@@ -171,7 +171,7 @@ impl Site {
     }
 
     /// Signs in with a form of any content.
-    pub async fn sign_in_with(&self, body: &Value, from: &str) -> Answer {
+    pub async fn sign_in_with(&self, body: &Value, from: &str) -> TestResponse {
         self.sign_in_as("", body, from).await
     }
 
@@ -182,12 +182,12 @@ impl Site {
         user: &str,
         password: &str,
         from: &str,
-    ) -> Answer {
+    ) -> TestResponse {
         let body = serde_json::json!({ "user": user, "password": password });
         self.sign_in_as(cookie, &body, from).await
     }
 
-    async fn sign_in_as(&self, cookie: &str, body: &Value, from: &str) -> Answer {
+    async fn sign_in_as(&self, cookie: &str, body: &Value, from: &str) -> TestResponse {
         let mut request = Request::post("/api/v1/session")
             .header("content-type", "application/json")
             .header("cookie", cookie)
@@ -199,7 +199,7 @@ impl Site {
     }
 
     /// A request with a session, as the portal sends it.
-    pub async fn call(&self, cookie: &str, method: &str, path: &str, body: Value) -> Answer {
+    pub async fn call(&self, cookie: &str, method: &str, path: &str, body: Value) -> TestResponse {
         let request = Request::builder()
             .method(method)
             .uri(path)
@@ -213,7 +213,13 @@ impl Site {
     }
 
     /// As [`Site::call`] without a body, from an address.
-    pub async fn call_from(&self, from: &str, cookie: &str, method: &str, path: &str) -> Answer {
+    pub async fn call_from(
+        &self,
+        from: &str,
+        cookie: &str,
+        method: &str,
+        path: &str,
+    ) -> TestResponse {
         let request = Request::builder()
             .method(method)
             .uri(path)
@@ -227,7 +233,7 @@ impl Site {
         send(&self.router, request).await
     }
 
-    pub async fn bearer(&self, token: &str, method: &str, path: &str, body: Value) -> Answer {
+    pub async fn bearer(&self, token: &str, method: &str, path: &str, body: Value) -> TestResponse {
         let request = Request::builder()
             .method(method)
             .uri(path)

@@ -94,7 +94,7 @@ const WRITERS: &[&str] = &[
     "api-cluster/first_steps.rs",
     "api-hosts/consul/checks.rs",
     "api-hosts/deployments.rs",
-    "api-hosts/renewals.rs",
+    "api-hosts/version_rollouts.rs",
     "app/boot.rs",
     "app/first.rs",
     "app/restore.rs",

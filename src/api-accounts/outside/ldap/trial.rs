@@ -2,9 +2,9 @@
 
 use super::{
     Guard, LdapError, LdapSettings, TIMEOUT, address,
-    talk::{Talk, refused},
+    session::{LdapSession, refused},
 };
-use crate::outside::trial::{Step, Tried};
+use crate::outside::connection_test::{Step, Tried};
 use watchkeep_access::external::{Provider::Ldap, settings};
 use watchkeep_base::redact::Secret;
 use watchkeep_web::deps::Deps;
@@ -20,7 +20,7 @@ pub(in crate::outside) async fn attempt(deps: &Deps, draft: &LdapSettings) -> Ve
         Err(error) => return vec![Step::bad(Ldap, Tried::Connect, &error)],
     };
     // On its own: the library panics on an entry that it cannot read.
-    let talk = Talk { settings: draft.clone(), bind: secret };
+    let talk = LdapSession { settings: draft.clone(), bind: secret };
     let later = talk.bind.is_none() && draft.bind_dn.is_some();
     let tried = tokio::spawn(async move { talk.attempt(to, later).await });
     let lost = |why: &str| {
@@ -45,7 +45,7 @@ fn secret(deps: &Deps, draft: &LdapSettings) -> Result<Option<Secret<String>>, S
     Ok(declared.filter(|declared| to(declared) == to(draft)).map(|_| value))
 }
 
-impl Talk {
+impl LdapSession {
     async fn attempt(&self, to: std::net::SocketAddr, later: bool) -> Vec<Step> {
         let mut ldap = match self.connect(to).await {
             Ok(ldap) => ldap,

@@ -42,17 +42,17 @@ impl Document {
 }
 
 /// What is known of a provider.
-pub(crate) struct Known {
+pub(crate) struct ProviderMetadata {
     issuer: String,
     /// With the certificates that were trusted when it was read.
     ca: Option<String>,
     read: Instant,
     pub(super) document: Document,
-    keys: Mutex<Published>,
+    keys: Mutex<CachedMetadata>,
 }
 
 #[derive(Default)]
-struct Published {
+struct CachedMetadata {
     keys: Option<Arc<Keys>>,
     /// When they were last read because a token came that none fitted.
     again: Option<Instant>,
@@ -64,7 +64,7 @@ pub(crate) struct Cache(Mutex<Slot>);
 
 #[derive(Default)]
 struct Slot {
-    known: Option<Arc<Known>>,
+    known: Option<Arc<ProviderMetadata>>,
     /// The last time that it could not be asked, and why.
     failed: Option<(Instant, String)>,
 }
@@ -75,7 +75,7 @@ impl Cache {
         &self,
         settings: &OidcSettings,
         http: &Http,
-    ) -> Result<Arc<Known>, OidcError> {
+    ) -> Result<Arc<ProviderMetadata>, OidcError> {
         let asked = Instant::now();
         let mut slot = self.0.lock().await;
         if let Some(known) = slot.known.as_ref().filter(|known| known.is_of(settings)) {
@@ -85,7 +85,7 @@ impl Cache {
         if let Some((_, why)) = slot.failed.as_ref().filter(|(at, _)| *at >= asked) {
             return Err(OidcError::Unreachable { what: "openid-configuration", why: why.clone() });
         }
-        match Known::read(settings, http).await {
+        match ProviderMetadata::read(settings, http).await {
             Ok(known) => {
                 let known = Arc::new(known);
                 *slot = Slot { known: Some(Arc::clone(&known)), failed: None };
@@ -99,7 +99,7 @@ impl Cache {
     }
 }
 
-impl Known {
+impl ProviderMetadata {
     fn is_of(&self, settings: &OidcSettings) -> bool {
         self.issuer == settings.issuer && self.ca == settings.ca && self.read.elapsed() < KEPT_FOR
     }
@@ -131,7 +131,7 @@ impl Known {
         }
         let url = http.url(WHAT, &self.document.jwks_uri)?;
         let keys: Arc<Keys> = Arc::new(http.json(WHAT, http.client(&url)?.get(url)).await?);
-        *kept = Published { keys: Some(Arc::clone(&keys)), again: fresh.then(Instant::now) };
+        *kept = CachedMetadata { keys: Some(Arc::clone(&keys)), again: fresh.then(Instant::now) };
         Ok(keys)
     }
 }

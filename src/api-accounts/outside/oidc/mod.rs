@@ -25,7 +25,7 @@ pub(super) mod trial;
 pub(crate) use document::Cache;
 pub(crate) use pending::{LIFETIME_MS, Pending, is_local};
 
-use document::Known;
+use document::ProviderMetadata;
 use http::Http;
 use jws::Keys;
 use percent_encoding::{AsciiSet, CONTROLS};
@@ -80,7 +80,7 @@ pub(crate) enum OidcError {
 
 /// What the provider sends the browser back with.
 #[derive(Debug, Default, Deserialize)]
-pub(crate) struct Answer {
+pub(crate) struct CallbackQuery {
     code: Option<String>,
     state: Option<String>,
     iss: Option<String>,
@@ -101,7 +101,7 @@ pub(crate) struct Oidc<'d> {
     all: SignInSettings,
     settings: OidcSettings,
     http: Http,
-    known: Arc<Known>,
+    known: Arc<ProviderMetadata>,
 }
 
 impl<'d> Oidc<'d> {
@@ -153,7 +153,7 @@ impl<'d> Oidc<'d> {
     pub(crate) async fn finish(
         &self,
         pending: &Pending,
-        answer: &Answer,
+        answer: &CallbackQuery,
     ) -> Result<Person, OidcError> {
         let code = self.code(pending, answer)?;
         let tokens = self.exchange(pending, code).await?;
@@ -168,7 +168,7 @@ impl<'d> Oidc<'d> {
     }
 
     /// The code, when the answer is one to this browser's question, from this provider.
-    fn code<'a>(&self, pending: &Pending, answer: &'a Answer) -> Result<&'a str, OidcError> {
+    fn code<'a>(&self, pending: &Pending, answer: &'a CallbackQuery) -> Result<&'a str, OidcError> {
         let refused = |why: &str| Err(OidcError::Unfinished(why.to_owned()));
         pending.check(answer.state.as_deref(), &self.settings.issuer)?;
         match &answer.iss {

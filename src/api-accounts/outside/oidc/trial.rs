@@ -1,7 +1,7 @@
 //! What a sign-in asks an OpenID provider first. Client and secret show at the first sign-in only.
 
-use super::{Guard, Http, Known, OidcError};
-use crate::outside::trial::{Step, Tried};
+use super::{Guard, Http, OidcError, ProviderMetadata};
+use crate::outside::connection_test::{Step, Tried};
 use watchkeep_access::external::Provider::Oidc;
 use watchkeep_model::spec::OidcSettings;
 use watchkeep_web::deps::Deps;
@@ -27,10 +27,13 @@ pub(in crate::outside) async fn attempt(deps: &Deps, settings: &OidcSettings) ->
 }
 
 /// Its own, not the one that sign-ins share: a draft must not take its place.
-async fn document(deps: &Deps, settings: &OidcSettings) -> Result<(Http, Known), OidcError> {
+async fn document(
+    deps: &Deps,
+    settings: &OidcSettings,
+) -> Result<(Http, ProviderMetadata), OidcError> {
     let guard = Guard::of(&deps.whole());
     let http = Http::new(settings.ca.as_deref(), guard, deps.lookup.clone())?;
-    let known = Known::read(settings, &http).await?;
+    let known = ProviderMetadata::read(settings, &http).await?;
     http.url("authorization_endpoint", &known.document.authorization)?;
     http.url("token_endpoint", &known.document.token)?;
     Ok((http, known))

@@ -303,7 +303,7 @@ async fn of_two_authorization_headers_none_counts() {
     }
 }
 
-async fn over_socket(site: &Site, method: &str, path: &str) -> Answer {
+async fn over_socket(site: &Site, method: &str, path: &str) -> TestResponse {
     let mut request = Request::builder().method(method).uri(path).body(Body::empty()).unwrap();
     request.extensions_mut().insert(SocketPeer { uid: 0 });
     send(&site.router, request).await

@@ -4,7 +4,7 @@ use crate::testing::site;
 use axum::http::{Request, StatusCode, request::Parts};
 use serde_json::Value;
 use watchkeep_base::clock::now;
-use watchkeep_web::auth::handed::{PURPOSE, open, seal};
+use watchkeep_web::auth::delegation::{PURPOSE, open, seal};
 
 fn parts(header: &str, value: &str) -> Parts {
     Request::get("/").header(header, value).body(()).unwrap().into_parts().0

@@ -54,7 +54,12 @@ impl Case {
     }
 
     /// The browser comes back with `query`.
-    async fn back(&self, router: &Router, cookie: &str, query: &HashMap<String, String>) -> Answer {
+    async fn back(
+        &self,
+        router: &Router,
+        cookie: &str,
+        query: &HashMap<String, String>,
+    ) -> TestResponse {
         let mut url = reqwest::Url::parse("http://mon1:8420").unwrap();
         url.query_pairs_mut().extend_pairs(query);
         let path = format!("{CALLBACK}?{}", url.query().unwrap_or_default());
@@ -63,7 +68,7 @@ impl Case {
     }
 
     /// All the way; the answer of the callback.
-    async fn sign_in(&self) -> Answer {
+    async fn sign_in(&self) -> TestResponse {
         let begun = self.begin("/").await;
         let query = self.provider.vouch(&begun.location, "c1");
         self.back(&self.site.router, &begun.cookie, &query).await
@@ -75,7 +80,7 @@ impl Case {
 }
 
 /// The session cookie of an answer; none was set where it is `None`.
-fn session(answer: &Answer) -> Option<String> {
+fn session(answer: &TestResponse) -> Option<String> {
     let all = answer.headers.get_all("set-cookie").iter();
     let text = |value: &axum::http::HeaderValue| value.to_str().unwrap().to_owned();
     let set = all.map(text).find(|set| set.starts_with("wk_session="))?;
@@ -83,7 +88,7 @@ fn session(answer: &Answer) -> Option<String> {
     Some(set.split(';').next().unwrap().to_owned())
 }
 
-fn assert_refused(answer: &Answer, code: &str, why: &str) {
+fn assert_refused(answer: &TestResponse, code: &str, why: &str) {
     assert_eq!(answer.status, StatusCode::SEE_OTHER, "{why}");
     assert_eq!(answer.header("location"), format!("/?refused={code}"), "{why}");
     assert_eq!(session(answer), None, "{why}");

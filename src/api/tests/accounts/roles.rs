@@ -13,11 +13,11 @@ use watchkeep_model::{
 };
 use watchkeep_web::testing::site::*;
 
-fn said(answer: &Answer) -> String {
+fn said(answer: &TestResponse) -> String {
     format!("{} {}", answer.status, String::from_utf8_lossy(&answer.body))
 }
 
-async fn put(site: &Site, cookie: &str, path: &str, spec: Value) -> Answer {
+async fn put(site: &Site, cookie: &str, path: &str, spec: Value) -> TestResponse {
     site.call(cookie, "PUT", &format!("/api/v1/{path}"), json!({ "spec": spec })).await
 }
 

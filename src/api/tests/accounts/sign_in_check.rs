@@ -25,7 +25,7 @@ async fn case() -> Case {
 }
 
 impl Case {
-    async fn check(&self, settings: Value) -> Answer {
+    async fn check(&self, settings: Value) -> TestResponse {
         self.site.call(&self.admin, "POST", PATH, settings).await
     }
 

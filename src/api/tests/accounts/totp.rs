@@ -29,11 +29,11 @@ impl App {
     }
 }
 
-async fn sign_in(site: &Site, totp: Option<&str>) -> Answer {
+async fn sign_in(site: &Site, totp: Option<&str>) -> TestResponse {
     sign_in_at(&site.router, totp).await
 }
 
-async fn sign_in_at(router: &Router, totp: Option<&str>) -> Answer {
+async fn sign_in_at(router: &Router, totp: Option<&str>) -> TestResponse {
     let body = json!({"user": "vera", "password": PASSWORD, "totp": totp});
     let request = Request::post("/api/v1/session").header("content-type", "application/json");
     send(router, request.body(Body::from(body.to_string())).unwrap()).await
@@ -60,7 +60,7 @@ async fn with_factor(site: &Site) -> (App, String) {
     panic!("no code confirms it");
 }
 
-fn assert_asks(answer: &Answer, why: &str) {
+fn assert_asks(answer: &TestResponse, why: &str) {
     assert_eq!(answer.status, StatusCode::UNAUTHORIZED, "{why}");
     assert_eq!(answer.json()["code"], "WK-2026", "{why}");
     assert_eq!(answer.header("set-cookie"), "", "{why}");

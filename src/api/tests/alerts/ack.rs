@@ -23,7 +23,7 @@ pub(super) fn link(site: &Site, fingerprint: u64, episode: u32) -> String {
     format!("/ack?t={text}")
 }
 
-async fn open(site: &Site, method: &str, path: &str, headers: &[(&str, &str)]) -> Answer {
+async fn open(site: &Site, method: &str, path: &str, headers: &[(&str, &str)]) -> TestResponse {
     let mut request = Request::builder().method(method).uri(path).header("host", "mon1:8420");
     for (name, value) in headers {
         request = request.header(*name, *value);
@@ -31,7 +31,7 @@ async fn open(site: &Site, method: &str, path: &str, headers: &[(&str, &str)]) -
     send(&site.router, request.body(Body::empty()).unwrap()).await
 }
 
-fn text(answer: &Answer) -> String {
+fn text(answer: &TestResponse) -> String {
     String::from_utf8(answer.body.clone()).unwrap()
 }
 

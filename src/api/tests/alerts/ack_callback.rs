@@ -13,7 +13,7 @@ const FIRES: u64 = 0xfa;
 /// What the site's secrets say to a service that knows it.
 const KNOWN: &str = "client secret";
 
-async fn press(site: &Site, channel: &str, known: &str, link: &str, who: &str) -> Answer {
+async fn press(site: &Site, channel: &str, known: &str, link: &str, who: &str) -> TestResponse {
     let ticket = link.strip_prefix("/ack?t=").unwrap();
     let update = json!({"callback_query": {"id": "q1", "data": format!("a:{ticket}"),
         "from": {"id": 42, "first_name": who}}});

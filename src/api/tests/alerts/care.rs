@@ -32,7 +32,7 @@ fn begin(site: &Site, at: &str) {
     site.cluster.answer(1, "alertmanager", "/api/v2/alerts", &both);
 }
 
-async fn act(site: &Site, cookie: &str, alert: &str, what: &str, form: Value) -> Answer {
+async fn act(site: &Site, cookie: &str, alert: &str, what: &str, form: Value) -> TestResponse {
     site.call(cookie, "POST", &format!("/api/v1/alerts/{alert}/{what}"), form).await
 }
 

@@ -32,7 +32,7 @@ async fn seed(site: &Site) {
     }
 }
 
-async fn read(site: &Site, cookie: &str, query: &str) -> Answer {
+async fn read(site: &Site, cookie: &str, query: &str) -> TestResponse {
     site.call(cookie, "GET", &format!("/api/v1/on-call?{query}"), Value::Null).await
 }
 

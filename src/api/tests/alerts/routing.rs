@@ -41,7 +41,7 @@ async fn seed(site: &Site) {
     }
 }
 
-async fn explain(site: &Site, cookie: &str, question: Value) -> Answer {
+async fn explain(site: &Site, cookie: &str, question: Value) -> TestResponse {
     site.call(cookie, "POST", "/api/v1/routes/explain", question).await
 }
 
@@ -96,7 +96,8 @@ async fn unsaved_changes_are_thought_to_be_written_and_are_not() {
             "labels": {"project": "shop", "severity": "critical"}, "at": "2026-11-22T03:00:00Z", "changes": changes,
         })
     };
-    let words = |answer: &Answer| answer.json()["words"].as_str().unwrap_or_default().to_owned();
+    let words =
+        |answer: &TestResponse| answer.json()["words"].as_str().unwrap_or_default().to_owned();
     let sundays = json!([
         {"kind": "time-interval", "name": "sundays", "spec": {"time_intervals": [{"weekdays": ["sunday"]}]}},
         {"kind": "route", "name": "quiet", "spec": {"receiver": "team", "order": 1, "mute_time_intervals": ["sundays"]}},

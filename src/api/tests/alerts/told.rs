@@ -18,7 +18,7 @@ fn mail(project: Option<&str>, secret: &str) -> Value {
     spec
 }
 
-fn said(answer: &Answer) -> String {
+fn said(answer: &TestResponse) -> String {
     format!("{} {}", answer.status, String::from_utf8_lossy(&answer.body))
 }
 
@@ -221,7 +221,7 @@ async fn what_a_project_owns_is_used_by_that_project_alone() {
     assert_eq!(moved.status, 200, "{}", said(&moved));
 }
 
-async fn put(site: &Site, who: &str, path: &str, spec: Value) -> Answer {
+async fn put(site: &Site, who: &str, path: &str, spec: Value) -> TestResponse {
     site.bearer(who, "PUT", &format!("/api/v1/{path}"), json!({ "spec": spec })).await
 }
 

@@ -59,7 +59,7 @@ async fn good_sign_ins_do_not_use_up_the_tries() {
 }
 
 /// The cookie by which the browser is known.
-fn device(answer: &Answer) -> String {
+fn device(answer: &TestResponse) -> String {
     let mut all = answer.headers.get_all("set-cookie").iter().map(|it| it.to_str().unwrap());
     let set = all.find(|it| it.starts_with("wk_device=")).expect("a browser is known");
     for part in ["HttpOnly", "SameSite=Lax", "Max-Age=15552000"] {

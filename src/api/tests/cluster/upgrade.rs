@@ -11,7 +11,7 @@ use watchkeep_web::testing::site::*;
 const PATH: &str = "/api/v1/upgrade";
 
 /// Sends a file.
-async fn take(site: &Site, cookie: &str, file: &[u8]) -> Answer {
+async fn take(site: &Site, cookie: &str, file: &[u8]) -> TestResponse {
     let request = Request::post(format!("{PATH}/file"))
         .header("host", "mon1:8420")
         .header("origin", "http://mon1:8420")

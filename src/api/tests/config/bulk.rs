@@ -42,7 +42,7 @@ async fn rules_are_disabled_moved_and_deleted_and_silences_ended_in_one_revision
         {"kind": "rule-group", "name": "c", "delete": true},
         {"kind": "silence", "name": "work", "spec": ends}]);
     let dry = site.call(&olga, "POST", "/api/v1/apply?dry_run=true", batch.clone()).await;
-    let actions = |answer: &Answer| {
+    let actions = |answer: &TestResponse| {
         let changes = answer.json()["changes"].as_array().unwrap().clone();
         changes.iter().map(|it| it["action"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
     };

@@ -11,7 +11,7 @@ fn folder() -> PathBuf {
 }
 
 /// The codes of everything that is wrong with it, in whatever form they are told.
-fn codes(answer: &Answer) -> Vec<String> {
+fn codes(answer: &TestResponse) -> Vec<String> {
     fn gather(value: &Value, into: &mut Vec<String>) {
         match value {
             Value::Array(items) => items.iter().for_each(|item| gather(item, into)),

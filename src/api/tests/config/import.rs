@@ -19,7 +19,7 @@ async fn shop() -> (Site, String) {
 }
 
 /// One file as it is, as `curl --data-binary` sends it.
-async fn bring(site: &Site, cookie: &str, path: &str, file: &[u8]) -> Answer {
+async fn bring(site: &Site, cookie: &str, path: &str, file: &[u8]) -> TestResponse {
     let request = Request::post(path)
         .header("host", "mon1:8420")
         .header("origin", "http://mon1:8420")

@@ -20,7 +20,7 @@ pub(crate) async fn seed(site: &Site) {
     }
 }
 
-fn names(answer: &Answer) -> Vec<String> {
+fn names(answer: &TestResponse) -> Vec<String> {
     let json = answer.json();
     let items = json["items"].as_array().unwrap().iter();
     items.map(|item| item["name"].as_str().unwrap().to_owned()).collect()

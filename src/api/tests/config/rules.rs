@@ -6,7 +6,7 @@ use serde_json::json;
 use watchkeep_model::Kind;
 use watchkeep_web::testing::site::*;
 
-async fn send_yaml(site: &Site, cookie: &str, path: &str, text: &str) -> Answer {
+async fn send_yaml(site: &Site, cookie: &str, path: &str, text: &str) -> TestResponse {
     let request = Request::post(path)
         .header("host", "mon1:8420")
         .header("origin", "http://mon1:8420")

@@ -11,7 +11,7 @@ async fn a_revert_undoes_a_revision_unless_somebody_went_on() {
     let olga = site.cookie("olga").await;
     let made = with(&site, &olga, SHOP, &[], json!({"title": "one"})).await;
     let changed = with(&site, &olga, SHOP, &[], json!({"title": "two"})).await;
-    let path = |answer: &Answer| {
+    let path = |answer: &TestResponse| {
         format!("/api/v1/history/{}/revert", answer.json()["revision"].as_str().unwrap())
     };
     let conflict = site.call(&olga, "POST", &path(&made), Value::Null).await;

@@ -19,7 +19,7 @@ pub(super) async fn with(
     path: &str,
     headers: &[(&str, &str)],
     spec: Value,
-) -> Answer {
+) -> TestResponse {
     let method = if spec.is_null() { "DELETE" } else { "PUT" };
     let mut request = Request::builder()
         .method(method)
@@ -238,7 +238,7 @@ pub(super) async fn apply(
     query: &str,
     mime: &str,
     text: &str,
-) -> Answer {
+) -> TestResponse {
     let request = Request::post(format!("/api/v1/apply{query}"))
         .header("cookie", cookie)
         .header("host", "a")

@@ -7,13 +7,13 @@ use watchkeep_model::{Kind, spec::RoleName};
 use watchkeep_web::testing::site::*;
 
 /// As clients send it: with their own header, and a body without a type.
-async fn ask(site: &Site, token: &str, method: &str, path: &str, body: Value) -> Answer {
+async fn ask(site: &Site, token: &str, method: &str, path: &str, body: Value) -> TestResponse {
     let request = Request::builder().method(method).uri(path).header("x-consul-token", token);
     let body = if body.is_null() { Body::empty() } else { Body::from(body.to_string()) };
     send(&site.router, request.body(body).unwrap()).await
 }
 
-fn text(answer: &Answer) -> String {
+fn text(answer: &TestResponse) -> String {
     format!("{} {}", answer.status, String::from_utf8_lossy(&answer.body))
 }
 

@@ -34,7 +34,7 @@ fn declared(site: &Site) -> Vec<String> {
     ours
 }
 
-fn text(answer: &Answer) -> String {
+fn text(answer: &TestResponse) -> String {
     String::from_utf8_lossy(&answer.body).into_owned()
 }
 

@@ -33,7 +33,7 @@ async fn shop() -> (Site, String) {
     (site, olga)
 }
 
-fn text(answer: &Answer) -> String {
+fn text(answer: &TestResponse) -> String {
     String::from_utf8_lossy(&answer.body).into_owned()
 }
 

@@ -5,7 +5,7 @@ use crate::tests::{tenants::*, *};
 use serde_json::json;
 use watchkeep_model::{Kind, spec::RoleName};
 
-fn titles(answer: &Answer) -> Vec<String> {
+fn titles(answer: &TestResponse) -> Vec<String> {
     let list = answer.json();
     let items = list["items"].as_array().unwrap_or_else(|| panic!("{list}"));
     items.iter().map(|item| item["title"].as_str().unwrap().to_owned()).collect()

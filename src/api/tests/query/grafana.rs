@@ -21,7 +21,7 @@ impl<'s> People<'s> {
         Self { site, gate: grafana::router(&site.front), shown: (header, value) }
     }
 
-    async fn ask(&self, method: &str, path: &str, body: Value) -> Answer {
+    async fn ask(&self, method: &str, path: &str, body: Value) -> TestResponse {
         let request = Request::builder()
             .method(method)
             .uri(path)

@@ -1,6 +1,6 @@
 //! What runs on hosts and nothing monitors yet, though a pack could.
 
-use super::{Found, found};
+use super::{DetectedService, found};
 use std::{
     collections::BTreeSet,
     sync::{Arc, OnceLock},
@@ -13,7 +13,7 @@ use watchkeep_model::{
 };
 
 /// What is monitored. Read when somebody asks.
-pub struct Monitored {
+pub struct Coverage {
     state: Arc<DeclaredState>,
     /// Programs, each with the hosts that run it.
     exporters: OnceLock<Vec<(String, Choice)>>,
@@ -21,7 +21,7 @@ pub struct Monitored {
     targets: OnceLock<BTreeSet<String>>,
 }
 
-impl Monitored {
+impl Coverage {
     /// As of this state.
     #[must_use]
     pub fn of(state: Arc<DeclaredState>) -> Self {
@@ -30,14 +30,14 @@ impl Monitored {
 
     /// What of `listening` on a host is missing here.
     #[must_use]
-    pub fn missing(&self, host: &Resource, listening: &[Listening]) -> Vec<Found> {
+    pub fn missing(&self, host: &Resource, listening: &[Listening]) -> Vec<DetectedService> {
         let address = host.spec_as::<Host>().ok().and_then(|spec| spec.address.parse().ok());
         let mut found = address.map(|address| found(listening, address)).unwrap_or_default();
         found.retain(|found| !self.has(host, found));
         found
     }
 
-    fn has(&self, host: &Resource, found: &Found) -> bool {
+    fn has(&self, host: &Resource, found: &DetectedService) -> bool {
         if let Some(program) = found.pack.program() {
             let mut exporters = self.exporters().iter();
             return exporters.any(|(of, choice)| of == program && choice.takes(host));

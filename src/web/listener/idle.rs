@@ -1,7 +1,7 @@
 //! Connections on which nothing happens: without a request for a while, or with an answer that
 //! nobody takes.
 
-use super::Patience;
+use super::Timeouts;
 use axum::body::{Body, HttpBody};
 use bytes::Bytes;
 use hyper::body::{Frame, SizeHint};
@@ -19,24 +19,24 @@ use tokio::{
 
 /// Requests of one connection that are not answered to their end yet. Cheap to clone.
 #[derive(Clone)]
-pub(super) struct Work(watch::Sender<usize>);
+pub(super) struct OpenRequests(watch::Sender<usize>);
 
 /// One of them.
-pub(super) struct Underway(watch::Sender<usize>);
+pub(super) struct RequestGuard(watch::Sender<usize>);
 
-impl Work {
+impl OpenRequests {
     pub(super) fn new() -> Self {
         Self(watch::Sender::new(0))
     }
 
-    pub(super) fn begin(&self) -> Underway {
+    pub(super) fn begin(&self) -> RequestGuard {
         self.0.send_modify(|count| *count += 1);
-        Underway(self.0.clone())
+        RequestGuard(self.0.clone())
     }
 
     /// Returns once there was no request for as long as `patience` has. Counts from the call on,
     /// not from the first poll: a request may be answered before that.
-    pub(super) fn quiet(&self, patience: Patience) -> impl Future<Output = ()> + Send + use<> {
+    pub(super) fn quiet(&self, patience: Timeouts) -> impl Future<Output = ()> + Send + use<> {
         let mut count = self.0.subscribe();
         async move {
             let begun = count.has_changed().unwrap_or(true);
@@ -53,19 +53,19 @@ impl Work {
     }
 }
 
-impl Drop for Underway {
+impl Drop for RequestGuard {
     fn drop(&mut self) {
         self.0.send_modify(|count| *count -= 1);
     }
 }
 
 /// The body of an answer; its request is under way until the body has ended or is given up.
-pub(super) struct Answer {
+pub(super) struct ResponseBody {
     pub(super) body: Body,
-    pub(super) _underway: Underway,
+    pub(super) _underway: RequestGuard,
 }
 
-impl HttpBody for Answer {
+impl HttpBody for ResponseBody {
     type Data = Bytes;
     type Error = axum::Error;
 
@@ -86,13 +86,13 @@ impl HttpBody for Answer {
 }
 
 /// A stream that fails when nothing of what is written is taken for so long.
-pub(super) struct Taken<S> {
+pub(super) struct WriteTimeout<S> {
     stream: S,
     limit: Duration,
     stalled: Option<Pin<Box<Sleep>>>,
 }
 
-impl<S> Taken<S> {
+impl<S> WriteTimeout<S> {
     pub(super) fn new(stream: S, limit: Duration) -> Self {
         Self { stream, limit, stalled: None }
     }
@@ -113,7 +113,7 @@ impl<S> Taken<S> {
     }
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for Taken<S> {
+impl<S: AsyncRead + Unpin> AsyncRead for WriteTimeout<S> {
     fn poll_read(
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,
@@ -123,7 +123,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Taken<S> {
     }
 }
 
-impl<S: AsyncWrite + Unpin> AsyncWrite for Taken<S> {
+impl<S: AsyncWrite + Unpin> AsyncWrite for WriteTimeout<S> {
     fn poll_write(
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,

@@ -4,7 +4,7 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use watchkeep_health::{
     count, counts, declared,
-    judge::{Finding, Reason, State},
+    project_state::{Finding, Reason, State},
 };
 use watchkeep_notify::receipt::tally;
 use watchkeep_web::list::Page;
@@ -226,8 +226,8 @@ macro_rules! shown {
 }
 
 shown! {
-    declared::Named => Named { name, title },
-    count::Untold => Untold { fingerprint, name, project, since, how },
+    declared::TitledName => Named { name, title },
+    count::UnnotifiedAlert => Untold { fingerprint, name, project, since, how },
     counts::TargetCounts => TargetCounts { up, down, unknown },
     counts::AlertCounts => AlertCounts { critical, warning, info, other, pending, silenced },
     counts::SilenceCounts => SilenceCounts { active, ending },

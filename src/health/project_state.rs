@@ -69,7 +69,7 @@ pub struct Finding {
 
 /// What is known of a project.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Known {
+pub struct ProjectFacts {
     pub targets: TargetCounts,
     pub alerts: AlertCounts,
     pub rules: RuleCounts,
@@ -80,8 +80,8 @@ pub struct Known {
 }
 
 /// The state and the reasons for it, the worst first; none when all is well.
-pub fn judge(known: Known) -> (State, Vec<Finding>) {
-    let Known { targets, alerts, rules, prometheus, alertmanager } = known;
+pub fn judge(known: ProjectFacts) -> (State, Vec<Finding>) {
+    let ProjectFacts { targets, alerts, rules, prometheus, alertmanager } = known;
     let watched = targets.total() + rules.total > 0;
     let all_down = targets.down > 0 && targets.down == targets.total();
     let down = if all_down { Reason::AllDown } else { Reason::TargetsDown };
@@ -115,8 +115,8 @@ mod tests {
     use super::*;
 
     /// Two targets up, one rule, everybody answers.
-    fn well() -> Known {
-        Known {
+    fn well() -> ProjectFacts {
+        ProjectFacts {
             targets: TargetCounts { up: 2, down: 0, unknown: 0 },
             alerts: AlertCounts::default(),
             rules: RuleCounts { total: 1, ..RuleCounts::default() },
@@ -125,7 +125,7 @@ mod tests {
         }
     }
 
-    fn reasons(known: Known) -> (State, Vec<(Reason, usize)>) {
+    fn reasons(known: ProjectFacts) -> (State, Vec<(Reason, usize)>) {
         let (state, findings) = judge(known);
         (state, findings.into_iter().map(|it| (it.reason, it.count)).collect())
     }
@@ -134,7 +134,7 @@ mod tests {
     fn nothing_wrong_and_everybody_answering_is_well() {
         assert_eq!(reasons(well()), (State::Ok, vec![]));
         let quiet = AlertCounts { info: 3, pending: 2, silenced: 4, ..AlertCounts::default() };
-        assert_eq!(reasons(Known { alerts: quiet, ..well() }), (State::Ok, vec![]));
+        assert_eq!(reasons(ProjectFacts { alerts: quiet, ..well() }), (State::Ok, vec![]));
     }
 
     #[test]
@@ -142,7 +142,7 @@ mod tests {
         let targets = TargetCounts { up: 12, down: 2, unknown: 0 };
         let alerts = AlertCounts { critical: 1, warning: 2, other: 1, ..AlertCounts::default() };
         assert_eq!(
-            reasons(Known { targets, alerts, ..well() }),
+            reasons(ProjectFacts { targets, alerts, ..well() }),
             (
                 State::Critical,
                 vec![
@@ -153,39 +153,42 @@ mod tests {
             )
         );
         let failing = RuleCounts { total: 4, failing: 1, ..RuleCounts::default() };
-        let known = Known { rules: failing, ..well() };
+        let known = ProjectFacts { rules: failing, ..well() };
         assert_eq!(reasons(known), (State::Warning, vec![(Reason::RulesFailing, 1)]));
     }
 
     #[test]
     fn of_a_project_of_which_nothing_answers_it_is_critical_also_without_a_rule_for_it() {
         let targets = TargetCounts { up: 0, down: 2, unknown: 0 };
-        let known = Known { targets, ..well() };
+        let known = ProjectFacts { targets, ..well() };
         assert_eq!(reasons(known), (State::Critical, vec![(Reason::AllDown, 2)]));
         let half = TargetCounts { up: 0, down: 2, unknown: 1 };
-        assert_eq!(reasons(Known { targets: half, ..well() }).0, State::Warning);
+        assert_eq!(reasons(ProjectFacts { targets: half, ..well() }).0, State::Warning);
     }
 
     #[test]
     fn what_nobody_looked_at_is_never_called_well() {
-        let blind = Known {
+        let blind = ProjectFacts {
             targets: TargetCounts { up: 0, down: 0, unknown: 2 },
             prometheus: false,
             ..well()
         };
         assert_eq!(reasons(blind), (State::Unknown, vec![(Reason::NoPrometheus, 0)]));
-        let deaf = Known { alertmanager: false, ..well() };
+        let deaf = ProjectFacts { alertmanager: false, ..well() };
         assert_eq!(reasons(deaf), (State::Unknown, vec![(Reason::NoAlertmanager, 0)]));
-        let new = Known { targets: TargetCounts { up: 3, down: 0, unknown: 1 }, ..well() };
+        let new = ProjectFacts { targets: TargetCounts { up: 3, down: 0, unknown: 1 }, ..well() };
         assert_eq!(reasons(new), (State::Unknown, vec![(Reason::TargetsUnknown, 1)]));
-        let empty =
-            Known { targets: TargetCounts::default(), rules: RuleCounts::default(), ..well() };
+        let empty = ProjectFacts {
+            targets: TargetCounts::default(),
+            rules: RuleCounts::default(),
+            ..well()
+        };
         assert_eq!(reasons(empty), (State::Unknown, vec![(Reason::NothingWatched, 0)]));
     }
 
     #[test]
     fn who_is_blind_still_tells_the_worst_that_is_known() {
-        let down = Known {
+        let down = ProjectFacts {
             targets: TargetCounts { up: 0, down: 1, unknown: 1 },
             alertmanager: false,
             ..well()

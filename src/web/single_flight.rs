@@ -31,24 +31,24 @@ struct Last<T> {
 }
 
 /// Cheap to clone.
-pub struct Shared<T> {
+pub struct SingleFlight<T> {
     last: Arc<Mutex<Option<Last<T>>>>,
     asking: Arc<Gate<()>>,
 }
 
-impl<T> Default for Shared<T> {
+impl<T> Default for SingleFlight<T> {
     fn default() -> Self {
         Self { last: Arc::default(), asking: Arc::default() }
     }
 }
 
-impl<T> Clone for Shared<T> {
+impl<T> Clone for SingleFlight<T> {
     fn clone(&self) -> Self {
         Self { last: Arc::clone(&self.last), asking: Arc::clone(&self.asking) }
     }
 }
 
-impl<T: Send + Sync + 'static> Shared<T> {
+impl<T: Send + Sync + 'static> SingleFlight<T> {
     /// The answer to `ask`. `strong`: asked after this call began.
     ///
     /// # Errors
@@ -132,7 +132,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_crowd_asks_twice_and_nobody_gets_what_was_asked_before_they_came() {
-        let (shared, asked) = (Shared::default(), Arc::new(AtomicU32::new(0)));
+        let (shared, asked) = (SingleFlight::default(), Arc::new(AtomicU32::new(0)));
         let quick = Duration::from_millis(20);
         let first = shared.get(false, question(&asked, quick));
         let crowd = futures_util::future::join_all((0..20).map(|_| async {
@@ -148,7 +148,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_slow_answer_is_given_again_at_once_but_not_to_who_wants_a_strong_one() {
-        let (shared, asked) = (Shared::default(), Arc::new(AtomicU32::new(0)));
+        let (shared, asked) = (SingleFlight::default(), Arc::new(AtomicU32::new(0)));
         let slow = SLOW + Duration::from_millis(10);
         assert_eq!(*shared.get(false, question(&asked, slow)).await.unwrap(), 1);
         assert_eq!(*shared.get(false, question(&asked, slow)).await.unwrap(), 1);
@@ -157,7 +157,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_failure_is_not_kept() {
-        let shared = Shared::<u32>::default();
+        let shared = SingleFlight::<u32>::default();
         assert_eq!(shared.get(false, || async { Err("down") }).await, Err("down"));
         assert_eq!(shared.get(false, || async { Ok::<_, &str>(7) }).await.map(|n| *n), Ok(7));
     }

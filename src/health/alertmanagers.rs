@@ -2,7 +2,7 @@
 
 use super::{
     alert::KnownAlert,
-    replica::{self, Unanswered},
+    replica::{self, QueryError},
     replicas::Replicas,
 };
 use futures_util::{StreamExt as _, stream::FuturesUnordered};
@@ -26,7 +26,7 @@ const A_LITTLE: Duration = Duration::from_millis(500);
 ///
 /// # Errors
 /// None answers.
-pub async fn gather(replicas: &Replicas) -> Result<(Vec<KnownAlert>, Vec<NodeId>), Unanswered> {
+pub async fn gather(replicas: &Replicas) -> Result<(Vec<KnownAlert>, Vec<NodeId>), QueryError> {
     let nodes = replica::candidates(replicas, "alertmanager");
     let began = Instant::now();
     let mut asked: FuturesUnordered<_> = nodes.iter().map(|node| ask(replicas, *node)).collect();
@@ -39,7 +39,7 @@ pub async fn gather(replicas: &Replicas) -> Result<(Vec<KnownAlert>, Vec<NodeId>
         deadline = (began + OTHERS).max(Instant::now() + A_LITTLE).min(deadline);
     }
     if answers.is_empty() {
-        return Err(Unanswered::Silent("no Alertmanager is responding".to_owned()));
+        return Err(QueryError::Silent("no Alertmanager is responding".to_owned()));
     }
     let alerts = answers.into_iter().flatten().filter(|alert| !heartbeat::is_beat(&alert.labels));
     Ok((merge(alerts), missing))

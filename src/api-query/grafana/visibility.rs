@@ -21,7 +21,7 @@ const MOST: usize = 5000;
 const USUAL: usize = 1000;
 
 /// What somebody may see.
-pub(super) enum Seen {
+pub(super) enum Visibility {
     /// All there is.
     All,
     /// What belongs to some projects.
@@ -33,7 +33,7 @@ pub(super) enum Seen {
     },
 }
 
-impl Seen {
+impl Visibility {
     pub(super) fn by(identity: &Identity, deps: &Deps) -> Self {
         let sight = deps.sight(identity);
         if sight.sees_all(Kind::Dashboard) {
@@ -142,10 +142,10 @@ mod tests {
     use serde_json::json;
     use watchkeep_model::fixture;
 
-    fn shop() -> Seen {
+    fn shop() -> Visibility {
         let mut state = fixture::empty();
         fixture::put(&mut state, Kind::Project, "shop", json!({}));
-        Seen::Part { uids: ["web".to_owned()].into(), state: Arc::new(state) }
+        Visibility::Part { uids: ["web".to_owned()].into(), state: Arc::new(state) }
     }
 
     const ALL: Page = Page { skip: 0, take: 9 };

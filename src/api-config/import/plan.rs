@@ -1,7 +1,7 @@
 //! Files on their way into the store: what of them is good, what a write of it would change, and
 //! whether the one who sends them has seen that.
 
-use super::given::NewValue;
+use super::secret_values::NewValue;
 use axum::http::StatusCode;
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
@@ -21,7 +21,7 @@ use watchkeep_web::{
 };
 
 /// Files on their way into the store.
-pub(super) struct Planned {
+pub(super) struct ImportPlan {
     pub(super) files: Vec<FileRead>,
     partial: bool,
     /// What planning found wrong, by file.
@@ -35,7 +35,7 @@ pub(super) struct Planned {
     pub(super) warnings: Vec<String>,
 }
 
-impl Planned {
+impl ImportPlan {
     pub(super) fn new(files: Vec<FileRead>, partial: bool) -> Self {
         let refused = files.iter().map(|_| Vec::new()).collect();
         let (bad, outcome, warnings) = (BTreeSet::new(), BTreeMap::new(), Vec::new());

@@ -16,12 +16,12 @@ const MAX_GROUPS: i32 = 1000;
 const INVALID_CREDENTIALS: u32 = 49;
 
 /// One conversation.
-pub(super) struct Talk {
+pub(super) struct LdapSession {
     pub(super) settings: LdapSettings,
     pub(super) bind: Option<Secret<String>>,
 }
 
-impl Talk {
+impl LdapSession {
     /// Who has this name and password; `None` = nobody, also where no password is asked about.
     pub(super) async fn person(
         &self,

@@ -5,7 +5,7 @@
 //! Whether both are the same would answer a guess. So only those are told who know the value that is there; for
 //! everybody else another one is always a change.
 
-use super::Planned;
+use super::ImportPlan;
 use crate::secrets;
 use watchkeep_access::Identity;
 use watchkeep_admission::Code;
@@ -30,7 +30,7 @@ pub(super) struct NewValue {
 
 /// What becomes of a value in a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Fate {
+enum ValueOutcome {
     /// There is none yet.
     First,
     Replaces,
@@ -40,7 +40,7 @@ enum Fate {
     Refused,
 }
 
-impl Fate {
+impl ValueOutcome {
     fn of(deps: &Deps, identity: &Identity, given: &Given) -> Result<Self, Problem> {
         let name = given.secret.as_str();
         let Ok(now) = (deps.secret_value)(name) else { return Ok(Self::First) };
@@ -72,7 +72,7 @@ fn knows(deps: &Deps, identity: &Identity, name: &str) -> Result<bool, Problem> 
     Ok(has_set || identity.access.is_everywhere(RoleName::Admin))
 }
 
-impl Planned {
+impl ImportPlan {
     /// Says in each file what becomes of its passwords, and keeps those that are to be set.
     pub(super) fn settle_values(
         &mut self,
@@ -81,16 +81,16 @@ impl Planned {
     ) -> Result<(), Problem> {
         for (at, file) in self.files.iter_mut().enumerate() {
             for given in std::mem::take(&mut file.values) {
-                let fate = Fate::of(deps, identity, &given)?;
+                let fate = ValueOutcome::of(deps, identity, &given)?;
                 let (line, message) = (given.line, fate.told(given.secret.as_str()));
                 file.notes.push(Finding { line, code: Code::Choice, message, is_reading: false });
-                if matches!(fate, Fate::Same | Fate::Refused) {
+                if matches!(fate, ValueOutcome::Same | ValueOutcome::Refused) {
                     continue;
                 }
                 // One that is declared only now comes with its value.
                 if secrets::may_set(deps, identity, given.secret.as_str()).is_ok() {
                     let key = Key { kind: Kind::Secret, name: given.secret.clone() };
-                    let (replaces, mark) = (fate == Fate::Replaces, mark(deps, &given)?);
+                    let (replaces, mark) = (fate == ValueOutcome::Replaces, mark(deps, &given)?);
                     self.values.insert(key, NewValue { file: at, line, replaces, mark });
                 }
                 file.values.push(given);

@@ -46,7 +46,7 @@ const FIELDS: [&str; 8] = [
 /// What somebody has there.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-struct Own {
+struct UserState {
     /// Dashboards, as Grafana knows them.
     stars: BTreeSet<String>,
     preferences: Map<String, Value>,
@@ -60,13 +60,13 @@ struct Own {
 /// # Errors
 /// It could not be kept, and would be gone one day.
 pub(super) async fn copy(front: &AppState, call: &Call) -> Result<(), Problem> {
-    let Some(changed) = Changed::by(&call.parts.method, call.path()) else { return Ok(()) };
+    let Some(changed) = StateChange::by(&call.parts.method, call.path()) else { return Ok(()) };
     let deps = front.deps()?;
     let Some(owner) = Owner::of(&deps.whole(), &call.visitor.identity) else { return Ok(()) };
     // Of two changes at the same moment the later may undo the other one: people do one thing at a time.
-    let kept = owner.read::<Own>(&deps.store, PLACE)?.map(|kept| kept.value);
+    let kept = owner.read::<UserState>(&deps.store, PLACE)?.map(|kept| kept.value);
     let own = match (kept, changed) {
-        (Some(mut own), Changed::Star { uid, is_set }) => {
+        (Some(mut own), StateChange::Star { uid, is_set }) => {
             if is_set {
                 own.stars.insert(uid)
             } else {
@@ -74,13 +74,15 @@ pub(super) async fn copy(front: &AppState, call: &Call) -> Result<(), Problem> {
             };
             own
         }
-        (Some(own), Changed::Stars) => Own { stars: Own::there(front, call).await?.stars, ..own },
-        (Some(own), Changed::Preferences) => {
-            Own { preferences: Own::there(front, call).await?.preferences, ..own }
+        (Some(own), StateChange::Stars) => {
+            UserState { stars: UserState::there(front, call).await?.stars, ..own }
         }
-        (None, _) => Own::there(front, call).await?,
+        (Some(own), StateChange::Preferences) => {
+            UserState { preferences: UserState::there(front, call).await?.preferences, ..own }
+        }
+        (None, _) => UserState::there(front, call).await?,
     };
-    let own = if own.is_part { own.joined(&Own::there(front, call).await?) } else { own };
+    let own = if own.is_part { own.joined(&UserState::there(front, call).await?) } else { own };
     own.keep(deps, &owner, call).await
 }
 
@@ -97,10 +99,10 @@ async fn given_back(front: &AppState, call: &Call) -> Result<(), Problem> {
     let deps = front.deps()?;
     let state = deps.whole();
     let Some(owner) = Owner::of(&state, &call.visitor.identity) else { return Ok(()) };
-    let there = Own::there(front, call).await?;
-    let Some(kept) = owner.read::<Own>(&deps.store, PLACE)? else {
+    let there = UserState::there(front, call).await?;
+    let Some(kept) = owner.read::<UserState>(&deps.store, PLACE)? else {
         // They have changed nothing since copies are made.
-        return match there == Own::default() {
+        return match there == UserState::default() {
             true => Ok(()),
             false => there.keep(deps, &owner, call).await,
         };
@@ -131,13 +133,13 @@ async fn given_back(front: &AppState, call: &Call) -> Result<(), Problem> {
 
 /// What a request changes of it.
 #[derive(Debug, PartialEq, Eq)]
-enum Changed {
+enum StateChange {
     Star { uid: String, is_set: bool },
     Stars,
     Preferences,
 }
 
-impl Changed {
+impl StateChange {
     fn by(method: &Method, path: &str) -> Option<Self> {
         if auth::is_safe(method) {
             return None;
@@ -155,7 +157,7 @@ impl Changed {
     }
 }
 
-impl Own {
+impl UserState {
     /// As Grafana has it now.
     async fn there(front: &AppState, call: &Call) -> Result<Self, Problem> {
         let call = call.anew();
@@ -233,8 +235,8 @@ mod tests {
 
     #[test]
     fn a_change_is_known_by_its_address() {
-        let by = |method: Method, path: &str| Changed::by(&method, path);
-        let star = |is_set| Some(Changed::Star { uid: "web".into(), is_set });
+        let by = |method: Method, path: &str| StateChange::by(&method, path);
+        let star = |is_set| Some(StateChange::Star { uid: "web".into(), is_set });
         let newer = "/apis/collections.grafana.app/v1alpha1/namespaces/default/stars/user-u1";
         let newer_star = format!("{newer}/update/dashboard.grafana.app/Dashboard/web");
         for path in ["/api/user/stars/dashboard/uid/web", &newer_star] {
@@ -242,8 +244,8 @@ mod tests {
             assert_eq!(by(Method::DELETE, path), star(false), "{path}");
             assert_eq!(by(Method::GET, path), None, "{path}");
         }
-        assert_eq!(by(Method::PUT, newer), Some(Changed::Stars));
-        assert_eq!(by(Method::PATCH, PREFERENCES), Some(Changed::Preferences));
+        assert_eq!(by(Method::PUT, newer), Some(StateChange::Stars));
+        assert_eq!(by(Method::PATCH, PREFERENCES), Some(StateChange::Preferences));
         for other in ["/api/user/helpflags/1", "/api/query-history", "/api/user/preferences2"] {
             assert_eq!(by(Method::PUT, other), None, "{other}");
         }
@@ -253,9 +255,9 @@ mod tests {
     fn what_nobody_has_chosen_is_nothing() {
         let none = json!({"theme": "", "homeDashboardId": 0, "timezone": "", "weekStart": "",
             "navbar": {"bookmarkUrls": null}, "queryHistory": {"homeTab": ""}});
-        assert_eq!(Own::read(&json!([]), none), Own::default());
+        assert_eq!(UserState::read(&json!([]), none), UserState::default());
         let some = json!({"theme": "dark", "homeDashboardId": 7, "homeDashboardUID": "web"});
-        let own = Own::read(&json!([{"uid": "web", "type": "dash-db"}]), some);
+        let own = UserState::read(&json!([{"uid": "web", "type": "dash-db"}]), some);
         assert_eq!(
             Value::Object(own.preferences),
             json!({"theme": "dark", "homeDashboardUID": "web"})

@@ -27,14 +27,14 @@ const WORDS: usize = 300;
 const EMPTY: &[u8] = &[0];
 
 /// How it went.
-pub(super) struct Tried {
+pub(super) struct TestOutcome {
     pub(super) meaning: Meaning,
     /// The other side's words, or what kept us from them.
     pub(super) said: String,
     pub(super) took_ms: u64,
 }
 
-pub(super) async fn attempt(deps: &Deps, state: &DeclaredState, it: &RemoteStorage) -> Tried {
+pub(super) async fn attempt(deps: &Deps, state: &DeclaredState, it: &RemoteStorage) -> TestOutcome {
     let began = Instant::now();
     let (meaning, said) = match request(deps, state, it) {
         Err(why) => why,
@@ -48,7 +48,7 @@ pub(super) async fn attempt(deps: &Deps, state: &DeclaredState, it: &RemoteStora
         },
     };
     let took_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
-    Tried { meaning, said: said.trim().to_owned(), took_ms }
+    TestOutcome { meaning, said: said.trim().to_owned(), took_ms }
 }
 
 /// Why there is no answer.

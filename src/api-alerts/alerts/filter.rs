@@ -6,17 +6,17 @@ use watchkeep_health::alert::KnownAlert;
 use watchkeep_web::{error::Problem, list};
 
 /// Who has what, by fingerprint.
-pub(super) type Hands = HashMap<String, Acknowledged>;
+pub(super) type Assignees = HashMap<String, Acknowledged>;
 
 /// What a query asks for.
-pub(super) struct Chosen<'a> {
+pub(super) struct AlertFilter<'a> {
     query: &'a AlertQuery,
-    hands: &'a Hands,
+    hands: &'a Assignees,
     acknowledged: Option<bool>,
 }
 
-impl<'a> Chosen<'a> {
-    pub(super) fn new(query: &'a AlertQuery, hands: &'a Hands) -> Result<Self, Problem> {
+impl<'a> AlertFilter<'a> {
+    pub(super) fn new(query: &'a AlertQuery, hands: &'a Assignees) -> Result<Self, Problem> {
         let acknowledged = match query.acknowledged.as_deref() {
             None | Some("") => None,
             Some("true") => Some(true),

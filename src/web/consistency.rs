@@ -10,12 +10,12 @@ const FRESH_DEADLINE: Duration = Duration::from_secs(5);
 
 /// How fresh a read wants to be.
 #[derive(Default)]
-pub(crate) struct Wish {
+pub(crate) struct ConsistencyQuery {
     min_index: Option<u64>,
     strong: bool,
 }
 
-impl Wish {
+impl ConsistencyQuery {
     /// What a read below `/api/` or `/v1/` asks for.
     ///
     /// # Errors
