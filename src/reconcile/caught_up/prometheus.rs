@@ -41,11 +41,15 @@ struct Vector {
 /// Returns once it does. `url`: `http://address:port`.
 pub(super) async fn catch_up(http: &LocalHttp, url: &str) {
     let targets = format!("{url}/api/v1/targets?state=active");
-    while !all_scraped(&answer(http, &targets).await) {
+    let metrics = format!("{url}/metrics");
+    loop {
+        let discovered = all_discovered(&answer(http, &metrics).await);
+        if all_scraped(&answer(http, &targets).await, discovered) {
+            break;
+        }
         a_moment().await;
     }
     let scraped = Duration::from_millis(now_unix_ms()).as_secs_f64();
-    let metrics = format!("{url}/metrics");
     while !all_evaluated(&answer(http, &metrics).await, scraped) {
         a_moment().await;
     }
@@ -56,12 +60,18 @@ pub(super) async fn catch_up(http: &LocalHttp, url: &str) {
     }
 }
 
-/// There is always one, the node itself: an empty list has not been read yet.
-fn all_scraped(answer: &str) -> bool {
-    let answer = serde_json::from_str::<Answer<Targets>>(answer);
-    let targets = answer.map(|answer| answer.data.active_targets).unwrap_or_default();
+/// Whether a scrape pool has received its targets. All pools get theirs in the same step.
+fn all_discovered(metrics: &str) -> bool {
+    samples(metrics, "prometheus_target_scrape_pool_sync_total").any(|(_, syncs)| syncs >= 1.0)
+}
+
+/// A shard may have no targets, so an empty list counts once discovery has run.
+fn all_scraped(response: &str, discovered: bool) -> bool {
+    let Ok(response) = serde_json::from_str::<Answer<Targets>>(response) else { return false };
+    let targets = response.data.active_targets;
     // Go's zero time stands for never.
-    !targets.is_empty() && targets.iter().all(|target| !target.last_scrape.starts_with("0001-"))
+    let scraped = |target: &Target| !target.last_scrape.starts_with("0001-");
+    (discovered || !targets.is_empty()) && targets.iter().all(scraped)
 }
 
 /// `since`: Unix time in seconds.
@@ -87,8 +97,11 @@ mod tests {
             serde_json::json!({"data": {"activeTargets": targets}}).to_string()
         };
         let (never, now) = ("0001-01-01T00:00:00Z", "2026-12-01T10:00:00.1Z");
-        assert!(!all_scraped(&answer(&[])) && !all_scraped(&answer(&[now, never])));
-        assert!(all_scraped(&answer(&[now, now])) && !all_scraped("starting"));
+        assert!(!all_scraped(&answer(&[]), false) && !all_scraped(&answer(&[now, never]), true));
+        assert!(all_scraped(&answer(&[now, now]), false) && !all_scraped("starting", true));
+        assert!(all_scraped(&answer(&[]), true), "a shard without targets");
+        let synced = "prometheus_target_scrape_pool_sync_total{scrape_job=\"node\"} 1\n";
+        assert!(all_discovered(synced) && !all_discovered("prometheus_ready 1\n"));
     }
 
     #[test]
