@@ -1,10 +1,10 @@
 use super::{select::host_of, *};
-use crate::fixture::put;
+use crate::fixture::{empty, put};
 use serde_json::json;
 use std::collections::BTreeSet;
 
 fn site() -> Vec<Monitor> {
-    let mut state = DeclaredState::default();
+    let mut state = empty();
     for project in ["shop", "bank"] {
         put(&mut state, Kind::Project, project, json!({}));
     }
