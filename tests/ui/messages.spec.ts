@@ -1,7 +1,7 @@
 /** Messages as people read them: one alert in each chat, in both languages, on a phone. */
 import type { APIRequestContext } from "@playwright/test";
 import { cleanUp, expect, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
-import { type Chat, chats, shown } from "./shown";
+import { type Chat, chats, shown } from "./chatPreviews";
 
 /** What a test declared; gone after it, the last first. */
 const declared: [string, string][] = [];

@@ -11,8 +11,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { basename, join } from "node:path";
 import type { APIRequestContext, Locator, Page } from "@playwright/test";
-import type { Json } from "./asked";
-import { exposition, worldOf } from "./madeup";
+import type { Json } from "./dashboardQueries";
+import { exposition, worldOf } from "./syntheticSeries";
 import { expect, LONG, picture, test } from "./portal";
 
 const folder = process.env.WATCHKEEP_DASHBOARDS ?? "";

@@ -2,7 +2,7 @@
  * Names for the generated types. Where the OpenAPI document says only "text" or "any", the words
  * that the server documents for it are narrowed here, and nowhere else.
  */
-import type { Acknowledged, Deed } from "./care";
+import type { Acknowledged, AlertAction } from "./alertActions";
 import type { Declared } from "./changes";
 import type { components } from "./schema";
 
@@ -104,7 +104,7 @@ export type TimelineEvent =
   | "silenced"
   | "resolved"
   | "inactive"
-  | Deed;
+  | AlertAction;
 export type Alerts = ListOf<"Alerts", Alert>;
 
 /** What an answer comes down to, and the part of it that is the other side's own. */

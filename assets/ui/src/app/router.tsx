@@ -8,6 +8,7 @@ import { dashboardRoutes } from "./dashboardRoutes";
 import { exploreRoutes } from "./exploreRoutes";
 import { helpRoutes } from "./helpRoutes";
 import { hostRoutes } from "./hostRoutes";
+import { notificationRoutes } from "./notificationRoutes";
 import { projectRoutes } from "./projectRoutes";
 import { queryClient } from "./queryClient";
 import { root } from "./root";
@@ -17,7 +18,6 @@ import { screen } from "./screen";
 import * as search from "./search";
 import { systemRoutes } from "./systemRoutes";
 import { timeSearch } from "./timeRange";
-import { told } from "./told";
 
 const home = createRoute({
   getParentRoute: () => root,
@@ -164,7 +164,7 @@ export const router = createRouter({
     ...projectRoutes,
     ...ruleRoutes,
     ...systemRoutes,
-    ...told,
+    ...notificationRoutes,
   ]),
   basepath: boot.prefix === "" ? "/" : boot.prefix,
   parseSearch: search.parse,

@@ -1,6 +1,6 @@
 import { cleanup, screen } from "@testing-library/react";
 import { afterEach, expect, it, vi } from "vitest";
-import { showAt } from "../testing/shown";
+import { renderAt } from "../testing/renderAt";
 import { PlanView } from "./PlanView";
 
 afterEach(cleanup);
@@ -12,7 +12,7 @@ it("warns of alerts that would reach nobody", async () => {
     { project: "lab", alerts: [], message: "" },
   ];
   const plan = { dry_run: true, changes: [], affected: [], notified: [], errors: [], warnings: [], unrouted };
-  showAt("/", () => <PlanView plan={{ ...plan, index: null }} />);
+  renderAt("/", () => <PlanView plan={{ ...plan, index: null }} />);
   const warning = await screen.findByRole("status");
   expect(warning).toHaveTextContent(/Nobody would be notified.*RedisDown \(no project\).*alerts \(lab\)/);
 });

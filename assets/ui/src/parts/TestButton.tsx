@@ -7,9 +7,9 @@ import { useTranslation } from "react-i18next";
 import { sendTest } from "../api/changes";
 import type { TestResult } from "../api/types";
 import { useMayChangeThis } from "../app/session";
-import { Answer } from "./Answer";
 import { Dialog } from "./Dialog";
 import { ProblemBox } from "./Problem";
+import { ServiceResponse } from "./ServiceResponse";
 import style from "./TestButton.module.css";
 import { wayKey } from "./useReach";
 
@@ -89,7 +89,7 @@ function Result({ result }: { result: TestResult }) {
           {result.type === "" ? null : `${t(wayKey(result.type))} · `}
           {t("time.millis", { millis: result.took_ms })}
         </div>
-        <Answer of={result} />
+        <ServiceResponse of={result} />
       </div>
     </div>
   );

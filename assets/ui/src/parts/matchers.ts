@@ -1,6 +1,7 @@
 /** Alertmanager's matchers: read from what people type, written as the API takes them. */
+
+import type { Matcher, SilenceMatcher } from "../api/notifications";
 import { type Scope, scopeKeys } from "../api/queries";
-import type { Matcher, SilenceMatcher } from "../api/told";
 import type { Labels } from "../api/types";
 
 const FORM = /^\s*([A-Za-z_][A-Za-z0-9_]*)\s*(=~|!~|!=|=)\s*(.*?)\s*$/s;

@@ -15,7 +15,7 @@ import style from "./Shell.module.css";
 import { SilencedCount } from "./SilencedCount";
 import { ThemeToggle } from "./ThemeToggle";
 import { UserMenu } from "./UserMenu";
-import { useAhead } from "./useAhead";
+import { usePreload } from "./usePreload";
 
 const Toasts = lazy(() => import("./Toasts"));
 
@@ -28,7 +28,7 @@ export function Shell() {
   const navigate = useNavigate();
   const leave = () => void navigate({ to: ".", search: (before) => ({ ...before, wall: undefined }) });
   useHotkeys([["Escape", wall ? leave : close]]);
-  useAhead();
+  usePreload();
 
   // biome-ignore lint/correctness/useExhaustiveDependencies: every navigation closes the menu
   useEffect(close, [path]);

@@ -3,7 +3,7 @@ import { IconBellOff } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
-import { silences } from "../api/told";
+import { silences } from "../api/notifications";
 import style from "./Shell.module.css";
 
 export function SilencedCount() {

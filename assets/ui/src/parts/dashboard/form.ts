@@ -1,6 +1,6 @@
 /** The fields of a panel that people edit, out of its model and back into it. What is not among them stays. */
 import { type Fields, fields, items, number, text, within } from "./json";
-import { upgraded } from "./old";
+import { upgraded } from "./legacyPanels";
 
 export interface FormQuery {
   /** Keeps what else the query says. */

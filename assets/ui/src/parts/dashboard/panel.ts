@@ -1,6 +1,6 @@
 /** One panel of Grafana's classic model, as far as the portal draws it. */
 import { type Fields, fields, items, number, text } from "./json";
-import { upgraded } from "./old";
+import { upgraded } from "./legacyPanels";
 import { type Drawing, drawingOf, type Hindrance, hindranceOf, type Plugins } from "./source";
 
 export interface Query {

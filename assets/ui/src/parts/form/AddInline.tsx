@@ -3,7 +3,7 @@ import { Button } from "@mantine/core";
 import { IconPlus } from "@tabler/icons-react";
 import { type ReactNode, Suspense, useState } from "react";
 import { Dialog } from "../Dialog";
-import { useFixed } from "./Fixed";
+import { useReadOnly } from "./ReadOnly";
 
 interface AddInlineProps {
   /** On the button and over the dialog. */
@@ -15,7 +15,7 @@ interface AddInlineProps {
 
 export function AddInline({ text, added, form }: AddInlineProps) {
   const [open, setOpen] = useState(false);
-  const fixed = useFixed();
+  const fixed = useReadOnly();
   const close = (name?: string) => {
     setOpen(false);
     if (name !== undefined) added(name);

@@ -5,7 +5,7 @@ import type { Session } from "../../api/types";
 import { boot } from "../../app/boot";
 import { SessionProvider } from "../../app/session";
 import { InhibitionForm } from "../../screens/routes/InhibitionForm";
-import { showAt } from "../../testing/shown";
+import { renderAt } from "../../testing/renderAt";
 
 afterEach(cleanup);
 
@@ -20,7 +20,7 @@ const saved = {
 async function fixedFields(changes: string[]) {
   boot.session = { user: "vera", changes, changes_shared: changes, projects: [] } as unknown as Session;
   Object.assign(window, { scrollTo: () => {} });
-  showAt("/", () => (
+  renderAt("/", () => (
     <SessionProvider>
       <InhibitionForm existing={saved} close={() => {}} />
     </SessionProvider>

@@ -11,10 +11,10 @@ import { type ObjectKind, type Objects, plurals, titleOf } from "../../api/objec
 import { useMayChange, useMayChangeThis } from "../../app/session";
 import { ApplyDialog } from "../ApplyDialog";
 import { useKindWords } from "../kindWords";
-import { Fixed } from "./Fixed";
+import { ReadOnly } from "./ReadOnly";
 import { slug } from "./rules";
+import { useEditConflict } from "./useEditConflict";
 import type { Fields } from "./useFields";
-import { useMeanwhile } from "./useMeanwhile";
 
 export interface Named {
   name: string;
@@ -39,7 +39,7 @@ interface EditorProps<Kind extends ObjectKind, Draft extends Named> {
 export function Editor<Kind extends ObjectKind, Draft extends Named>(props: EditorProps<Kind, Draft>) {
   const { kind, existing, fields, close, preview, children } = props;
   const { t } = useTranslation();
-  const { document, notice, decided } = useMeanwhile(existing, props.document);
+  const { document, notice, decided } = useEditConflict(existing, props.document);
   const [asked, setAsked] = useState<"save" | "delete" | null>(null);
   // What is there decides; of something new what it would be, and its owner may still be chosen.
   const mayThis = useMayChangeThis(kind, existing?.spec);
@@ -64,10 +64,10 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
             {t("form.read_only")}
           </Text>
         ) : null}
-        <Fixed fixed={existing !== undefined && !may}>
+        <ReadOnly fixed={existing !== undefined && !may}>
           <Names fields={fields} fixed={existing !== undefined} />
           {children}
-        </Fixed>
+        </ReadOnly>
         {preview}
         <Group justify="flex-end">
           {existing && may ? (

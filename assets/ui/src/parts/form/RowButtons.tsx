@@ -2,7 +2,7 @@
 import { ActionIcon, Button, type ButtonProps } from "@mantine/core";
 import { IconPlus, IconTrash } from "@tabler/icons-react";
 import type { ReactNode } from "react";
-import { useFixed } from "./Fixed";
+import { useReadOnly } from "./ReadOnly";
 
 interface AddRowProps {
   size?: ButtonProps["size"];
@@ -11,7 +11,7 @@ interface AddRowProps {
 }
 
 export const AddRow = ({ size = "xs", add, children }: AddRowProps) =>
-  useFixed() ? null : (
+  useReadOnly() ? null : (
     <Button
       variant="default"
       size={size}
@@ -31,7 +31,7 @@ interface RemoveRowProps {
 }
 
 export const RemoveRow = ({ label, size, remove }: RemoveRowProps) =>
-  useFixed() ? null : (
+  useReadOnly() ? null : (
     <ActionIcon variant="subtle" color="gray" size={size} aria-label={label} onClick={remove}>
       <IconTrash size={16} aria-hidden />
     </ActionIcon>

@@ -1,6 +1,7 @@
 /** Graphs of machines, by the exporter that measures them. */
-import { noDisk, noDrive, noMount, noWire } from "./apart";
+
 import type { Offer, Select } from "./offer";
+import { noDisk, noDrive, noMount, noWire } from "./virtualDevices";
 
 /** Of wires; a machine that has none (a container) shows what it has. */
 const wires = ({ rate }: Select, metric: string) => {

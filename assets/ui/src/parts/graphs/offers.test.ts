@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { offersAcross } from "./across";
 import { mostTelling, offerOfMetric } from "./anyMetric";
+import { fleetOffers } from "./fleetOffers";
 import { selectOf } from "./offer";
 import { offersOf } from "./offers";
 
@@ -63,7 +63,7 @@ describe("what is drawn of an address", () => {
   it("of a whole project are its services, then its machines, a line each", () => {
     const machine = ["node_cpu_seconds_total", "process_resident_memory_bytes"];
     const all = (names: string[]) =>
-      offersAcross(names).map(({ title }) => ("known" in title ? title.known : title.metric));
+      fleetOffers(names).map(({ title }) => ("known" in title ? title.known : title.metric));
     expect(all([...machine, "shop_requests_total", "redis_connected_clients"])).toEqual([
       "connections",
       "shop_requests_total",
@@ -71,7 +71,7 @@ describe("what is drawn of an address", () => {
     ]);
     expect(all(["process_resident_memory_bytes"])).toEqual(["process_memory"]);
     const select = selectOf('project="shop"', 60);
-    const offers = offersAcross([...machine, "redis_connected_clients"]);
+    const offers = fleetOffers([...machine, "redis_connected_clients"]);
     const curves = offers.flatMap((offer) => offer.curves(select));
     expect(curves.map(({ by }) => by)).toEqual([["instance"], ["instance"]]);
     expect(curves[1]?.expr).toContain('node_cpu_seconds_total{project="shop",mode="idle"}');

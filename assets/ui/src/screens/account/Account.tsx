@@ -4,7 +4,7 @@ import { useMaySomewhere, useSession } from "../../app/session";
 import { Card } from "../../parts/Card";
 import { Facts } from "../../parts/Facts";
 import { Page } from "../../parts/Page";
-import { Turns } from "../../parts/Turns";
+import { UpcomingShifts } from "../../parts/UpcomingShifts";
 import { Links } from "../wall/Links";
 import { PasswordForm } from "./PasswordForm";
 import { SessionTable } from "./SessionTable";
@@ -28,7 +28,7 @@ export function Account() {
         />
       </Card>
       {/* A contact of the account's name is the same person. */}
-      <Turns contact={user} />
+      <UpcomingShifts contact={user} />
       <SessionTable />
       {mayLend ? <Links /> : null}
       <PasswordForm user={user} />

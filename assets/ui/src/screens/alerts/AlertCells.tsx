@@ -17,7 +17,7 @@ import { AlertStateChip, SeverityChip } from "../../parts/Chip";
 import type { Column } from "../../parts/LongTable";
 import cells from "../../parts/Table.module.css";
 import style from "./Alerts.module.css";
-import { type Told, toldOf } from "./told";
+import { type Notified, notifiedOf } from "./notified";
 
 export interface Selection {
   has: (fingerprint: string) => boolean;
@@ -124,7 +124,7 @@ function Holder({ alert }: { alert: Alert }) {
   );
 }
 
-const marks: Record<Told, TablerIcon> = {
+const marks: Record<Notified, TablerIcon> = {
   delivered: IconCheck,
   failed: IconAlertTriangle,
   waiting: IconClock,
@@ -134,7 +134,7 @@ const marks: Record<Told, TablerIcon> = {
 
 function ToldMark({ alert, receipts }: Pick<AlertCellsProps, "alert" | "receipts">) {
   const { t } = useTranslation();
-  const { told, receivers } = toldOf(alert, receipts);
+  const { told, receivers } = notifiedOf(alert, receipts);
   const Icon = marks[told];
   return (
     <span className={style.told} data-told={told}>

@@ -22,8 +22,8 @@ import { Panel } from "../../parts/Panel";
 import panel from "../../parts/Panel.module.css";
 import { Stale } from "../../parts/Stale";
 import { safeLink } from "../../parts/safeLink";
+import { AlertHandling } from "./AlertHandling";
 import style from "./Alerts.module.css";
-import { Care } from "./Care";
 import { Comment } from "./Comment";
 import { Receipts } from "./Receipts";
 
@@ -81,7 +81,7 @@ function Details({ alert: one }: { alert: Alert }) {
         </p>
       ) : null}
       {over ? null : (
-        <Care alert={one}>
+        <AlertHandling alert={one}>
           {may ? (
             <ButtonLink
               to="/silences/new"
@@ -93,7 +93,7 @@ function Details({ alert: one }: { alert: Alert }) {
               {t("alerts.silence")}
             </ButtonLink>
           ) : null}
-        </Care>
+        </AlertHandling>
       )}
       <p className={style.more}>
         <TextLink size="sm" to="/notifications" search={{ fingerprint: one.fingerprint }}>

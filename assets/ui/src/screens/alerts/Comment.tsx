@@ -2,10 +2,10 @@
 import { Button, Textarea } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import { comment } from "../../api/care";
+import { comment } from "../../api/alertActions";
 import { ProblemBox } from "../../parts/Problem";
 import style from "./Alerts.module.css";
-import { useCare } from "./useCare";
+import { useAlertAction } from "./useAlertAction";
 
 /** As many characters as the API takes. */
 const MOST = 2000;
@@ -13,7 +13,7 @@ const MOST = 2000;
 export function Comment({ fingerprint }: { fingerprint: string }) {
   const { t } = useTranslation();
   const [text, setText] = useState("");
-  const care = useCare();
+  const care = useAlertAction();
   const say = () => care.mutate(() => comment(fingerprint, text), { onSuccess: () => setText("") });
   return (
     <form

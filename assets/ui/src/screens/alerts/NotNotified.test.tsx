@@ -1,8 +1,8 @@
 import { cleanup, screen } from "@testing-library/react";
 import { afterEach, expect, it, vi } from "vitest";
 import type { Alert } from "../../api/types";
+import { renderAt } from "../../testing/renderAt";
 import { sampleAlert } from "../../testing/samples";
-import { showAt } from "../../testing/shown";
 import { Receipts } from "./Receipts";
 
 afterEach(cleanup);
@@ -19,6 +19,6 @@ it.each(cases)("says why nobody was notified: %j %j", async (change, step, reaso
   vi.stubGlobal("scrollTo", vi.fn());
   vi.stubGlobal("fetch", async () => Response.json({ steps: [step] }));
   const alert = sampleAlert({ ...change, labels: { alertname: "RedisDown" }, timeline: [] });
-  showAt("/", () => <Receipts alert={alert} />);
+  renderAt("/", () => <Receipts alert={alert} />);
   expect(await screen.findByText(reason)).toBeVisible();
 });

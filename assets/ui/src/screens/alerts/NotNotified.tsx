@@ -1,10 +1,10 @@
 /** Why an alert has no notification. */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
+import { type TraceFinding, why } from "../../api/deliveryTrace";
 import type { Alert } from "../../api/types";
-import { type WhyFinding, why } from "../../api/why";
 
-const obstacles: readonly WhyFinding[] = ["silenced", "inhibited", "nobody", "muted", "outside"];
+const obstacles: readonly TraceFinding[] = ["silenced", "inhibited", "nobody", "muted", "outside"];
 
 export function NotNotified({ alert }: { alert: Alert }) {
   const { t } = useTranslation();

@@ -11,6 +11,7 @@ import { useScope } from "../../app/useScope";
 import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
 import { SeverityChip } from "../../parts/Chip";
+import { distinguishingLabels } from "../../parts/distinguishingLabels";
 import { Empty } from "../../parts/Empty";
 import { LabelChips } from "../../parts/Labels";
 import { Loading } from "../../parts/Loading";
@@ -20,7 +21,6 @@ import { SearchBox } from "../../parts/SearchBox";
 import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
-import { telling } from "../../parts/telling";
 
 const route = getRouteApi("/alerts/past");
 const SIZE = 100;
@@ -37,7 +37,7 @@ export function PastAlerts() {
   const [limit, setLimit] = useState(SIZE);
   const query = useQuery(alertHistory({ ...scope, state: "resolved", q, limit }));
   const items = query.data?.items ?? [];
-  const apart = telling(items.map(({ labels }) => labels));
+  const apart = distinguishingLabels(items.map(({ labels }) => labels));
   return (
     <Page
       title={t("alerts.past.title")}

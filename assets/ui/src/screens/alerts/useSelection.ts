@@ -4,13 +4,13 @@ import { useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import { acknowledge } from "../../api/care";
+import { acknowledge } from "../../api/alertActions";
 import type { Alert, Alerts } from "../../api/types";
 import { useMayChange } from "../../app/session";
 import { matchersOf } from "../../parts/matchers";
 import { useKeys } from "../../shell/keys";
 import type { Selection } from "./AlertCells";
-import { useCare } from "./useCare";
+import { useAlertAction } from "./useAlertAction";
 
 /** The ways into alerts that are on the page, in order. */
 const links = () => [...document.querySelectorAll<HTMLElement>("a[data-row]")];
@@ -56,7 +56,7 @@ export function useSelection(): SelectedAlerts {
   };
   const chosen = () =>
     selected.size > 0 ? [...selected.values()] : [current()].filter((alert) => alert !== undefined);
-  const care = useCare();
+  const care = useAlertAction();
   const may = useMayChange("silence");
   const take = () => {
     const own = chosen().filter((alert) => alert.acknowledged == null);

@@ -3,8 +3,8 @@ import { Button, Checkbox, MultiSelect, Select, TagsInput, Textarea, TextInput }
 import { useTranslation } from "react-i18next";
 import { languages } from "../../app/i18n";
 import { Fold } from "../../parts/Fold";
-import { useFixed } from "../../parts/form/Fixed";
 import { ObjectsSelect } from "../../parts/form/inputs";
+import { useReadOnly } from "../../parts/form/ReadOnly";
 import type { Fields } from "../../parts/form/useFields";
 import type { Way } from "../../parts/useReach";
 import { startOf } from "./channel";
@@ -34,7 +34,7 @@ export function ServiceField({ kind, of, fields }: ServiceFieldProps) {
 
 function Input({ kind, of, fields }: ServiceFieldProps) {
   const { t } = useTranslation();
-  const fixed = useFixed();
+  const fixed = useReadOnly();
   const { draft, set, field } = fields;
   const label = t(`channels.label.${of.label}`);
   const props = field(of.name, of.help ? t(`channels.help.${of.help}`) : undefined);

@@ -5,8 +5,8 @@ import type { Language } from "../../app/i18n";
 import { first, isBetween, isName } from "../../parts/form/rules";
 import type { Faults } from "../../parts/form/useFields";
 import type { Way } from "../../parts/useReach";
-import { type Answer, answerOf, lineOf } from "./answer";
 import { type Draft, listOf, textOf } from "./draft";
+import { type ExpectedResponse, expectedResponseOf, lineOf } from "./expectedResponse";
 import type { Field } from "./fields";
 import { services } from "./services";
 
@@ -39,7 +39,7 @@ export function draftOf(
     } else if (field.as === "language") {
       draft[field.name] = existing ? String(said ?? "en") : language;
     } else if (field.as === "answer") {
-      draft[field.name] = said ? lineOf(said as Answer) : "";
+      draft[field.name] = said ? lineOf(said as ExpectedResponse) : "";
     } else if (field.as === "check") {
       draft[field.name] = Boolean(said ?? field.start);
     } else if (isList(field)) {
@@ -77,7 +77,7 @@ function said(field: Field, value: Draft[string] | undefined): unknown {
   if (typeof value === "boolean") return value;
   const text = String(value ?? "").trim();
   if (text === "") return undefined;
-  if (field.as === "answer") return answerOf(text);
+  if (field.as === "answer") return expectedResponseOf(text);
   return field.as === "number" ? Number(text) : field.as === "long" ? `${text}\n` : text;
 }
 

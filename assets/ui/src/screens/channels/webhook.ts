@@ -1,8 +1,8 @@
 /** A webhook: any address that takes JSON, or the body that a template makes. */
 import { IconWebhook } from "@tabler/icons-react";
 import { first } from "../../parts/form/rules";
-import { answerOf } from "./answer";
 import { type Draft, textOf } from "./draft";
+import { expectedResponseOf } from "./expectedResponse";
 import { isAddress, language, type Service, signature, zone } from "./fields";
 
 /** What many organisations have: an interface that takes a title and a text, and answers with a code. */
@@ -53,7 +53,7 @@ export const webhook: Service = {
       help: "success",
       fault: (draft) => {
         const text = textOf(draft, "success");
-        return first([text.trim() === "" || answerOf(text) !== undefined, "pairs"]);
+        return first([text.trim() === "" || expectedResponseOf(text) !== undefined, "pairs"]);
       },
     },
     { name: "template", as: "long", label: "body", help: "body", fold: "body", example: push },

@@ -8,8 +8,8 @@ import { makeJoinToken } from "../../api/members";
 import type { Member } from "../../api/types";
 import { Dialog } from "../../parts/Dialog";
 import { FormButtons } from "../../parts/form/FormButtons";
+import { OneTimeSecret } from "../../parts/OneTimeSecret";
 import { ProblemBox } from "../../parts/Problem";
-import { Shown } from "../../parts/Shown";
 import { isAddress, joinCommand } from "./member";
 
 const HOUR_S = 3_600;
@@ -48,7 +48,7 @@ export function AddMachine({ members, instead, close }: AddMachineProps) {
       size={680}
     >
       {token.data ? (
-        <Shown
+        <OneTimeSecret
           text={t("cluster.members.run")}
           secret={joinCommand(members, address.trim(), token.data.token)}
           note={t("cluster.members.then")}

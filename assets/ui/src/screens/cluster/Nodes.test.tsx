@@ -1,7 +1,7 @@
 import { cleanup, screen } from "@testing-library/react";
 import { afterEach, expect, it, vi } from "vitest";
 import type { Status } from "../../api/types";
-import { showAt } from "../../testing/shown";
+import { renderAt } from "../../testing/renderAt";
 import { Nodes } from "./Nodes";
 
 afterEach(cleanup);
@@ -14,7 +14,7 @@ it("a node shows its version, with the commit where it reports one", async () =>
     { ...node, id: "2", name: "old", version: "0.1.0" },
   ];
   const status = { cluster: { leader: "1" }, nodes, components: [] } as unknown as Status;
-  showAt("/", () => <Nodes status={status} />);
+  renderAt("/", () => <Nodes status={status} />);
   const versions = (await screen.findAllByText("Version")).map((term) => term.nextSibling?.textContent);
   expect(versions).toEqual(["0.3.0 (0a1b2c3)", "0.1.0"]);
 });

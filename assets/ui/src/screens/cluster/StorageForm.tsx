@@ -11,8 +11,8 @@ import { FormButtons } from "../../parts/form/FormButtons";
 import { Row } from "../../parts/form/Row";
 import { StartAgain } from "../../parts/form/StartAgain";
 import { TextField } from "../../parts/form/TextField";
+import { useEditConflict } from "../../parts/form/useEditConflict";
 import { useFields } from "../../parts/form/useFields";
-import { useMeanwhile } from "../../parts/form/useMeanwhile";
 import { Loading } from "../../parts/Loading";
 import { Panel } from "../../parts/Panel";
 import { Stale } from "../../parts/Stale";
@@ -59,7 +59,7 @@ function Form({ existing, nNodes, close }: FormProps) {
   const fields = useFields(storageDraft(existing?.spec.storage, nNodes), storageFaults);
   const { draft, set, field, settle } = fields;
   const [asked, setAsked] = useState(false);
-  const { document, notice, decided } = useMeanwhile(existing, {
+  const { document, notice, decided } = useEditConflict(existing, {
     kind: "settings",
     name: "default",
     labels: existing?.labels ?? {},

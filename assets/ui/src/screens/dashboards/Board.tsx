@@ -15,7 +15,7 @@ import { pluginsOf } from "../../parts/dashboard/source";
 import { timeOf } from "../../parts/dashboard/spans";
 import { variablesOf } from "../../parts/dashboard/variables";
 import { TimeRange } from "../../parts/graphs/TimeRange";
-import { Paper } from "../../parts/Paper";
+import { PrintHeader } from "../../parts/PrintHeader";
 import { useProblemText } from "../../parts/problemText";
 import { shortSpan } from "../../parts/time";
 import style from "./Board.module.css";
@@ -79,7 +79,7 @@ export function Board({ model, search, show, isWhole = false, isWall = false, ch
   const change = ({ from = `now-${usualRanges[0]}`, to }: TimeSearch) => show({ from, to });
   return (
     <BoardContext value={shared}>
-      <Paper lines={[shortSpan(intervalOf(time, Date.now() / 1000), i18n.language), ...chosen]} />
+      <PrintHeader lines={[shortSpan(intervalOf(time, Date.now() / 1000), i18n.language), ...chosen]} />
       {isWall ? null : (
         <div className={style.bar}>
           <VariableBar

@@ -18,21 +18,21 @@ import { type Panel, panelOf } from "../../parts/dashboard/panel";
 import { useGrafanaLink } from "../../parts/graphs/useGrafanaLink";
 import { Loading } from "../../parts/Loading";
 import { useProblemText } from "../../parts/problemText";
-import { Asked } from "./Asked";
-import { arriving, useArrived } from "./arriving";
 import style from "./Board.module.css";
 import { useBoard } from "./board";
 import { Grid } from "./Grid";
 import { Heat } from "./Heat";
-import { Kept } from "./Kept";
+import { lazyPart, useLazyPart } from "./lazyParts";
+import { PanelErrorBoundary } from "./PanelErrorBoundary";
+import { TextPanel } from "./TextPanel";
 import { Tracks } from "./Tracks";
+import { UnsupportedPanel } from "./UnsupportedPanel";
 import { type PanelData, usePanelData } from "./usePanelData";
 import { Bars, Dials, Pie, Stats } from "./Values";
 import type { ViewProps } from "./view";
-import { Words } from "./Words";
 
 // Nearly every dashboard has some: they come along with their data.
-const lines = arriving(() => import("./Lines"));
+const lines = lazyPart(() => import("./Lines"));
 
 interface ContentProps {
   raw: Fields;
@@ -64,13 +64,13 @@ export default function Content({ raw, title, head, chosens, isNear, tools }: Co
         <span className={style.tools}>{tools}</span>
       </div>
       <div className={style.body}>
-        <Kept of={panel}>
+        <PanelErrorBoundary of={panel}>
           {panel.drawing === "text" ? (
-            <Words title={title} options={panel.options} chosens={chosens} />
+            <TextPanel title={title} options={panel.options} chosens={chosens} />
           ) : (
-            <Asked panel={panel} raw={raw} title={title} />
+            <UnsupportedPanel panel={panel} raw={raw} title={title} />
           )}
-        </Kept>
+        </PanelErrorBoundary>
       </div>
     </>
   );
@@ -148,10 +148,10 @@ function Measured({
         </span>
       </div>
       <div className={style.body} data-busy={data.isBusy || undefined} aria-busy={data.isBusy || undefined}>
-        <Kept key={asTable ? "table" : "graph"} of={data.drawn}>
+        <PanelErrorBoundary key={asTable ? "table" : "graph"} of={data.drawn}>
           {data.error ? <Refused error={data.error} retry={data.retry} /> : null}
           <Shown {...{ panel, title, data, isNear }} isTable={isTable || asTable} />
-        </Kept>
+        </PanelErrorBoundary>
       </div>
     </>
   );
@@ -226,7 +226,7 @@ function drawnAs({ drawing }: Panel, view: ViewProps): ReactNode {
 }
 
 function OverTime(view: ViewProps) {
-  const Lines = useArrived(lines)?.default;
+  const Lines = useLazyPart(lines)?.default;
   return Lines ? <Lines {...view} /> : <Loading rows={2} />;
 }
 

@@ -8,7 +8,7 @@ import { allPanels, titleOfModel } from "../../parts/dashboard/parts";
 import { hindranceOf, pluginsOf } from "../../parts/dashboard/source";
 import { Fold } from "../../parts/Fold";
 import { Table } from "../../parts/Table";
-import { useHindranceText } from "./hindranceText";
+import { useUnsupportedReason } from "./useUnsupportedReason";
 
 /** Only dashboards are taken here, all of them or none. */
 export const isImportable = ({ files }: Imported) =>
@@ -66,7 +66,7 @@ function One({ object }: { object: ImportedObject }) {
   const panels = panelsOf(object);
   const drawn = panels.filter((panel) => panel.drawn).length;
   const title = titleOfModel(object.spec, object.name);
-  const said = useHindranceText();
+  const said = useUnsupportedReason();
   const model = fields(object.spec);
   /** In the reader's language where it is known here, too. */
   const reasonOf = ({ id, reason = "" }: ImportedPanel) => {

@@ -12,7 +12,7 @@ import { calculated, namedCalc } from "../../parts/dashboard/calc";
 import { type Group, groupsOf, type LegendLook, legendOf, type PanelLine } from "../../parts/dashboard/lines";
 import { useBoard } from "./board";
 import { lookOf } from "./look";
-import { useHeight, useWidth } from "./useSeen";
+import { useHeight, useWidth } from "./useInViewport";
 import type { ViewProps } from "./view";
 import style from "./views.module.css";
 

@@ -4,13 +4,13 @@ import { useTranslation } from "react-i18next";
 import { type Chosens, inText } from "../../parts/dashboard/interpolate";
 import { type Fields, text } from "../../parts/dashboard/json";
 import type { Place } from "../../parts/dashboard/places";
-import { arriving, useArrived } from "./arriving";
 import style from "./Board.module.css";
 import { useBoard } from "./board";
-import { Kept } from "./Kept";
-import { useSeen } from "./useSeen";
+import { lazyPart, useLazyPart } from "./lazyParts";
+import { PanelErrorBoundary } from "./PanelErrorBoundary";
+import { useInViewport } from "./useInViewport";
 
-const content = arriving(() => import("./Content"));
+const content = lazyPart(() => import("./Content"));
 
 interface PanelProps {
   raw: Fields;
@@ -34,9 +34,9 @@ function placed({ x, y, w, h }: Place): CSSProperties {
 export function Panel({ raw, place, chosens, level, tools, children }: PanelProps) {
   const { t } = useTranslation();
   const { isWhole } = useBoard();
-  const Content = useArrived(content)?.default;
+  const Content = useLazyPart(content)?.default;
   const frame = useRef<HTMLElement>(null);
-  const isNear = useSeen(frame) || isWhole;
+  const isNear = useInViewport(frame) || isWhole;
   const title = inText(text(raw.title) ?? "", chosens);
   const Title = level === 2 ? "h2" : "h3";
   const head = title ? (
@@ -53,7 +53,7 @@ export function Panel({ raw, place, chosens, level, tools, children }: PanelProp
       style={placed(place)}
       aria-label={title || t("dashboards.untitled")}
     >
-      <Kept
+      <PanelErrorBoundary
         of={raw}
         around={(words) => (
           <>
@@ -70,7 +70,7 @@ export function Panel({ raw, place, chosens, level, tools, children }: PanelProp
         ) : (
           <div className={style.head}>{head}</div>
         )}
-      </Kept>
+      </PanelErrorBoundary>
       {children}
     </article>
   );

@@ -16,7 +16,7 @@ import {
 } from "../../parts/dashboard/values";
 import { useBoard } from "./board";
 import { Scrolled } from "./Scrolled";
-import { useWidth } from "./useSeen";
+import { useWidth } from "./useInViewport";
 import type { ViewProps } from "./view";
 import style from "./views.module.css";
 

@@ -20,9 +20,9 @@ import { examples } from "./suggest";
 import { ValueTable } from "./ValueTable";
 
 const PromqlEditor = lazy(() => import("../../parts/PromqlEditor"));
-const PutOn = lazy(async () => {
-  const [module] = await Promise.all([import("../dashboards/PutOn"), texts("dashboards")]);
-  return { default: module.PutOn };
+const AddToDashboard = lazy(async () => {
+  const [module] = await Promise.all([import("../dashboards/AddToDashboard"), texts("dashboards")]);
+  return { default: module.AddToDashboard };
 });
 
 interface QueryProps {
@@ -112,7 +112,7 @@ export function Query({ row, name, time, table, change, run, remove, zoom }: Que
           ) : null}
           {putting ? (
             <Suspense>
-              <PutOn expr={row.asked} close={() => setPutting(false)} />
+              <AddToDashboard expr={row.asked} close={() => setPutting(false)} />
             </Suspense>
           ) : null}
         </div>

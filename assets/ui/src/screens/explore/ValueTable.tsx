@@ -6,13 +6,13 @@ import { type Sample, valuesAt } from "../../api/values";
 import { intervalOf, type TimeSearch } from "../../app/timeRange";
 import type { Unit } from "../../parts/chart/unit";
 import { inUnit } from "../../parts/chart/unit";
+import { distinguishingLabels } from "../../parts/distinguishingLabels";
 import { unitOfExpr } from "../../parts/graphs/exprUnit";
 import { LabelChips } from "../../parts/Labels";
 import { Loading } from "../../parts/Loading";
 import { Pager } from "../../parts/Pager";
 import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
-import { telling } from "../../parts/telling";
 import { absolute } from "../../parts/time";
 import style from "./Explore.module.css";
 
@@ -31,7 +31,7 @@ export function ValueTable({ expr, time, name }: ValueTableProps) {
   const query = useQuery(valuesAt(expr, time));
   const [page, setPage] = useState(1);
   const samples = useMemo(() => query.data?.samples ?? [], [query.data]);
-  const apart = useMemo(() => telling(samples.map(({ labels }) => labels)), [samples]);
+  const apart = useMemo(() => distinguishingLabels(samples.map(({ labels }) => labels)), [samples]);
   const pages = Math.max(1, Math.ceil(samples.length / SIZE));
   const shown = Math.min(page, pages);
   if (query.data === undefined) {

@@ -8,7 +8,7 @@ import { type DeploymentAction, steerDeployment } from "../../api/deployments";
 import { object } from "../../api/objects";
 import { useMayChange } from "../../app/session";
 import { DeployDialog } from "./DeployDialog";
-import { Steer } from "./Steer";
+import { RolloutControls } from "./RolloutControls";
 
 /** Somebody who has just begun it waits for it. */
 const LOOK_MS = 3_000;
@@ -41,7 +41,7 @@ export function Deployment({ name }: { name: string }) {
             aria-label={t("exporters.deploy.progress")}
           />
           {may ? (
-            <Steer
+            <RolloutControls
               actions={actions[deployment.phase] ?? []}
               steer={(action) => steerDeployment(name, action)}
               undoes={t("exporters.deploy.undoes", { count: deployment.reached })}

@@ -7,7 +7,7 @@ import { Deployment } from "./Deployment";
 import { ExporterForm } from "./ExporterForm";
 import { Installed } from "./Installed";
 import { OnHosts } from "./OnHosts";
-import { Renewal } from "./Renewal";
+import { VersionRollout } from "./VersionRollout";
 
 const route = getRouteApi("/exporters/$name");
 
@@ -23,7 +23,7 @@ export function ExporterOne() {
           <>
             <Installed exporter={existing} />
             <Deployment name={name} />
-            <Renewal name={name} />
+            <VersionRollout name={name} />
             <OnHosts name={name} />
             <h3 className={panel.section}>{t("exporters.settings")}</h3>
             <ExporterForm existing={existing} close={close} />

@@ -1,7 +1,7 @@
 import { type QueryClient, useQueryClient } from "@tanstack/react-query";
 import { act, cleanup, fireEvent, screen, within } from "@testing-library/react";
 import { afterEach, expect, it, vi } from "vitest";
-import { showAt } from "../../testing/shown";
+import { renderAt } from "../../testing/renderAt";
 import { DailySummary } from "./DailySummary";
 
 afterEach(cleanup);
@@ -23,7 +23,7 @@ it("a summary that somebody else saved meanwhile is not overwritten unseen", asy
     return new Response(JSON.stringify({ items, total: items.length }), { status: 200 });
   });
   let queries: QueryClient | undefined;
-  showAt("/", () => {
+  renderAt("/", () => {
     queries = useQueryClient();
     return <DailySummary close={() => {}} />;
   });

@@ -11,7 +11,7 @@ import { FormButtons } from "../../parts/form/FormButtons";
 import { ObjectSelect } from "../../parts/form/inputs";
 import { Row } from "../../parts/form/Row";
 import { StartAgain } from "../../parts/form/StartAgain";
-import { useMeanwhile } from "../../parts/form/useMeanwhile";
+import { useEditConflict } from "../../parts/form/useEditConflict";
 import { Loading } from "../../parts/Loading";
 import { Stale } from "../../parts/Stale";
 import { ownZone, zones } from "../../parts/zones";
@@ -61,7 +61,7 @@ function Form({ existing, close }: { existing: Objects["settings"] | undefined; 
     language: declared?.language ?? known(i18n.language),
   };
   const written = settingsWith(existing, { daily_summary: receiver === "" ? undefined : summary });
-  const { document, notice, decided } = useMeanwhile(existing, written);
+  const { document, notice, decided } = useEditConflict(existing, written);
   const submit = (event: FormEvent) => {
     event.preventDefault();
     if (decided()) setAsked(true);

@@ -8,7 +8,7 @@ import { IconCircleCheckFilled, IconCircleDashed } from "@tabler/icons-react";
 import { useQueryClient } from "@tanstack/react-query";
 import { lazy, type ReactNode, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { firstSteps, type FirstSteps as Steps, takeFirstStep } from "../../api/first";
+import { firstSteps, type FirstSteps as Steps, takeFirstStep } from "../../api/firstSteps";
 import { texts } from "../../app/i18n";
 import { Card } from "../../parts/Card";
 import { ButtonLink } from "../../parts/links";

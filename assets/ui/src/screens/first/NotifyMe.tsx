@@ -6,9 +6,9 @@ import { useTranslation } from "react-i18next";
 import { texts } from "../../app/i18n";
 import { useMayChange } from "../../app/session";
 
-const Wishes = lazy(async () => {
-  const [module] = await Promise.all([import("./Wishes"), texts("first", "channels")]);
-  return { default: module.Wishes };
+const AlertPresets = lazy(async () => {
+  const [module] = await Promise.all([import("./AlertPresets"), texts("first", "channels")]);
+  return { default: module.AlertPresets };
 });
 
 interface NotifyMeProps {
@@ -36,7 +36,7 @@ export function NotifyMe({ place, size = "xs", variant = "default" }: NotifyMePr
       </Button>
       {asked ? (
         <Suspense>
-          <Wishes place={Object.fromEntries(said)} close={() => setAsked(false)} />
+          <AlertPresets place={Object.fromEntries(said)} close={() => setAsked(false)} />
         </Suspense>
       ) : null}
     </>

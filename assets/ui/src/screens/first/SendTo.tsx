@@ -13,13 +13,13 @@ import { FormButtons } from "../../parts/form/FormButtons";
 import { Loading } from "../../parts/Loading";
 import { ChannelFormInside } from "../channels/ChannelForm";
 import { receiverOf } from "./me";
+import { RecipientFields } from "./RecipientFields";
 import { toldByDefault } from "./settings";
-import { useWho } from "./useWho";
-import { Who } from "./Who";
+import { useRecipient } from "./useRecipient";
 
 export default function SendTo({ close }: { close: () => void }) {
   const { t } = useTranslation();
-  const who = useWho();
+  const who = useRecipient();
   const settings = useQuery(objects("settings"));
   const [missing, setMissing] = useState(false);
   const [asked, setAsked] = useState(false);
@@ -48,7 +48,7 @@ export default function SendTo({ close }: { close: () => void }) {
         <form onSubmit={submit} noValidate>
           <Stack gap="md">
             <Text size="sm">{t("first.why.told")}</Text>
-            <Who who={who} label={t("first.who.label")} missing={missing} />
+            <RecipientFields who={who} label={t("first.who.label")} missing={missing} />
             <FormButtons cancel={close} />
           </Stack>
         </form>

@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: rule templates write their parameters like this
 import { describe, expect, it } from "vitest";
-import type { Explained, ToldTo } from "../../api/told";
+import type { NotifiedReceiver, RouteExplanation } from "../../api/notifications";
 import type { Rule, RuleGroup, RuleTemplate } from "../../api/types";
 import { type Asked, jobsOf, measured, outcomeOf, projectOf, ruleFor, watchedBy } from "./plan";
 import { confined, covers, placeOf } from "./selectors";
@@ -100,7 +100,11 @@ describe("what is there", () => {
 });
 
 describe("a wish", () => {
-  const told = (receiver: string | null, what: "default" | "route", ...matched: string[]): Explained => ({
+  const told = (
+    receiver: string | null,
+    what: "default" | "route",
+    ...matched: string[]
+  ): RouteExplanation => ({
     at: "",
     inhibitions: [],
     labels: { alertname: "DiskLow", severity: "critical" },
@@ -113,7 +117,7 @@ describe("a wish", () => {
         receiver,
         receiver_title: "",
         path: [{ what, matchers: matched.map((name) => ({ name })) }],
-      } as unknown as ToldTo,
+      } as unknown as NotifiedReceiver,
     ],
   });
   const rule: Rule = { alert: "DiskLow", expr: "fs < 10" };

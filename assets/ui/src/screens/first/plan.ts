@@ -3,7 +3,7 @@
  * wants to know. What does so already is left as it is.
  */
 import type { Declared } from "../../api/changes";
-import type { Explained, ToldTo } from "../../api/told";
+import type { NotifiedReceiver, RouteExplanation } from "../../api/notifications";
 import type { Labels, Rule, RuleGroup, RuleTemplate } from "../../api/types";
 import type { Sample } from "../../api/values";
 import { escapePattern, writeMatcher } from "../../parts/matchers";
@@ -115,7 +115,7 @@ export interface Asked {
   /** What makes the receiver, where there is none yet. */
   reach: readonly Declared[];
   /** Who is told of each of these alerts, in their order. */
-  told: readonly Explained[];
+  told: readonly RouteExplanation[];
   /** Whether that holds for all alerts of the place, and not only for those without a project. */
   whole: boolean;
 }
@@ -153,7 +153,7 @@ export function outcomeOf(asked: Asked): Outcome {
 }
 
 /** Whether a way is for this alert by its name, whatever else its labels say. */
-function isFor({ path }: ToldTo, labels: Labels): boolean {
+function isFor({ path }: NotifiedReceiver, labels: Labels): boolean {
   const names = path.flatMap(({ matchers }) => matchers.map(({ name }) => name));
   return names.includes("alertname") && names.every((name) => labels[name] !== undefined);
 }

@@ -3,7 +3,7 @@ import { IconCircleCheck, IconSendOff } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
-import { notifications } from "../../api/told";
+import { notifications } from "../../api/notifications";
 import { useScope } from "../../app/useScope";
 import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";

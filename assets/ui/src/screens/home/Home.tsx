@@ -11,10 +11,10 @@ import { Facets } from "../../parts/Facets";
 import { Loading } from "../../parts/Loading";
 import { TextLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
-import { Paper } from "../../parts/Paper";
+import { PrintHeader } from "../../parts/PrintHeader";
 import { ProblemBox } from "../../parts/Problem";
-import { Left } from "../first/Left";
 import { NotifyMe } from "../first/NotifyMe";
+import { RemainingSteps } from "../first/RemainingSteps";
 import { LazyShowOnWall } from "../wall/LazyShowOnWall";
 import { homeViews, viewOf } from "./view";
 
@@ -68,14 +68,14 @@ export function Home() {
         </>
       }
     >
-      <Paper />
+      <PrintHeader />
       {hanging ? (
         <Suspense>
           <LazyShowOnWall page="overview" title={t("home.title")} close={() => setHanging(false)} />
         </Suspense>
       ) : null}
       {problem ? <ProblemBox error={problem} title={t("projects.home.not_kept")} /> : null}
-      <Left />
+      <RemainingSteps />
       <Suspense
         fallback={
           <Card>

@@ -1,6 +1,6 @@
 import { cleanup, screen } from "@testing-library/react";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { showAt } from "../../testing/shown";
+import { renderAt } from "../../testing/renderAt";
 import { Machines } from "./Machines";
 import { busiest, filling, fullest } from "./machines";
 
@@ -27,7 +27,7 @@ it("a disk that fills has the date on which it is full, and leads to its graph",
     const result = answers.get(new URL(address).searchParams.get("query"));
     return new Response(JSON.stringify({ data: { resultType: "vector", result } }), { status: 200 });
   });
-  showAt("/", Machines);
+  renderAt("/", Machines);
   expect(await screen.findByText("40 %, full on Dec 2, 2026")).toBeVisible();
   const [first, second] = screen.getAllByRole("listitem");
   expect(first).toHaveTextContent("fills:9100");

@@ -11,8 +11,8 @@ import { Attention } from "./Attention";
 import { FailedChannels } from "./FailedChannels";
 import style from "./Home.module.css";
 import { Machines } from "./Machines";
+import { NoFallbackChannel } from "./NoFallbackChannel";
 import { ProjectsCard } from "./ProjectsCard";
-import { Reserve } from "./Reserve";
 import { Sentence } from "./Sentence";
 import { AlertsStat, ClusterStat, NotificationsStat, TargetsStat } from "./Stats";
 import { Storage } from "./Storage";
@@ -56,7 +56,7 @@ export function Operations() {
                 targets={unwell.data?.items ?? []}
                 faults={cluster.data.faults}
               />
-              {all.data?.lacking ? <Reserve lacking={all.data.lacking} /> : null}
+              {all.data?.lacking ? <NoFallbackChannel lacking={all.data.lacking} /> : null}
               <FailedChannels />
               <Storage />
             </div>

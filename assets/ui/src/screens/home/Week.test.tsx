@@ -1,7 +1,7 @@
 import { cleanup, screen } from "@testing-library/react";
 import { afterEach, expect, it, vi } from "vitest";
+import { renderAt } from "../../testing/renderAt";
 import { sampleAlert } from "../../testing/samples";
-import { showAt } from "../../testing/shown";
 import { Week } from "./Week";
 
 afterEach(cleanup);
@@ -17,7 +17,7 @@ it("the week of a department is that of no other, and names who took care", asyn
     const answer = pathname.endsWith("/alerts/f1") ? { ...sampleAlert({}), timeline } : { items };
     return new Response(JSON.stringify(answer), { status: 200 });
   });
-  showAt("/?department=retail", Week);
+  renderAt("/?department=retail", Week);
   expect(await screen.findByRole("link", { name: "Full" })).toBeVisible();
   expect(await screen.findByRole("cell", { name: "Li" })).toBeVisible();
 });

@@ -1,7 +1,7 @@
 /** What is asked of the machines, and what the answers come to. */
 import type { Scope } from "../../api/queries";
 import type { Sample } from "../../api/values";
-import { noDisk, noMount } from "../../parts/graphs/apart";
+import { noDisk, noMount } from "../../parts/graphs/virtualDevices";
 import { scopeMatchers, writeMatcher } from "../../parts/matchers";
 
 /** So many are listed. */

@@ -8,8 +8,8 @@ import { hostInstaller } from "../../api/hosts";
 import { makeJoinToken } from "../../api/members";
 import { Dialog } from "../../parts/Dialog";
 import { FormButtons } from "../../parts/form/FormButtons";
+import { CopyableText, OneTimeSecret } from "../../parts/OneTimeSecret";
 import { ProblemBox } from "../../parts/Problem";
-import { Shown, ToCopy } from "../../parts/Shown";
 import { Stale } from "../../parts/Stale";
 
 const DAY_S = 24 * 3_600;
@@ -34,11 +34,11 @@ export function AddHosts({ close }: { close: () => void }) {
     <Dialog opened title={t("hosts.add")} close={close} size={680}>
       <Stale query={installer} title={t("hosts.installer_failed")} />
       {token.data && installer.data ? (
-        <Shown
+        <OneTimeSecret
           first={
             <>
               <Text size="sm">{t("hosts.run")}</Text>
-              <ToCopy value={installer.data.line} />
+              <CopyableText value={installer.data.line} />
               {installer.data.pin ? null : (
                 <Text size="sm" c="dimmed">
                   {t("hosts.plain")}

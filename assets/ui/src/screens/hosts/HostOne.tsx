@@ -18,11 +18,11 @@ import { Panel } from "../../parts/Panel";
 import panel from "../../parts/Panel.module.css";
 import { Stale } from "../../parts/Stale";
 import { NotifyMe } from "../first/NotifyMe";
-import { Found } from "./Found";
+import { DiscoveredServices } from "./DiscoveredServices";
 import { HostForm } from "./HostForm";
+import { HostProblemList } from "./HostProblems";
 import { Machine } from "./Machine";
 import { Runs } from "./Runs";
-import { WrongList } from "./Wrong";
 
 const route = getRouteApi("/hosts/$name");
 /** Room for two graphs beside each other. */
@@ -48,8 +48,8 @@ export function HostOne() {
         <HealthChip state={health.data?.get(name) ?? "unknown"} />
         <NotifyMe place={{ job: hostJob, instance: name }} />
       </Group>
-      <WrongList wrong={seen?.wrong ?? []} />
-      <Found host={name} found={seen?.found ?? []} />
+      <HostProblemList wrong={seen?.wrong ?? []} />
+      <DiscoveredServices host={name} found={seen?.found ?? []} />
       <h3 className={panel.section}>{t("hosts.graphs")}</h3>
       <Suspense fallback={<Loading rows={8} />}>
         <LazyGraphs labels={{ job: hostJob, instance: name }} search={search} change={change} />

@@ -14,7 +14,7 @@ import { Page } from "../../parts/Page";
 import { Stale } from "../../parts/Stale";
 import cells from "../../parts/Table.module.css";
 import { AddHosts } from "./AddHosts";
-import { WrongLine } from "./Wrong";
+import { HostProblemLine } from "./HostProblems";
 
 export function Hosts() {
   const { t } = useTranslation();
@@ -57,7 +57,7 @@ export function Hosts() {
               <Link to="/hosts/$name" params={{ name: host.name }} search={{}} className={cells.link}>
                 {host.spec.title || host.name}
               </Link>
-              <WrongLine wrong={observed(host)?.wrong ?? []} />
+              <HostProblemLine wrong={observed(host)?.wrong ?? []} />
             </TitleCell>
             <td>{host.spec.address}</td>
             <td data-wide data-quiet>

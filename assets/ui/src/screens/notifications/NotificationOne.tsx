@@ -4,11 +4,10 @@ import { Group } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Link, useNavigate } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
-import { notifications } from "../../api/told";
+import { notifications } from "../../api/notifications";
 import type { Receipt, ReceiptAttempt } from "../../api/types";
 import { useScope } from "../../app/useScope";
 import { Ago } from "../../parts/Ago";
-import { Answer } from "../../parts/Answer";
 import { Chip, SeverityChip } from "../../parts/Chip";
 import { CopyButton } from "../../parts/Copy";
 import { Empty } from "../../parts/Empty";
@@ -17,6 +16,7 @@ import { Loading } from "../../parts/Loading";
 import { Panel } from "../../parts/Panel";
 import panel from "../../parts/Panel.module.css";
 import { answerOf, answerWords, isWaiting, receiverWords } from "../../parts/receipt";
+import { ServiceResponse } from "../../parts/ServiceResponse";
 import { Stale } from "../../parts/Stale";
 import cells from "../../parts/Table.module.css";
 import { wayKey } from "../../parts/useReach";
@@ -147,7 +147,7 @@ function Attempt({ attempt }: { attempt: ReceiptAttempt }) {
           <Ago at={attempt.at} focusable /> {t("time.millis", { millis: attempt.took_ms })}
         </span>
       </Group>
-      <Answer of={attempt} />
+      <ServiceResponse of={attempt} />
     </li>
   );
 }

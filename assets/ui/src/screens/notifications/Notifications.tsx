@@ -4,8 +4,8 @@ import { IconFilterOff, IconSend } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Outlet } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
+import { notifications } from "../../api/notifications";
 import { type ObjectKind, objects, titleOf } from "../../api/objects";
-import { notifications } from "../../api/told";
 import type { ReceiptState } from "../../api/types";
 import { list } from "../../app/search";
 import { useMayChange } from "../../app/session";
@@ -17,8 +17,8 @@ import { Fold } from "../../parts/Fold";
 import { Loading } from "../../parts/Loading";
 import { Page } from "../../parts/Page";
 import { Stale } from "../../parts/Stale";
+import { DeliveryTraceForm } from "./DeliveryTraceForm";
 import { ReceiptTable } from "./ReceiptTable";
-import { Why } from "./Why";
 
 const route = getRouteApi("/notifications");
 const states: readonly ReceiptState[] = ["pending", "delivered", "accepted", "failed", "merged"];
@@ -40,7 +40,7 @@ export function Notifications() {
   return (
     <Page title={t("notifications.title")} lead={t("notifications.lead")}>
       <Fold title={t("notifications.why.title")}>
-        <Why />
+        <DeliveryTraceForm />
       </Fold>
       <Group gap="sm">
         <Facets<ReceiptState>

@@ -10,7 +10,7 @@ import { Row } from "../../parts/form/Row";
 import { first, isMail, isName } from "../../parts/form/rules";
 import { TextField } from "../../parts/form/TextField";
 import { type Faults, useFields } from "../../parts/form/useFields";
-import { Turns } from "../../parts/Turns";
+import { UpcomingShifts } from "../../parts/UpcomingShifts";
 import { ownZone, zones } from "../../parts/zones";
 
 interface Draft {
@@ -125,7 +125,7 @@ export function ContactForm({ existing, close }: ContactFormProps) {
           />
         </Row>
       )}
-      {existing ? <Turns contact={existing.name} /> : null}
+      {existing ? <UpcomingShifts contact={existing.name} /> : null}
     </Editor>
   );
 }

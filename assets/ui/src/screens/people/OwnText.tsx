@@ -6,10 +6,10 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { templatePreview } from "../../api/messages";
 import { alert, receipts } from "../../api/queries";
-import style from "../../parts/Answer.module.css";
-import { useFixed } from "../../parts/form/Fixed";
+import { useReadOnly } from "../../parts/form/ReadOnly";
 import type { FieldProps } from "../../parts/form/useFields";
 import { useProblemText } from "../../parts/problemText";
+import style from "../../parts/ServiceResponse.module.css";
 import { samplesOf } from "./samples";
 
 /** So many of the newest receipts are looked through, as by the list of receivers. */
@@ -27,7 +27,7 @@ interface OwnTextProps {
 export function OwnText({ receiver, value, change, field }: OwnTextProps) {
   const { t } = useTranslation();
   // Whoever may not change it may not try another one either.
-  const fixed = useFixed();
+  const fixed = useReadOnly();
   return (
     <Stack gap="md">
       <Textarea

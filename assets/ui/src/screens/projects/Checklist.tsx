@@ -3,7 +3,7 @@ import { IconCircleCheckFilled, IconCircleDashed } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
-import { explain } from "../../api/told";
+import { explain } from "../../api/notifications";
 import type { ProjectHealth } from "../../api/types";
 import { useMayChange } from "../../app/session";
 import { Card } from "../../parts/Card";

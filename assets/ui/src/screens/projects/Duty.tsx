@@ -2,7 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
-import { explain } from "../../api/told";
+import { explain } from "../../api/notifications";
 import type { ProjectHealth } from "../../api/types";
 import { SeverityChip } from "../../parts/Chip";
 import { useProblemText } from "../../parts/problemText";

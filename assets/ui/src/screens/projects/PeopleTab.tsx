@@ -1,7 +1,7 @@
 /** Who is told of what in one project, at this moment and in words. */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { explain } from "../../api/told";
+import { explain } from "../../api/notifications";
 import type { ProjectHealth } from "../../api/types";
 import { Card } from "../../parts/Card";
 import { Loading } from "../../parts/Loading";

@@ -6,7 +6,7 @@ import { useTranslation } from "react-i18next";
 import { metricNames, scrapeInterval, stepOf } from "../../api/series";
 import { fixed, intervalOf, type TimeSearch } from "../../app/timeRange";
 import { Card } from "../../parts/Card";
-import { offersAcross } from "../../parts/graphs/across";
+import { fleetOffers } from "../../parts/graphs/fleetOffers";
 import { Graph } from "../../parts/graphs/Graph";
 import style from "../../parts/graphs/Graphs.module.css";
 import { TimeRange } from "../../parts/graphs/TimeRange";
@@ -26,7 +26,7 @@ export default function ProjectGraphs({ project }: { project: string }) {
   const matchers = writeMatcher({ name: "project", op: "=", value: project });
   const names = useQuery(metricNames(matchers, time));
   const asked = useQuery(scrapeInterval(matchers, time));
-  const offers = useMemo(() => offersAcross(names.data ?? []), [names.data]);
+  const offers = useMemo(() => fleetOffers(names.data ?? []), [names.data]);
   const interval = asked.data ?? (asked.error ? USUAL_S : undefined);
   const ready = names.data !== undefined && interval !== undefined;
   // Whoever has chosen a time learns that there was nothing then.

@@ -1,13 +1,13 @@
 /** How a project is, in a sentence, and who was told of what is wrong. */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
+import { explain, notifications } from "../../api/notifications";
 import { alerts } from "../../api/queries";
-import { explain, notifications } from "../../api/told";
 import type { ProjectHealth } from "../../api/types";
 import { wayKey } from "../../parts/useReach";
+import { type Notified, notifiedOf } from "./notified";
 import style from "./Projects.module.css";
 import { StateChip } from "./StateChip";
-import { type Told, toldOf } from "./told";
 import { sentence } from "./words";
 
 export function Sentence({ project }: { project: ProjectHealth }) {
@@ -35,14 +35,14 @@ function WasTold({ project }: { project: ProjectHealth }) {
   const labels = worst?.labels ?? scope;
   const routed = useQuery({ ...explain({ labels }), enabled: worst !== undefined, retry: false });
   if (firing.data === undefined || sent.data === undefined || worst === undefined) return null;
-  const told = toldOf(firing.data.items, sent.data, routed.data);
+  const told = notifiedOf(firing.data.items, sent.data, routed.data);
   return (
     <p className={style.then} data-bad={told.what === "failed" || told.what === "nobody" || undefined}>
       {toldWords(told)}
     </p>
   );
 
-  function toldWords({ what, people, ways }: Told): string {
+  function toldWords({ what, people, ways }: Notified): string {
     const join = (texts: string[]) =>
       new Intl.ListFormat(i18n.language, { type: "conjunction" }).format(texts);
     if (what !== "told") return t(`projects.told.${what}`, { people: join(people) });

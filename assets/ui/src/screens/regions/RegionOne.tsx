@@ -14,10 +14,10 @@ import { OutsideButton } from "../../parts/OutsideButton";
 import { Page } from "../../parts/Page";
 import { Stale } from "../../parts/Stale";
 import { Firing } from "./Firing";
-import { Lost } from "./Lost";
 import { RegionAlerts } from "./RegionAlerts";
 import { RegionChip } from "./RegionChip";
 import { RegionReceipts } from "./RegionReceipts";
+import { RegionUnreachable } from "./RegionUnreachable";
 
 const route = getRouteApi("/system/regions/$name");
 
@@ -63,7 +63,7 @@ function Region({ region }: { region: RegionDetail }) {
     <>
       {region.lost ? (
         <Alert color="red" variant="outline" icon={<IconPlugConnectedX aria-hidden />} role="status">
-          <Lost region={region} />
+          <RegionUnreachable region={region} />
           <div>{region.lost.said}</div>
           {last ? <div>{t("regions.goes_on")}</div> : null}
         </Alert>

@@ -14,8 +14,8 @@ import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
 import { Firing } from "./Firing";
-import { Lost } from "./Lost";
 import { RegionChip } from "./RegionChip";
+import { RegionUnreachable } from "./RegionUnreachable";
 
 export function Regions() {
   const { t } = useTranslation();
@@ -85,7 +85,7 @@ function Row({ region }: { region: ObservedRegion }) {
         </Link>
         {old ? (
           <div style={{ fontSize: 12.5 }}>
-            <Lost region={region} />
+            <RegionUnreachable region={region} />
           </div>
         ) : null}
       </td>

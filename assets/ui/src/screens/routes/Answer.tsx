@@ -4,12 +4,12 @@ import { IconBellOff, IconCircleCheck, IconMoon, IconUserOff } from "@tabler/ico
 import { Link } from "@tanstack/react-router";
 import { Fragment } from "react";
 import { useTranslation } from "react-i18next";
-import type { Explained, ToldTo } from "../../api/told";
+import type { NotifiedReceiver, RouteExplanation } from "../../api/notifications";
 import { soon } from "../../parts/time";
 import style from "./Routes.module.css";
 import { partWords } from "./words";
 
-export function Answer({ answer }: { answer: Explained }) {
+export function Answer({ answer }: { answer: RouteExplanation }) {
   const { t } = useTranslation();
   const told = answer.told.filter(({ active, receiver }) => active && receiver);
   const people = [...new Set(told.map(({ receiver, receiver_title }) => receiver_title || receiver || ""))];
@@ -51,7 +51,7 @@ export function Answer({ answer }: { answer: Explained }) {
   );
 }
 
-function Way({ one }: { one: ToldTo }) {
+function Way({ one }: { one: NotifiedReceiver }) {
   const { t, i18n } = useTranslation();
   const list = (items: string[]) => new Intl.ListFormat(i18n.language, { style: "narrow" }).format(items);
   return (

@@ -1,8 +1,8 @@
 /** Inhibitions in words. */
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
+import type { Matcher } from "../../api/notifications";
 import { type Objects, titleOf } from "../../api/objects";
-import type { Matcher } from "../../api/told";
 import { Ago } from "../../parts/Ago";
 import { parseMatcher } from "../../parts/matchers";
 import { ObjectList, TitleCell } from "../../parts/ObjectList";

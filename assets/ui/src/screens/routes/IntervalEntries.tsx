@@ -2,7 +2,7 @@
 import { Button, Stack, TagsInput, TextInput } from "@mantine/core";
 import { IconTrash } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
-import { useFixed } from "../../parts/form/Fixed";
+import { useReadOnly } from "../../parts/form/ReadOnly";
 import { Row } from "../../parts/form/Row";
 import { AddRow } from "../../parts/form/RowButtons";
 import style from "./Routes.module.css";
@@ -20,7 +20,7 @@ interface IntervalEntriesProps {
 
 export function IntervalEntries({ entries, change }: IntervalEntriesProps) {
   const { t } = useTranslation();
-  const fixed = useFixed();
+  const fixed = useReadOnly();
   const put = (at: number, entry: Partial<Entry>) =>
     change(entries.map((each, index) => (index === at ? { ...each, ...entry } : each)));
   return (

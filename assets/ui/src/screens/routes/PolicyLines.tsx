@@ -2,8 +2,8 @@
 import { ActionIcon, Checkbox, Group, Stack, TagsInput, Text, TextInput } from "@mantine/core";
 import { IconArrowDown, IconArrowUp } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
-import { useFixed } from "../../parts/form/Fixed";
 import { MatchersInput } from "../../parts/form/inputs";
+import { useReadOnly } from "../../parts/form/ReadOnly";
 import { Row } from "../../parts/form/Row";
 import { AddRow, RemoveRow } from "../../parts/form/RowButtons";
 import type { FieldProps } from "../../parts/form/useFields";
@@ -75,7 +75,7 @@ function Move({
   up?: boolean;
 }) {
   const Icon = up ? IconArrowUp : IconArrowDown;
-  return useFixed() ? null : (
+  return useReadOnly() ? null : (
     <ActionIcon variant="subtle" color="gray" aria-label={label} disabled={off} onClick={act}>
       <Icon size={16} />
     </ActionIcon>

@@ -1,7 +1,7 @@
 /** The tree beside the question that people have: who would be told? */
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { routeTree } from "../../api/told";
+import { routeTree } from "../../api/notifications";
 import { Card } from "../../parts/Card";
 import { Loading } from "../../parts/Loading";
 import { Stale } from "../../parts/Stale";

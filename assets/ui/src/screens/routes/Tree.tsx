@@ -4,7 +4,7 @@ import { IconCalendarTime, IconCornerDownRight, IconUserOff, IconUsers } from "@
 import { Link } from "@tanstack/react-router";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import type { TreeNode } from "../../api/told";
+import type { TreeNode } from "../../api/notifications";
 import { ReachLine } from "../../parts/ReachLine";
 import style from "./Routes.module.css";
 import { conditionWords, partWords } from "./words";

@@ -1,7 +1,7 @@
 /** The hours of a week to press or to draw over; arrows move, space presses. */
 import { type KeyboardEvent, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { useFixed } from "../../parts/form/Fixed";
+import { useReadOnly } from "../../parts/form/ReadOnly";
 import style from "./Routes.module.css";
 import { hourOf } from "./week";
 
@@ -17,7 +17,7 @@ interface WeekGridProps {
 
 export function WeekGrid({ hours, change, label }: WeekGridProps) {
   const { t, i18n } = useTranslation();
-  const fixed = useFixed();
+  const fixed = useReadOnly();
   const [at, setAt] = useState({ row: 0, hour: 9 });
   const painting = useRef<boolean | undefined>(undefined);
   const table = useRef<HTMLTableElement>(null);

@@ -5,7 +5,7 @@ import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Declared, Removed } from "../../api/changes";
-import { explain } from "../../api/told";
+import { explain } from "../../api/notifications";
 import type { Labels } from "../../api/types";
 import { useScope } from "../../app/useScope";
 import { ObjectSelect } from "../../parts/form/inputs";

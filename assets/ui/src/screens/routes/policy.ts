@@ -1,5 +1,5 @@
 /** A policy as its form holds it, and as the API takes it. */
-import type { PolicyStep } from "../../api/care";
+import type { PolicyStep } from "../../api/alertActions";
 import type { Declared } from "../../api/changes";
 import type { Objects, Spec } from "../../api/objects";
 import { areMatchers, first, isDuration } from "../../parts/form/rules";

@@ -1,6 +1,6 @@
 import i18next from "i18next";
 import { afterEach, describe, expect, it } from "vitest";
-import type { Matcher } from "../../api/told";
+import type { Matcher } from "../../api/notifications";
 import { prefer } from "../../app/i18n";
 import { conditionWords, sameLabels, spaced } from "./words";
 

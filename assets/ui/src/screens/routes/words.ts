@@ -1,6 +1,6 @@
 /** The routing tree in words, in the language of the reader. */
 import type { TFunction } from "i18next";
-import type { Matcher, Part } from "../../api/told";
+import type { Matcher, Part } from "../../api/notifications";
 
 const labels = [
   "severity",

@@ -3,8 +3,8 @@ import type { TFunction } from "i18next";
 import type { RefObject } from "react";
 import { useTranslation } from "react-i18next";
 import type { RuleGroup } from "../../api/types";
+import { EditConflict, type EditConflictRow } from "../../parts/EditConflict";
 import { same, shown } from "../../parts/form/merge";
-import { Meanwhile, type MeanwhileRow } from "../../parts/Meanwhile";
 import type { Field, RuleDraft } from "./draft";
 
 interface ChangedProps {
@@ -18,11 +18,11 @@ interface ChangedProps {
 
 export default function Changed({ group, theirs, draft, ...decide }: ChangedProps) {
   const { t } = useTranslation();
-  return <Meanwhile saved={group} rows={rowsOf(t, theirs, draft)} {...decide} />;
+  return <EditConflict saved={group} rows={rowsOf(t, theirs, draft)} {...decide} />;
 }
 
 /** What differs, as the form calls it; how a condition is edited is nobody's business. */
-export function rowsOf(t: TFunction, theirs: RuleDraft, draft: RuleDraft): MeanwhileRow[] {
+export function rowsOf(t: TFunction, theirs: RuleDraft, draft: RuleDraft): EditConflictRow[] {
   const names: Partial<Record<Field, string>> = {
     name: t("rules.form.name"),
     expr: t("rules.condition.expression"),

@@ -17,8 +17,8 @@ import style from "./Rules.module.css";
 import { ruleWords } from "./ruleWords";
 import { changeOf, type RuleChange } from "./saveRule";
 import { withThreshold } from "./sentence";
-import { useJudged } from "./useJudged";
 import { useLeaving } from "./useLeaving";
+import { useRuleValidation } from "./useRuleValidation";
 import type { StoredDraft } from "./useStoredDraft";
 
 const Preview = lazy(async () => ({ default: (await import("./Preview")).Preview }));
@@ -48,7 +48,7 @@ export function RuleEditor({ stored, edited, template, saved, leave }: RuleEdito
   const [asking, setAsking] = useState<RuleChange | null>(null);
   const [leaving, setLeaving] = useState(false);
   const [error, setError] = useState<unknown>(null);
-  const judged = useJudged(draft, range);
+  const judged = useRuleValidation(draft, range);
   const own = faultsOf(draft, edited?.group.spec.project === "");
 
   const faults: Partial<Record<Field, string>> = {};

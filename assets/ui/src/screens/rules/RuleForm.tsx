@@ -9,7 +9,7 @@ import { draftOf, type Field, nameFor, type RuleDraft } from "./draft";
 import { More, Owner } from "./Place";
 import style from "./Rules.module.css";
 import { slots, Texts } from "./Texts";
-import type { Judged } from "./useJudged";
+import type { RuleValidation } from "./useRuleValidation";
 
 const WhoGets = lazy(async () => ({ default: (await import("./WhoGets")).WhoGets }));
 const Templates = lazy(async () => ({ default: (await import("./Templates")).Templates }));
@@ -20,7 +20,7 @@ export interface RuleFormProps {
   leave: (field: Field) => void;
   /** In words, by field; empty for what is well. */
   faults: Partial<Record<Field, string>>;
-  judged: Judged;
+  judged: RuleValidation;
   /** An existing rule stays in its project and group. */
   fixed: boolean;
 }

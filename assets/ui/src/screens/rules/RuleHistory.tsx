@@ -13,6 +13,7 @@ import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
 import { Chip } from "../../parts/Chip";
 import { Diff } from "../../parts/Diff";
+import { distinguishingLabels } from "../../parts/distinguishingLabels";
 import { Empty } from "../../parts/Empty";
 import { Fold } from "../../parts/Fold";
 import { LabelChips } from "../../parts/Labels";
@@ -21,7 +22,6 @@ import { humanNumber } from "../../parts/number";
 import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
-import { telling } from "../../parts/telling";
 import { RuleStateChip } from "./RuleStateChip";
 import style from "./Rules.module.css";
 
@@ -46,7 +46,7 @@ function States({ group, alert }: { group: string; alert: string }) {
   const [limit, setLimit] = useState(SIZE);
   const query = useQuery(alertHistory({ group, alert, limit }));
   const items = query.data?.items ?? [];
-  const apart = telling(items.map(({ labels }) => labels));
+  const apart = distinguishingLabels(items.map(({ labels }) => labels));
   return (
     <>
       <Stale query={query} title={t("rules.history.failed")} />

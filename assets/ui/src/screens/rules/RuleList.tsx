@@ -10,9 +10,9 @@ import { Chip, SeverityChip } from "../../parts/Chip";
 import { LongTable } from "../../parts/LongTable";
 import { duration } from "../../parts/number";
 import cells from "../../parts/Table.module.css";
+import { NotifiedCell } from "./NotifiedCell";
 import { RuleStateChip } from "./RuleStateChip";
 import style from "./Rules.module.css";
-import { ToldCell } from "./ToldCell";
 import type { RuleSelection } from "./useRuleSelection";
 
 /** Columns where there is room for all, without that of the selection. */
@@ -113,7 +113,7 @@ function Cells({ rule, selection, narrow }: CellsProps) {
       </td>
       <td data-wide>{alerting ? <SeverityChip severity={rule.severity} /> : null}</td>
       <td data-wide data-quiet>
-        {alerting ? <ToldCell rule={rule} /> : null}
+        {alerting ? <NotifiedCell rule={rule} /> : null}
       </td>
       <td data-wide data-number>
         {alerting ? t("rules.fired", { week: rule.fired_7d, month: rule.fired_30d }) : null}

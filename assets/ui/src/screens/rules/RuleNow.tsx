@@ -9,6 +9,7 @@ import type { ActiveSeries, ObservedRule, PreviewRange, RuleGroup } from "../../
 import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
 import { SeverityChip } from "../../parts/Chip";
+import { distinguishingLabels } from "../../parts/distinguishingLabels";
 import { Facts } from "../../parts/Facts";
 import { LabelChips } from "../../parts/Labels";
 import { TextLink } from "../../parts/links";
@@ -17,7 +18,6 @@ import panel from "../../parts/Panel.module.css";
 import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
-import { telling } from "../../parts/telling";
 import { watched } from "../../parts/threshold";
 import { Preview } from "./Preview";
 import { RuleStateChip } from "./RuleStateChip";
@@ -122,7 +122,7 @@ function StateFacts({ seen, alerting, severity }: StateFactsProps) {
 
 function ActiveTable({ active }: { active: ActiveSeries[] }) {
   const { t } = useTranslation();
-  const apart = telling(active.map(({ labels }) => labels));
+  const apart = distinguishingLabels(active.map(({ labels }) => labels));
   return (
     <Table
       label={t("rules.tab.now")}

@@ -2,7 +2,7 @@
 import { Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { explain } from "../../api/told";
+import { explain } from "../../api/notifications";
 import type { Labels } from "../../api/types";
 import { useMayChange } from "../../app/session";
 import { ButtonLink } from "../../parts/links";

@@ -5,7 +5,7 @@
  */
 import { useCallback, useEffect, useRef, useState } from "react";
 import { merged, same } from "../../parts/form/merge";
-import { type Kept, useKeptDraft } from "./useKeptDraft";
+import { type Kept, useAutosavedDraft } from "./useAutosavedDraft";
 
 export interface StoredDraft<Draft> {
   draft: Draft;
@@ -74,7 +74,7 @@ export function useStoredDraft<Draft extends object>(
     setDirty(true);
   };
   const forgetKept = useRef(() => {});
-  forgetKept.current = useKeptDraft({ kind, object, key, draft, base, dirty, found });
+  forgetKept.current = useAutosavedDraft({ kind, object, key, draft, base, dirty, found });
 
   const change = useCallback((part: Partial<Draft>) => {
     touched.current = true;

@@ -12,7 +12,7 @@ import {
 import { Link } from "@tanstack/react-router";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import type { ObservedSilence, SilenceState } from "../../api/told";
+import type { ObservedSilence, SilenceState } from "../../api/notifications";
 import { useMayChange } from "../../app/session";
 import { Ago } from "../../parts/Ago";
 import { Chip, type Tone } from "../../parts/Chip";

@@ -4,7 +4,7 @@ import { IconBellOff, IconFilterOff, IconPlus } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Outlet } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
-import { type ObservedSilence, type SilenceState, silences } from "../../api/told";
+import { type ObservedSilence, type SilenceState, silences } from "../../api/notifications";
 import { list } from "../../app/search";
 import { useMayChange } from "../../app/session";
 import { Card } from "../../parts/Card";

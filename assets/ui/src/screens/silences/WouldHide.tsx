@@ -3,7 +3,7 @@ import { Alert } from "@mantine/core";
 import { IconAlertTriangle } from "@tabler/icons-react";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { type SilenceMatcher, wouldHide } from "../../api/told";
+import { type SilenceMatcher, wouldHide } from "../../api/notifications";
 import { SeverityChip } from "../../parts/Chip";
 import { ProblemBox } from "../../parts/Problem";
 import style from "./Silences.module.css";

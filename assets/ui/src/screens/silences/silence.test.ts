@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ObservedSilence } from "../../api/told";
+import type { ObservedSilence } from "../../api/notifications";
 import { documentOf, endOf, extended, faultsOf, freshName, type SilenceDraft, textsOf } from "./silence";
 
 const now = new Date(2026, 10, 22, 15, 30).getTime();

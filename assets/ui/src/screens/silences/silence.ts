@@ -1,6 +1,6 @@
 /** A silence as its form holds it: matchers in Alertmanager's words, a start, an end, a reason. */
 import type { Declared } from "../../api/changes";
-import type { ObservedSilence, SilenceMatcher } from "../../api/told";
+import type { ObservedSilence, SilenceMatcher } from "../../api/notifications";
 import { areMatchers, first } from "../../parts/form/rules";
 import type { Faults } from "../../parts/form/useFields";
 import { ofSilence, parseMatcher, toSilence, writeMatcher } from "../../parts/matchers";

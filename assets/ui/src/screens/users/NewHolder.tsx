@@ -9,8 +9,8 @@ import { create } from "../../api/changes";
 import { Dialog } from "../../parts/Dialog";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { useFields } from "../../parts/form/useFields";
+import { OneTimeSecret } from "../../parts/OneTimeSecret";
 import { ProblemBox } from "../../parts/Problem";
-import { Shown } from "../../parts/Shown";
 import { check, nothing } from "./draft";
 import { Grant } from "./Grant";
 
@@ -70,7 +70,7 @@ export function NewHolder({ what, firstRole = nothing.role, close }: NewHolderPr
   return (
     <Dialog opened title={t(text.title)} close={close} size={560}>
       {add.data ? (
-        <Shown
+        <OneTimeSecret
           text={t(text.made, { name })}
           secret={add.data}
           note={t(what === "user" ? "users.once" : "users.token.once")}

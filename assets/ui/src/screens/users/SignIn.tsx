@@ -9,8 +9,8 @@ import { useSession } from "../../app/session";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Card } from "../../parts/Card";
 import { StartAgain, useStartAgain } from "../../parts/form/StartAgain";
+import { useEditConflict } from "../../parts/form/useEditConflict";
 import { useFields } from "../../parts/form/useFields";
-import { useMeanwhile } from "../../parts/form/useMeanwhile";
 import { Loading } from "../../parts/Loading";
 import { Stale } from "../../parts/Stale";
 import { LdapFields } from "./LdapFields";
@@ -70,7 +70,7 @@ function SignInForm({ existing, read }: SignInFormProps) {
     ...(by.oidc ? { oidc: oidcOf(oidc.draft) } : {}),
     ...(by.ldap ? { ldap: ldapOf(ldap.draft) } : {}),
   };
-  const { document, notice, decided } = useMeanwhile(existing, {
+  const { document, notice, decided } = useEditConflict(existing, {
     kind: "settings",
     name: "default",
     labels: existing?.labels ?? {},

@@ -9,8 +9,8 @@ import { remove } from "../../api/changes";
 import type { User } from "../../api/types";
 import { useSession } from "../../app/session";
 import { Dialog } from "../../parts/Dialog";
+import { OneTimeSecret } from "../../parts/OneTimeSecret";
 import { ProblemBox } from "../../parts/Problem";
-import { Shown } from "../../parts/Shown";
 
 export function UserActions({ user, gone }: { user: User; gone: () => void }) {
   const { t } = useTranslation();
@@ -56,7 +56,7 @@ function Reset({ user: { name }, close }: { user: User; close: () => void }) {
   return (
     <Dialog opened title={t("users.reset_title", { name })} close={close} size={520}>
       {reset.data ? (
-        <Shown
+        <OneTimeSecret
           text={t("users.was_reset", { name })}
           secret={reset.data.password}
           note={t("users.once")}

@@ -7,8 +7,8 @@ import { replace } from "../../api/changes";
 import type { User } from "../../api/types";
 import { useSession } from "../../app/session";
 import { useStartAgain } from "../../parts/form/StartAgain";
+import { useEditConflict } from "../../parts/form/useEditConflict";
 import { useFields } from "../../parts/form/useFields";
-import { useMeanwhile } from "../../parts/form/useMeanwhile";
 import { ProblemBox } from "../../parts/Problem";
 import { checkUser } from "./draft";
 import { Grant } from "./Grant";
@@ -34,7 +34,7 @@ export function UserForm({ user }: { user: User }) {
   const also = draft.also.map(({ row: _, ...grant }) => grant);
   const changed = { ...spec, title: title.trim(), role, scope, also, disabled };
   const written = { kind: "user", name, labels: labels ?? {}, spec: changed };
-  const { document, notice, decided } = useMeanwhile(user, written);
+  const { document, notice, decided } = useEditConflict(user, written);
   const startAgain = useStartAgain();
   const save = useMutation({
     mutationFn: () => replace("users", document, revision),

@@ -11,8 +11,8 @@ import { Dialog } from "../../parts/Dialog";
 import { ObjectsSelect } from "../../parts/form/inputs";
 import { first } from "../../parts/form/rules";
 import { useFields } from "../../parts/form/useFields";
+import { OneTimeSecret } from "../../parts/OneTimeSecret";
 import { ProblemBox } from "../../parts/Problem";
-import { Shown } from "../../parts/Shown";
 import { scopeOfProjects } from "../users/selected";
 import { wallAddress } from "./address";
 import { LinkTable } from "./LinkTable";
@@ -41,7 +41,7 @@ export function ShowOnWall({ page, title, close }: ShowOnWallProps) {
   return (
     <Dialog opened title={t("wall.title", { title })} close={close} size={620}>
       {link ? (
-        <Shown text={t("wall.made")} secret={link} note={t("wall.once")} close={close} />
+        <OneTimeSecret text={t("wall.made")} secret={link} note={t("wall.once")} close={close} />
       ) : (
         <Stack gap="lg">
           <Group justify="space-between" wrap="nowrap">

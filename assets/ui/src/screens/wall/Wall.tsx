@@ -11,8 +11,8 @@ import { known, prefer } from "../../app/i18n";
 import { Restart } from "../../app/Restart";
 import { parse, type Raw, scope, stringify } from "../../app/search";
 import { clock } from "../projects/words";
-import { useBeat } from "./useBeat";
-import { useTurns } from "./useTurns";
+import { useHeartbeat } from "./useHeartbeat";
+import { usePageRotation } from "./usePageRotation";
 import style from "./Wall.module.css";
 
 const WallDashboard = lazy(() => import("./WallDashboard"));
@@ -47,15 +47,15 @@ export default function Wall() {
 
 function Screen() {
   const { t, i18n } = useTranslation();
-  const { view, hasEnded, oldSince } = useBeat();
-  useTurns();
+  const { view, hasEnded, staleSince } = useHeartbeat();
+  usePageRotation();
   if (hasEnded) return <Whole title={t("wall.ended")} text={t("wall.ended_text")} />;
   if (view === undefined) return <Whole title={t("wall.opening")} text={t("wall.opening_text")} />;
   return (
     <div className={style.wall}>
-      {oldSince === undefined ? null : (
+      {staleSince === undefined ? null : (
         <p className={style.old} role="alert">
-          {t("wall.old", { time: clock(new Date(oldSince).toISOString(), i18n.language) })}
+          {t("wall.old", { time: clock(new Date(staleSince).toISOString(), i18n.language) })}
         </p>
       )}
       <Suspense>

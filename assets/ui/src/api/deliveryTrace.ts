@@ -1,0 +1,62 @@
+/** Why somebody was notified of an alert, or nobody. */
+import { keepPreviousData, queryOptions } from "@tanstack/react-query";
+import { call } from "./http";
+import type { Labels } from "./types";
+
+/** A sentence that the portal has in each of its languages. */
+export type TraceFinding =
+  | "rule"
+  | "rule_disabled"
+  | "rule_missing"
+  | "rule_unnamed"
+  | "fired"
+  | "pending"
+  | "over"
+  | "quiet"
+  | "forgotten"
+  | "silenced"
+  | "inhibited"
+  | "route"
+  | "nobody"
+  | "muted"
+  | "outside"
+  | "acknowledged"
+  | "delivered"
+  | "merged"
+  | "failed"
+  | "limited"
+  | "quiet_hours"
+  | "waiting"
+  | "nothing_sent"
+  | "sent_forgotten"
+  | "changed";
+
+/** One stage that the alert came by. */
+export interface TraceStep {
+  what: TraceFinding;
+  verdict: "passed" | "stopped" | "unknown";
+  at?: string | null;
+  name: string;
+  more: string;
+}
+
+export interface DeliveryTrace {
+  /** Without: that is no longer known. */
+  notified?: boolean | null;
+  steps: TraceStep[];
+}
+
+export interface TraceQuery {
+  labels: Labels;
+  /** RFC 3339; now without it. */
+  at?: string;
+}
+
+export const why = (question: TraceQuery) =>
+  queryOptions({
+    queryKey: ["alerts", "why", question],
+    queryFn: ({ signal }) => call<DeliveryTrace>("POST", "/api/v1/alerts/why", { body: question, signal }),
+    enabled: Object.keys(question.labels).length > 0,
+    placeholderData: keepPreviousData,
+    gcTime: 30_000,
+  });

@@ -1,0 +1,259 @@
+/**
+ * "Notify me when …": who is notified, and a few ready wishes. Choosing one shows what it comes to;
+ * nothing is written before that was seen.
+ */
+import { Alert, Text, UnstyledButton } from "@mantine/core";
+import {
+  IconCertificate,
+  IconCpu,
+  IconDatabaseExclamation,
+  IconPlugConnectedX,
+  IconServerBolt,
+  IconWorldX,
+  type TablerIcon,
+} from "@tabler/icons-react";
+import { useQuery, useQueryClient } from "@tanstack/react-query";
+import { useState } from "react";
+import { useTranslation } from "react-i18next";
+import { explain, routeTree } from "../../api/notifications";
+import { ruleGroups, ruleTemplates } from "../../api/rules";
+import type { Labels, RuleTemplate } from "../../api/types";
+import { valuesAt } from "../../api/values";
+import { known } from "../../app/i18n";
+import { useMayChangeShared } from "../../app/session";
+import { ApplyDialog } from "../../parts/ApplyDialog";
+import { Dialog } from "../../parts/Dialog";
+import { ObjectSelect } from "../../parts/form/inputs";
+import { useOwner } from "../../parts/form/OwnerField";
+import { Loading } from "../../parts/Loading";
+import { TextLink } from "../../parts/links";
+import { ProblemBox } from "../../parts/Problem";
+import { Stale } from "../../parts/Stale";
+import style from "./First.module.css";
+import { jobsOf, measured, type Outcome, outcomeOf, projectOf, ruleFor, watchedBy } from "./plan";
+import { all, type Preset, readyOf, templateOf } from "./presets";
+import { RecipientFields } from "./RecipientFields";
+import { useRecipient } from "./useRecipient";
+
+const icons: Record<Preset, TablerIcon> = {
+  disk: IconDatabaseExclamation,
+  gone: IconPlugConnectedX,
+  memory: IconServerBolt,
+  cpu: IconCpu,
+  website: IconWorldX,
+  certificate: IconCertificate,
+};
+
+interface WishesProps {
+  /** Labels of what it is about; none = everything. */
+  place: Labels;
+  close: () => void;
+}
+
+/** What came of a wish, with what there is to say about it. */
+interface Chosen {
+  wish: Preset;
+  outcome: Outcome;
+  /** Those that watch it already. */
+  rules: string[];
+  /** The new one. */
+  rule: string | undefined;
+}
+
+export function AlertPresets({ place, close }: WishesProps) {
+  const { t, i18n } = useTranslation();
+  const queries = useQueryClient();
+  const who = useRecipient();
+  const shared = useMayChangeShared("rule-group");
+  const owner = useOwner("rule-group");
+  const templates = useQuery(ruleTemplates());
+  const groups = useQuery(ruleGroups());
+  const usual = templates.data?.items ?? [];
+  const needed = all.flatMap((wish) => templateOf(wish, usual) ?? []);
+  const there = useQuery({ ...valuesAt(measured(needed, place), {}), enabled: needed.length > 0 });
+  const [named, setNamed] = useState("");
+  const [missing, setMissing] = useState(false);
+  const [busy, setBusy] = useState(false);
+  const [error, setError] = useState<unknown>(null);
+  const [chosen, setChosen] = useState<Chosen | null>(null);
+  const samples = there.data?.samples ?? [];
+  const own = projectOf(place, samples) || (shared ? "" : owner);
+  const project = own || named;
+  const ready = groups.data !== undefined && who.ready && (there.data ?? there.error) !== null;
+
+  const choose = async (wish: Preset) => {
+    const template = templateOf(wish, usual);
+    setChosen(null);
+    if (who.reached === undefined || (!shared && project === "")) return setMissing(true);
+    if (template === undefined || busy) return;
+    setBusy(true);
+    setError(null);
+    try {
+      const { except } = readyOf(wish);
+      // As they are right after another change.
+      const { items } = await queries.fetchQuery(ruleGroups());
+      const jobs = jobsOf(template, samples, except);
+      const watched = watchedBy(template, place, project, jobs, items);
+      const rule = watched.open.length > 0 ? ruleFor(template, place, watched, except) : undefined;
+      const labels = { ...place, ...(project === "" ? {} : { project }) };
+      const alerts = [...watched.rules, ...(rule ? [rule] : [])];
+      const [tree, ...told] = await Promise.all([
+        queries.fetchQuery(routeTree()),
+        ...alerts.map((alert) =>
+          queries.fetchQuery(
+            explain({ labels: { ...alert.labels, ...labels, alertname: alert.alert ?? "" } }),
+          ),
+        ),
+      ]);
+      const outcome = outcomeOf({
+        rule,
+        known: watched.rules,
+        place,
+        project,
+        groups: items,
+        receiver: who.reached.receiver,
+        reach: who.reached.documents,
+        told,
+        whole: project !== "" || place.instance !== undefined || tree.children.length === 0,
+      });
+      const rules = watched.rules.map(({ alert }) => alert ?? "");
+      setChosen({ wish, outcome, rules, rule: rule?.alert ?? undefined });
+    } catch (problem) {
+      setError(problem);
+    }
+    setBusy(false);
+  };
+
+  const list = (items: string[]) => new Intl.ListFormat(i18n.language, { style: "narrow" }).format(items);
+  const say = (text: RuleTemplate["about"] | undefined) => text?.[known(i18n.language)] ?? "";
+  const told = who.reached?.title ?? "";
+  const where = place.instance ?? place.project ?? "";
+  const title = where === "" ? t("first.title") : t("first.title_of", { where });
+  return (
+    <Dialog opened title={title} close={close} size={620}>
+      <Stale query={templates} title={t("first.failed")} />
+      <Stale query={groups} title={t("first.failed")} />
+      <Stale query={there} title={t("first.failed")} />
+      {ready ? (
+        <div className={style.dialog}>
+          <RecipientFields who={who} label={t("first.who.label")} missing={missing} />
+          {shared || own ? null : (
+            <ObjectSelect kind="project" label={t("dimension.project")} value={named} change={setNamed} />
+          )}
+          {missing && !shared && project === "" ? (
+            <Text size="sm" c="var(--mantine-color-error)" role="alert">
+              {t("first.whose")}
+            </Text>
+          ) : null}
+          {error === null ? null : <ProblemBox error={error} title={t("first.failed")} />}
+          <Said chosen={chosen} told={told} />
+          {/* biome-ignore lint/a11y/useSemanticElements: buttons that belong together, not fields */}
+          <div
+            role="group"
+            aria-label={t("first.when")}
+            aria-busy={busy || undefined}
+            className={style.wishes}
+          >
+            <Text size="sm" fw={500}>
+              {t("first.when")}
+            </Text>
+            {all.map((wish) => {
+              const template = templateOf(wish, usual);
+              const jobs = template ? jobsOf(template, samples, readyOf(wish).except) : [];
+              return jobs.length > 0 ? (
+                <Ready key={wish} wish={wish} about={say(template?.about)} choose={() => void choose(wish)} />
+              ) : (
+                <Lacking key={wish} wish={wish} anywhere={where === ""} />
+              );
+            })}
+          </div>
+        </div>
+      ) : templates.error || groups.error ? null : (
+        <Loading rows={8} />
+      )}
+      {chosen?.outcome.is === "change" ? (
+        <ApplyDialog
+          title={t(`first.of.${chosen.wish}`)}
+          documents={chosen.outcome.documents}
+          words={[
+            ...(chosen.rules.length > 0 ? [t("first.word.known", { rules: list(chosen.rules) })] : []),
+            ...(chosen.rule ? [t("first.word.rule", { rule: chosen.rule })] : []),
+            t("first.word.told", { told }),
+          ]}
+          said={t("first.said", { told, wish: t(`first.of.${chosen.wish}`) })}
+          close={() => setChosen(null)}
+          done={close}
+        />
+      ) : null}
+    </Dialog>
+  );
+}
+
+/** Why there is nothing to do. */
+function Said({ chosen, told }: { chosen: Chosen | null; told: string }) {
+  const { t, i18n } = useTranslation();
+  if (chosen === null || chosen.outcome.is === "change") return null;
+  const rules = new Intl.ListFormat(i18n.language, { style: "narrow" }).format(chosen.rules);
+  const { outcome } = chosen;
+  return (
+    <Alert color="blue" variant="light" role="status" title={t(`first.of.${chosen.wish}`)}>
+      {outcome.is === "done" ? (
+        t("first.already", { rules, told })
+      ) : (
+        <>
+          {t("first.theirs", { rules, told: outcome.title })}{" "}
+          <TextLink
+            size="sm"
+            to="/people/$kind/$name"
+            params={{ kind: "receiver", name: outcome.receiver }}
+            search={true}
+          >
+            {t("first.join")}
+          </TextLink>
+        </>
+      )}
+    </Alert>
+  );
+}
+
+interface ReadyProps {
+  wish: Preset;
+  about: string;
+  choose: () => void;
+}
+
+function Ready({ wish, about, choose }: ReadyProps) {
+  const { t } = useTranslation();
+  const Icon = icons[wish];
+  return (
+    <UnstyledButton className={style.wish} onClick={choose}>
+      <Icon size={22} stroke={1.7} aria-hidden />
+      <span>
+        {t(`first.of.${wish}`)}
+        <span className={style.about}>{about}</span>
+      </span>
+    </UnstyledButton>
+  );
+}
+
+/** Nothing measures it: where that can be changed, for all of the cluster. */
+function Lacking({ wish, anywhere }: { wish: Preset; anywhere: boolean }) {
+  const { t } = useTranslation();
+  const { pack } = readyOf(wish);
+  const Icon = icons[wish];
+  if (!anywhere || pack === undefined) return null;
+  return (
+    <div className={style.lacking}>
+      <Icon size={22} stroke={1.7} aria-hidden />
+      <span>
+        {t(`first.of.${wish}`)}
+        <span className={style.about}>
+          {t("first.nothing")}{" "}
+          <TextLink size="sm" to="/packs/$name" params={{ name: pack }} search={{}}>
+            {t(`first.add.${wish as "website" | "certificate"}`)}
+          </TextLink>
+        </span>
+      </span>
+    </div>
+  );
+}

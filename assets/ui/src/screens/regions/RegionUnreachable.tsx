@@ -1,0 +1,14 @@
+/** Since when a region cannot be asked, and why. */
+import { useTranslation } from "react-i18next";
+import type { ObservedRegion } from "../../api/types";
+import { Ago } from "../../parts/Ago";
+
+export function RegionUnreachable({ region }: { region: ObservedRegion }) {
+  const { t } = useTranslation();
+  if (!region.lost) return null;
+  return (
+    <>
+      {t(`regions.meaning.${region.lost.meaning}`)} {t("regions.since")} <Ago at={region.lost.since} />
+    </>
+  );
+}
