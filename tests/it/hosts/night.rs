@@ -43,7 +43,7 @@ spec: {type: twilio-sms, url: "http://@PHONE@", account: AC000000000000000000000
 ---
 {kind: exporter, name: cache, spec: {program: redis_exporter, hosts: [web1]}}
 ---
-{kind: exporter, name: probes, spec: {program: blackbox_exporter, hosts: [web1]}}
+{kind: exporter, name: proxy, spec: {program: nginx_exporter, hosts: [web1]}}
 "#;
 
 /// The exporter reads the mounts of process 1, and these machines have no process ids of their own.
