@@ -30,6 +30,7 @@ mod remote_storages;
 mod secret;
 mod self_check;
 mod session;
+mod settings;
 pub mod snapshot;
 mod source;
 mod storage;
@@ -125,6 +126,8 @@ enum Command {
     Get(objects::GetArgs),
     /// Delete a declared object
     Delete(objects::DeleteArgs),
+    /// Show the settings of the cluster, and change single ones
+    Settings(settings::SettingsArgs),
     /// Show who changed what
     History(objects::HistoryArgs),
     /// Undo a revision
@@ -258,6 +261,7 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         Command::Demo(args) => (programs.demo)(args),
         Command::Agent(args) => (programs.agent)(args, &common.server, common.data_dir.clone()),
         Command::Host(args) => host::run(common, args),
+        Command::Settings(args) => settings::run(common, &args),
         Command::Monitor(args) => monitor::run(common, &args),
         Command::Deploy(args) => deploy::run(common, &args),
         Command::Token(args) => token::run(common, args),
