@@ -81,6 +81,7 @@ impl Admission {
 pub(super) fn warnings(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
     let mut warnings = settings::losses(plan);
     warnings.extend(across_projects(plan));
+    warnings.extend(crate::shadowed::warnings(plan));
     warnings.extend(of_rules(plan, facts));
     warnings
 }
@@ -136,7 +137,12 @@ fn of_rules(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
         }
         whose::group(&group, &mut findings);
         confinement::warn_of_other_projects(&group, &mut findings);
-        warnings.extend(findings.into_errors().iter().map(ToString::to_string));
+        // A pack's rules come with the targets that will expose their metrics.
+        let is_new_pack = object.action == Action::Create
+            && object.after.as_ref().is_some_and(|it| it.labels.contains_key(watchkeep_pack::PACK));
+        let mut found = findings.into_errors();
+        found.retain(|it| !(is_new_pack && it.code == Code::UnknownMetric));
+        warnings.extend(found.iter().map(ToString::to_string));
     }
     let n_more = warnings.len().saturating_sub(MOST_WARNINGS);
     warnings.truncate(MOST_WARNINGS);

@@ -38,6 +38,7 @@ mod judge;
 mod newer_promql;
 mod prepare;
 mod settings;
+mod shadowed;
 mod shards;
 mod site_storage;
 pub mod validate;

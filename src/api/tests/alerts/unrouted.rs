@@ -108,3 +108,20 @@ async fn an_alert_that_fires_and_reaches_nobody_is_a_fault() {
     site.cluster.answer(1, "alertmanager", "/api/v2/alerts", &json!([]));
     assert_eq!(faults(&site, &olga, "WK-5020").await, [Value::Null; 0]);
 }
+
+#[tokio::test]
+async fn a_policy_behind_an_inherited_one_warns_that_it_has_no_effect() {
+    let (site, olga) = routed_shop().await;
+    let warnings = async |order: i32| {
+        let spec = json!({"projects": ["shop", "lab"], "receiver": "ops", "order": order});
+        let policy = json!([{"kind": "policy", "name": "web", "spec": spec}]);
+        let response = site.call(&olga, "POST", "/api/v1/apply?dry_run=true", policy).await;
+        response.json()["warnings"].to_string()
+    };
+    let behind = warnings(100).await;
+    assert!(
+        behind.contains("policy/web has no effect for shop: ") && behind.contains("below 100"),
+        "{behind}"
+    );
+    assert!(!warnings(99).await.contains("no effect"));
+}

@@ -107,7 +107,9 @@ function Way({ one }: { one: NotifiedReceiver }) {
           <IconMoon size={16} aria-hidden />
           {one.muted_by.length > 0
             ? t("routes.who.muted", { names: list(one.muted_by) })
-            : t("routes.who.outside", { names: list(one.outside) })}
+            : one.outside.length > 0
+              ? t("routes.who.outside", { names: list(one.outside) })
+              : t("routes.who.not_now")}
         </div>
       ) : null}
     </div>

@@ -2,7 +2,8 @@
 import { IconPlus } from "@tabler/icons-react";
 import { getRouteApi, Link, Outlet } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
-import { useMayChange, useMayEverywhere } from "../../app/session";
+import { useMayChange, useMayEverywhere, useSession } from "../../app/session";
+import { Card } from "../../parts/Card";
 import { ButtonLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { Tabs, tab as tabClass } from "../../parts/Tabs";
@@ -12,6 +13,7 @@ import { Intervals } from "./Intervals";
 import { Policies } from "./Policies";
 import { Told } from "./Told";
 import type { RoutesTab } from "./tabs";
+import { Who } from "./Who";
 
 const route = getRouteApi("/routes");
 /** The kind that a tab is about. */
@@ -32,6 +34,7 @@ export function Routes() {
   const shown = tab ?? (whole ? undefined : "policies");
   const kind = kinds[shown ?? "policies"];
   const may = useMayChange(kind);
+  const project = useSession().session?.projects?.[0] ?? "";
   return (
     <Page
       title={t("routes.title")}
@@ -66,6 +69,11 @@ export function Routes() {
       </Tabs>
       {shown === undefined ? <Told /> : null}
       {shown === "policies" ? <Policies /> : null}
+      {shown === "policies" && !whole && project !== "" ? (
+        <Card title={t("routes.who.in_effect")} note={t("routes.who.in_effect_note")}>
+          <Who start={{ project }} />
+        </Card>
+      ) : null}
       {shown === "intervals" ? <Intervals /> : null}
       {shown === "inhibitions" ? <Inhibitions /> : null}
       {shown === "routes" ? <AdvancedRoutes /> : null}

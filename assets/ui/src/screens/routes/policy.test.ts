@@ -35,9 +35,13 @@ describe("a policy in its form", () => {
     expect(spec).toEqual(existing.spec);
   });
 
-  it("says no more than what was filled in", () => {
+  it("of one project comes before the policies that the project inherits", () => {
     const draft = { ...policyDraft(undefined, "shop"), name: "shop", receiver: "team" };
-    expect(policyDocument(draft, undefined).spec).toEqual({ projects: ["shop"], receiver: "team" });
+    expect(policyDocument(draft, undefined).spec).toEqual({
+      projects: ["shop"],
+      receiver: "team",
+      order: 50,
+    });
   });
 
   it("has a receiver in every line, and matchers that can be read", () => {

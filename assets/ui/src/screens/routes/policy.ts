@@ -53,6 +53,9 @@ export function emptyLine(): Line {
   };
 }
 
+/** A project's own policy comes before those that it inherits, which have 100 by default. */
+const PROJECT_ORDER = "50";
+
 export function policyDraft(
   existing: Objects["policy"] | undefined,
   project: string | undefined,
@@ -60,6 +63,7 @@ export function policyDraft(
   const spec = existing?.spec;
   return {
     ...branchOf(existing),
+    ...(spec === undefined && project ? { order: PROJECT_ORDER } : {}),
     projects: spec?.projects ?? (spec === undefined && project ? [project] : []),
     departments: spec?.departments ?? [],
     lines: (spec?.lines ?? []).map(lineDraft),
