@@ -1,6 +1,7 @@
 # Metrics: apache_exporter, reading `server-status`.
 name: apache
 title: {en: Apache HTTP Server, zh: Apache HTTP Server}
+monitor: {type: service, up: apache_up, alert: ApacheDown}
 about:
   en: Whether the server answers, requests, traffic and workers.
   zh: 服务是否可用、请求数、流量和工作进程。

@@ -1,6 +1,7 @@
 # Metrics: blackbox_exporter, which every node runs.
 name: certificate
 title: {en: Certificates, zh: 证书}
+monitor: {type: port, up: probe_success, alert: CertificateUnknown}
 about:
   en: When the certificates of servers end, also of those that no browser trusts.
   zh: 服务器证书的到期时间，包括不受浏览器信任的证书。

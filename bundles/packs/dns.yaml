@@ -1,6 +1,7 @@
 # Metrics: blackbox_exporter, which every node runs.
 name: dns
 title: {en: Name servers, zh: DNS 服务器}
+monitor: {type: service, up: probe_success, alert: DnsFails}
 about:
   en: Whether name servers answer for a record, and how fast.
   zh: DNS 服务器能否解析指定记录以及解析速度。

@@ -1,6 +1,7 @@
 # Metrics: the exporter that is built into HAProxy 2.4 and later.
 name: haproxy
 title: {en: HAProxy, zh: HAProxy}
+monitor: {type: service, alert: HaproxyDown}
 about:
   en: Whether backends have servers left, requests, errors, sessions and waiting requests.
   zh: 后端是否还有可用的服务器、请求数、错误、会话数和排队请求。

@@ -1,6 +1,7 @@
 # Metrics: blackbox_exporter, which every node runs.
 name: http
 title: {en: Websites, zh: 网站}
+monitor: {type: website, up: probe_success, alert: WebsiteDown}
 about:
   en: Whether pages answer, how fast they are, and when their certificates end.
   zh: 网页能否访问、响应速度以及证书何时到期。

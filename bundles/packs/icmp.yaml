@@ -1,6 +1,7 @@
 # Metrics: blackbox_exporter, which every node runs.
 name: icmp
 title: {en: Ping, zh: Ping}
+monitor: {type: device, up: probe_success, alert: PingFails}
 about:
   en: Whether machines, routers and lines answer, and how many packets get lost.
   zh: 主机、路由器和线路是否有响应，以及丢包情况。

@@ -1,6 +1,7 @@
 # Metrics: mysqld_exporter 0.19 and later.
 name: mysqld
 title: {en: MySQL and MariaDB, zh: MySQL 和 MariaDB}
+monitor: {type: database, up: mysql_up, alert: MysqlDown}
 about:
   en: Whether the server answers, connections, queries, replication and the buffer pool.
   zh: 服务是否可用、连接数、查询量、主从复制和缓冲池。

@@ -1,6 +1,7 @@
 # Metrics: nginx-prometheus-exporter, reading `stub_status`.
 name: nginx
 title: {en: NGINX, zh: NGINX}
+monitor: {type: service, up: nginx_up, alert: NginxDown}
 about:
   en: Whether the server answers, requests and connections.
   zh: 服务是否可用、请求数和连接数。

@@ -1,6 +1,7 @@
 # Metrics: node_exporter. A machine is any target that has its metrics, with or without an agent.
 name: node
 title: {en: Linux machines, zh: Linux 主机}
+monitor: {type: machine, alert: HostDown}
 about:
   en: Alerts for machines that do not answer, and for full disks, short memory and busy processors.
   zh: 主机失联、磁盘将满、内存不足和 CPU 繁忙时告警。

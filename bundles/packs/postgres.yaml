@@ -1,6 +1,7 @@
 # Metrics: postgres_exporter 0.17 and later.
 name: postgres
 title: {en: PostgreSQL, zh: PostgreSQL}
+monitor: {type: database, up: pg_up, alert: PostgresDown}
 about:
   en: Whether the server answers, connections, transactions, replication, deadlocks and the size of databases.
   zh: 服务是否可用、连接数、事务、复制、死锁和数据库大小。

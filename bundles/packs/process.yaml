@@ -1,6 +1,7 @@
 # Metrics: process-exporter.
 name: process
 title: {en: Programs, zh: 进程}
+monitor: {type: service, alert: ProcessGone}
 about:
   en: Whether programs run, and what they use of processor, memory, threads and files.
   zh: 进程是否在运行，以及占用的 CPU、内存、线程和文件。

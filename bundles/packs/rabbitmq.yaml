@@ -1,6 +1,7 @@
 # Metrics: the plugin `rabbitmq_prometheus` that comes with RabbitMQ 3.8 and later.
 name: rabbitmq
 title: {en: RabbitMQ, zh: RabbitMQ}
+monitor: {type: service, alert: RabbitmqDown}
 about:
   en: Whether nodes answer, messages that wait, lost messages, memory and disk.
   zh: 节点是否可用、积压的消息、丢失的消息、内存和磁盘。

@@ -1,6 +1,7 @@
 # Metrics: redis_exporter 1.50 and later.
 name: redis
 title: {en: Redis and Valkey, zh: Redis 和 Valkey}
+monitor: {type: database, up: redis_up, alert: RedisDown}
 about:
   en: Whether the server answers, memory, clients, hits, evicted keys and replication.
   zh: 服务是否可用、内存、客户端连接、命中率、被淘汰的键和复制状态。

@@ -1,6 +1,7 @@
 # Metrics: snmp_exporter, module `if_mib`.
 name: snmp
 title: {en: Network devices (SNMP), zh: 网络设备（SNMP）}
+monitor: {type: device, alert: DeviceDown}
 about:
   en: Whether switches, routers and firewalls answer, and the traffic, errors and state of their ports.
   zh: 交换机、路由器和防火墙是否有响应，以及端口的流量、错误和状态。

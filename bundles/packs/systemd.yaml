@@ -1,6 +1,7 @@
 # Metrics: systemd_exporter 0.5 and later.
 name: systemd
 title: {en: Services of systemd, zh: systemd 服务}
+monitor: {type: service, alert: UnitFailed}
 about:
   en: Which services have failed, and which start again and again.
   zh: 哪些服务运行失败，哪些服务反复重启。

@@ -1,6 +1,7 @@
 # Metrics: blackbox_exporter, which every node runs.
 name: tcp
 title: {en: Ports, zh: 端口}
+monitor: {type: port, up: probe_success, alert: PortClosed}
 about: {en: Whether something takes connections at a port., zh: 端口是否接受连接。}
 
 fields:

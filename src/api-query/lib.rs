@@ -1,8 +1,9 @@
-//! Routes that query the supervised programs: the proxies, Grafana, dashboards, targets, rules and the overview.
+//! Routes that query the supervised programs: the proxies, Grafana, dashboards, monitors, targets, rules and the overview.
 
 mod dashboards;
 pub mod grafana;
 mod graph_link;
+mod monitors;
 mod observed_rules;
 mod overview;
 mod posted_silences;
@@ -20,6 +21,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add_all(&[
         dashboards::routes,
         graph_link::routes,
+        monitors::routes,
         observed_rules::routes,
         overview::routes,
         posted_silences::routes,

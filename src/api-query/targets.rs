@@ -1,25 +1,18 @@
 //! `/api/v1/observed/targets`: what is declared, joined with what a healthy Prometheus sees.
 
+use crate::monitors;
 use axum::extract::State;
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::{BTreeMap, HashMap},
-    convert::Infallible,
-    sync::Arc,
-};
+use std::collections::BTreeMap;
 use watchkeep_access::Policy;
+use watchkeep_base::clock::now;
 use watchkeep_discovery::SOURCE_LABEL;
-use watchkeep_health::targets::{ObservedScrapes, longer, see};
+use watchkeep_health::monitor::{Observation, State as MonitorState, Status};
 use watchkeep_model::{
-    Kind,
-    cluster::DeclaredState,
-    label::Labels,
-    spec::{self, RoleName},
+    Kind, cluster::DeclaredState, label::Labels, language::Language, spec::RoleName,
 };
-use watchkeep_scope::Projects;
 use watchkeep_web::{
     AppState,
-    cache::{FRESH, TimedCache},
     deps::{Deps, off_runtime},
     error::Problem,
     extract::{Query, ScopedDeps},
@@ -45,7 +38,9 @@ pub(crate) struct ObservedTarget {
     pub project: String,
     /// The other system that said that it is there; none = somebody declared it.
     pub source: Option<String>,
-    /// `up`, `down`, or `unknown` while no Prometheus has scraped it.
+    /// Id of the monitor that it is.
+    pub monitor: String,
+    /// `up`, `down` (the scrape fails, or the website or server behind it), or `unknown` while it has not been scraped.
     pub state: String,
     /// All labels of its series, dimensions included.
     pub labels: Labels,
@@ -53,7 +48,7 @@ pub(crate) struct ObservedTarget {
     pub last_scrape: Option<String>,
     /// How long the last scrape took.
     pub scrape_ms: Option<f64>,
-    /// Why the last scrape failed, in Prometheus' words.
+    /// Why it is down; for a failed scrape, in Prometheus' words.
     pub error: Option<String>,
 }
 
@@ -99,9 +94,6 @@ pub(crate) struct TargetQuery {
     consistency: Option<String>,
 }
 
-/// The last observation.
-pub(crate) type Cache = TimedCache<ObservedScrapes>;
-
 /// Declared targets with their health.
 #[utoipa::path(get, path = "/api/v1/observed/targets", tag = "observed", params(TargetQuery),
     responses((status = 200, description = "One item per scraped address", body = ObservedTargets)))]
@@ -112,8 +104,8 @@ async fn observed_targets(
 ) -> Result<axum::Json<ObservedTargets>, Problem> {
     let window =
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
-    let observation = observe(&front, &deps).await;
-    let (as_of, replica) = (observation.as_of, observation.replica);
+    let observation = monitors::observe(&front, &deps).await?;
+    let (as_of, replica) = (observation.scrapes.as_of, observation.scrapes.replica);
     let page = off_runtime(move || page(&deps, &observation, &query, window)).await??;
     Ok(axum::Json(ObservedTargets {
         page,
@@ -124,11 +116,11 @@ async fn observed_targets(
 
 fn page(
     deps: &Deps,
-    observation: &ObservedScrapes,
+    observation: &Observation,
     query: &TargetQuery,
     window: (usize, usize),
 ) -> Result<Page<ObservedTarget>, Problem> {
-    let all = join(&deps.state(), observation, &deps.seen, query);
+    let all = join(deps, observation, query);
     let facets = facets(&all, query);
     let mut items: Vec<ObservedTarget> =
         all.into_iter().filter(|t| in_state(t, query) && in_job(t, query)).collect();
@@ -146,77 +138,43 @@ fn in_job(target: &ObservedTarget, query: &TargetQuery) -> bool {
     query.job.as_deref().is_none_or(|job| job == target.job)
 }
 
-/// What Prometheus sees, asked at most once a second; less often on a large site.
-pub(super) async fn observe(front: &AppState, deps: &Deps) -> Arc<ObservedScrapes> {
-    let state = deps.whole();
-    let fetched = async { Ok::<_, Infallible>(see(&deps.replicas(), &state).await) };
-    let Ok(observation) = front.cache::<Cache>().get_for(FRESH + longer(&state), fetched).await;
-    observation
-}
-
-fn join(
-    state: &DeclaredState,
-    observation: &ObservedScrapes,
-    projects: &Projects,
-    query: &TargetQuery,
-) -> Vec<ObservedTarget> {
+fn join(deps: &Deps, observation: &Observation, query: &TargetQuery) -> Vec<ObservedTarget> {
     let scope = Scope {
         department: query.department.clone(),
         project: query.project.clone(),
         owner: query.owner.clone(),
         environment: query.environment.clone(),
     };
-    let mut items = Vec::new();
-    let mut of_project: HashMap<String, Labels> = HashMap::new();
-    for object in state.of(Kind::Target) {
-        let Ok(target) = object.spec_as::<spec::Target>() else { continue };
-        let dimensions = of_project
-            .entry(target.project.clone())
-            .or_insert_with(|| state.project_labels(&target.project));
-        if !scope.holds(dimensions) {
-            continue;
-        }
-        for address in &target.targets {
-            let source = object.labels.get(SOURCE_LABEL).cloned();
-            let item =
-                item(object.name.as_str(), &target, address, dimensions, (observation, projects));
-            let item = ObservedTarget { source, ..item };
-            let labels = item.labels.values().map(String::as_str);
-            let source = item.source.as_deref().unwrap_or_default();
-            let texts = [item.name.as_str(), address.as_str(), &item.job, &item.project, source];
-            if list::matches_words(query.q.as_deref(), texts.into_iter().chain(labels)) {
-                items.push(item);
-            }
-        }
-    }
-    items
+    let state = deps.whole();
+    let mut statuses = monitors::visible(deps, &scope, observation.statuses(None, now()));
+    statuses.retain(|status| status.entry.monitor.source.kind == Kind::Target);
+    let has_words = |item: &ObservedTarget| {
+        let source = item.source.as_deref().unwrap_or_default();
+        let texts = [item.name.as_str(), &item.address, &item.job, &item.project, source];
+        let labels = item.labels.values().map(String::as_str);
+        list::matches_words(query.q.as_deref(), texts.into_iter().chain(labels))
+    };
+    statuses.iter().filter_map(|status| item(&state, status)).filter(has_words).collect()
 }
 
-fn item(
-    name: &str,
-    target: &spec::Target,
-    address: &str,
-    dimensions: &Labels,
-    (observation, projects): (&ObservedScrapes, &Projects),
-) -> ObservedTarget {
-    let mut declared = dimensions.clone();
-    declared.extend(target.labels.clone());
-    let seen = observation.find(&target.job, address, || declared.clone());
-    // Of the same job and address, and another project's.
-    let seen = seen.filter(|seen| projects.holds_labels(&seen.labels));
-    let state = seen.map_or("unknown", |seen| seen.health.as_str());
-    ObservedTarget {
-        name: name.into(),
-        address: address.into(),
-        job: target.job.clone(),
-        project: target.project.clone(),
-        source: None,
-        state: state.into(),
-        labels: seen.map_or(declared, |seen| seen.labels.clone()),
-        last_scrape: seen.and_then(|seen| seen.last_scrape.clone()),
-        scrape_ms: seen.and_then(|seen| seen.scrape_ms),
-        error: seen.and_then(|seen| seen.error.clone()),
-    }
+fn item(state: &DeclaredState, status: &Status<'_>) -> Option<ObservedTarget> {
+    let (monitor, scrape) = (&status.entry.monitor, status.scrape);
+    let object = state.get(Kind::Target, monitor.source.name.as_str())?;
+    let error = scrape.and_then(|scrape| scrape.error.clone());
+    let is_down = error.is_some() || status.reason.state() == MonitorState::Down;
+    Some(ObservedTarget {
+        name: object.name.to_string(),
+        address: monitor.address.clone(),
+        job: object.spec["job"].as_str()?.to_owned(),
+        project: monitor.project().to_owned(),
+        source: object.labels.get(SOURCE_LABEL).cloned(),
+        monitor: monitor.id.clone(),
+        state: if is_down { MonitorState::Down } else { status.reason.state() }.as_str().to_owned(),
+        labels: status.labels().clone(),
+        last_scrape: scrape.and_then(|scrape| scrape.last_scrape.clone()),
+        scrape_ms: scrape.and_then(|scrape| scrape.scrape_ms),
+        error: error.or_else(|| is_down.then(|| status.reason_text(Language::En))),
+    })
 }
 
 fn facets(

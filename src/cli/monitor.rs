@@ -1,6 +1,8 @@
 //! `watchkeep monitor`: fills in the form of a pack. Passwords are asked for or come from files, never from
 //! arguments, which every process list shows.
 
+mod list;
+
 use super::{
     Common, account, apply,
     client::{self, Client, part},
@@ -9,7 +11,7 @@ use super::{
     output::{self, Format},
 };
 use anyhow::Context as _;
-use clap::Args;
+use clap::{Args, Subcommand};
 use reqwest::Method;
 use serde_json::{Map, Value, json};
 use std::{collections::BTreeMap, path::Path};
@@ -19,7 +21,10 @@ const PACKS: &str = "/api/v1/packs";
 
 /// Flags of `monitor`.
 #[derive(Debug, Default, Args)]
+#[command(disable_help_subcommand = true)]
 #[command(after_help = "Examples:
+  watchkeep monitor list
+      everything that is watched, with its state
   watchkeep monitor
       what can be monitored, and what is
   watchkeep monitor mysqld --host db-1
@@ -29,6 +34,8 @@ const PACKS: &str = "/api/v1/packs";
 
 `watchkeep manual mysqld` says what to prepare.")]
 pub(super) struct MonitorArgs {
+    #[command(subcommand)]
+    command: Option<MonitorCommand>,
     /// Kind of service: mysqld, http, …
     pack: Option<String>,
     /// Its address, if it is checked from outside
@@ -58,7 +65,16 @@ pub(super) struct MonitorArgs {
     remove: Option<String>,
 }
 
+#[derive(Debug, Subcommand)]
+enum MonitorCommand {
+    /// List everything that is watched, with its state and the reason
+    List(list::ListArgs),
+}
+
 pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
+    if let Some(MonitorCommand::List(args)) = &args.command {
+        return list::run(common, args);
+    }
     let client = Client::new(common)?;
     let language = manual::locale().as_str();
     let get = |request: reqwest::RequestBuilder| request.header("accept-language", language);

@@ -5,13 +5,12 @@ use super::{
     alert::KnownAlert,
     counts::{AlertCounts, RuleCounts, SilenceCounts, TargetCounts},
     declared::{DeclaredProjects, Project},
-    targets::{ObservedScrape, ObservedScrapes},
+    monitor::{State, Status},
 };
 use std::collections::{BTreeMap, HashMap};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint};
 use watchkeep_notify::receipt::tally::{Fate, Sums, Tally};
 use watchkeep_observe::rules::SeenRules;
-use watchkeep_scope::projects;
 
 /// An alert may fire for so long before anybody must have been told: groups wait for others.
 const GRACE_MS: u64 = 120_000;
@@ -23,7 +22,7 @@ pub const DAYS: usize = 7;
 /// What was seen.
 #[derive(Clone, Copy)]
 pub struct Observations<'s> {
-    pub targets: &'s ObservedScrapes,
+    pub monitors: &'s [Status<'s>],
     pub rules: &'s SeenRules,
     /// Of all Alertmanagers that answered; empty also when none did.
     pub alerts: &'s [KnownAlert],
@@ -37,9 +36,6 @@ pub struct Observations<'s> {
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Counts {
     pub targets: TargetCounts,
-    /// As somebody counts them who may see this project alone: what carries the label of another
-    /// one is not there.
-    pub own_targets: TargetCounts,
     pub alerts: AlertCounts,
     pub critical_since: Option<String>,
     /// The oldest first.
@@ -59,11 +55,8 @@ pub fn count(
     told_before: &dyn Fn(Fingerprint) -> bool,
 ) -> (Vec<Counts>, AlertCounts) {
     let of = |project: &Project| {
-        let (targets, own_targets) = targets(project, seen.targets);
         let notifications = seen.tally.by_project.get(&project.name);
         Counts {
-            targets,
-            own_targets,
             silences: silences(project, seen.now, false),
             own_silences: silences(project, seen.now, true),
             rules: rules(project, seen.rules),
@@ -75,6 +68,11 @@ pub fn count(
     let mut counts: Vec<Counts> = declared.projects.iter().map(of).collect();
     let places: HashMap<&str, usize> =
         declared.projects.iter().enumerate().map(|(at, it)| (&*it.name, at)).collect();
+    for status in seen.monitors {
+        if let Some(at) = places.get(status.entry.monitor.project()) {
+            counts[*at].targets.add(status.state());
+        }
+    }
     let mut elsewhere = AlertCounts::default();
     for alert in seen.alerts {
         match places.get(&*alert.project) {
@@ -88,29 +86,17 @@ pub fn count(
     (counts, elsewhere)
 }
 
-fn targets(project: &Project, seen: &ObservedScrapes) -> (TargetCounts, TargetCounts) {
-    let (mut all, mut own) = (TargetCounts::default(), TargetCounts::default());
-    for target in &project.targets {
-        for address in &target.addresses {
-            let declared = || {
-                let mut labels = project.labels.clone();
-                labels.extend(target.labels.clone());
-                labels
-            };
-            let found = seen.find(&target.job, address, declared);
-            all.add(found);
-            own.add(found.filter(|it| it.labels.get(projects::LABEL) == Some(&project.name)));
-        }
-    }
-    (all, own)
-}
-
 impl TargetCounts {
-    fn add(&mut self, seen: Option<&ObservedScrape>) {
-        match seen.map(|seen| seen.health.as_str()) {
-            Some("up") => self.up += 1,
-            Some("down") => self.down += 1,
-            _ => self.unknown += 1,
+    const fn add(&mut self, state: State) {
+        match state {
+            State::Up => self.up += 1,
+            State::Degraded => {
+                self.up += 1;
+                self.degraded += 1;
+            }
+            State::Down => self.down += 1,
+            State::Maintenance => self.maintenance += 1,
+            State::Unknown => self.unknown += 1,
         }
     }
 }
@@ -212,7 +198,7 @@ impl AlertCounts {
 }
 
 /// What a label `severity` means; the same words as in the portal.
-fn severity(value: &str) -> Option<&'static str> {
+pub(crate) fn severity(value: &str) -> Option<&'static str> {
     const WORDS: [(&str, &[&str]); 3] = [
         ("critical", &["critical", "error", "page", "fatal", "emergency", "p1", "s1"]),
         ("warning", &["warning", "warn", "p2", "s2"]),

@@ -1,9 +1,12 @@
 //! How many there are of what.
 
-/// Scraped addresses.
+/// Monitors.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct TargetCounts {
     pub up: usize,
+    /// Of those that are up, the ones with an alert.
+    pub degraded: usize,
+    pub maintenance: usize,
     pub down: usize,
     /// Not scraped yet, or nobody says.
     pub unknown: usize,
@@ -11,7 +14,7 @@ pub struct TargetCounts {
 
 impl TargetCounts {
     pub const fn total(self) -> usize {
-        self.up + self.down + self.unknown
+        self.up + self.maintenance + self.down + self.unknown
     }
 }
 

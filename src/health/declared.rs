@@ -1,5 +1,5 @@
-//! What is declared of every project, read once for each state: who it belongs to, what it has to
-//! watch, and which silences name it. Pure.
+//! What is declared of every project, read once for each state: who it belongs to, its rules,
+//! and which silences name it. Pure.
 
 use super::receivers::receivers;
 use std::collections::{BTreeMap, HashMap};
@@ -33,21 +33,11 @@ pub struct Project {
     pub team: Option<TitledName>,
     /// Its dimension labels.
     pub labels: Labels,
-    pub targets: Vec<Target>,
     pub(crate) groups: Vec<Group>,
     /// Silences that name it or one of its dimensions.
     pub silences: Vec<Silence>,
     /// Alerting rules of whose alerts nobody is told.
     pub(crate) rules_untold: usize,
-}
-
-/// One declared target.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Target {
-    pub job: String,
-    pub addresses: Vec<String>,
-    /// Its own labels.
-    pub labels: Labels,
 }
 
 /// One declared rule group.
@@ -88,12 +78,6 @@ impl DeclaredProjects {
             .collect();
         let places: HashMap<String, usize> =
             projects.iter().enumerate().map(|(at, project)| (project.name.clone(), at)).collect();
-        for target in state.of(Kind::Target).filter_map(|it| it.spec_as::<spec::Target>().ok()) {
-            if let Some(at) = places.get(&target.project) {
-                let spec::Target { job, targets, labels, .. } = target;
-                projects[*at].targets.push(Target { job, addresses: targets, labels });
-            }
-        }
         rules(state, &places, &mut projects);
         silences(state, &mut projects);
         let heads = state.of(Kind::Department).filter_map(|object| {

@@ -2,7 +2,8 @@
 //!
 //! ```text
 //! declared ────────────────────┐
-//! Prometheus ── targets ───────┼─► count ─► project_state   the state of a project, and why
+//! Prometheus ── targets ───────┼─► monitor                  the state of a monitor, and why
+//!            │                 ├─► count ─► project_state   the same of a project
 //!            └─ pending ───────┤
 //! Alertmanager ─ alertmanagers ┴─► timeline                 the life of one alert
 //! notifier ── past_alert ──────┴─► daily                    what was critical, sent once a day
@@ -18,6 +19,7 @@ pub mod count;
 pub mod counts;
 pub mod daily;
 pub mod declared;
+pub mod monitor;
 pub mod past_alert;
 pub mod pending;
 pub mod project_state;

@@ -47,6 +47,8 @@ pub enum Reason {
     WarningFiring,
     /// Some targets are down.
     TargetsDown,
+    /// Monitors have alerts, all of which are held back.
+    MonitorsDegraded,
     /// Rules cannot be evaluated.
     RulesFailing,
     /// No Prometheus says how targets and rules are.
@@ -85,11 +87,13 @@ pub fn judge(known: ProjectFacts) -> (State, Vec<Finding>) {
     let watched = targets.total() + rules.total > 0;
     let all_down = targets.down > 0 && targets.down == targets.total();
     let down = if all_down { Reason::AllDown } else { Reason::TargetsDown };
+    let firing = alerts.critical + alerts.warning + alerts.other;
     let once = |is: bool| usize::from(is);
     let reasons = [
         (State::Critical, Reason::CriticalFiring, alerts.critical),
         (if all_down { State::Critical } else { State::Warning }, down, targets.down),
         (State::Warning, Reason::WarningFiring, alerts.warning + alerts.other),
+        (State::Warning, Reason::MonitorsDegraded, if firing == 0 { targets.degraded } else { 0 }),
         (State::Warning, Reason::RulesFailing, rules.failing),
         (State::Unknown, Reason::NoPrometheus, once(watched && !prometheus)),
         (State::Unknown, Reason::NoAlertmanager, once(!alertmanager)),
@@ -114,10 +118,22 @@ pub fn judge(known: ProjectFacts) -> (State, Vec<Finding>) {
 mod tests {
     use super::*;
 
+    fn counts(up: usize, down: usize, unknown: usize) -> TargetCounts {
+        TargetCounts { up, down, unknown, ..TargetCounts::default() }
+    }
+
+    #[test]
+    fn a_silence_does_not_make_a_project_healthy() {
+        let targets = TargetCounts { degraded: 1, ..counts(2, 0, 0) };
+        let alerts = AlertCounts { silenced: 1, ..AlertCounts::default() };
+        let silenced = ProjectFacts { targets, alerts, ..well() };
+        assert_eq!(reasons(silenced), (State::Warning, vec![(Reason::MonitorsDegraded, 1)]));
+    }
+
     /// Two targets up, one rule, everybody answers.
     fn well() -> ProjectFacts {
         ProjectFacts {
-            targets: TargetCounts { up: 2, down: 0, unknown: 0 },
+            targets: counts(2, 0, 0),
             alerts: AlertCounts::default(),
             rules: RuleCounts { total: 1, ..RuleCounts::default() },
             prometheus: true,
@@ -139,7 +155,7 @@ mod tests {
 
     #[test]
     fn the_worst_reason_decides_and_comes_first() {
-        let targets = TargetCounts { up: 12, down: 2, unknown: 0 };
+        let targets = counts(12, 2, 0);
         let alerts = AlertCounts { critical: 1, warning: 2, other: 1, ..AlertCounts::default() };
         assert_eq!(
             reasons(ProjectFacts { targets, alerts, ..well() }),
@@ -159,24 +175,20 @@ mod tests {
 
     #[test]
     fn of_a_project_of_which_nothing_answers_it_is_critical_also_without_a_rule_for_it() {
-        let targets = TargetCounts { up: 0, down: 2, unknown: 0 };
+        let targets = counts(0, 2, 0);
         let known = ProjectFacts { targets, ..well() };
         assert_eq!(reasons(known), (State::Critical, vec![(Reason::AllDown, 2)]));
-        let half = TargetCounts { up: 0, down: 2, unknown: 1 };
+        let half = counts(0, 2, 1);
         assert_eq!(reasons(ProjectFacts { targets: half, ..well() }).0, State::Warning);
     }
 
     #[test]
     fn what_nobody_looked_at_is_never_called_well() {
-        let blind = ProjectFacts {
-            targets: TargetCounts { up: 0, down: 0, unknown: 2 },
-            prometheus: false,
-            ..well()
-        };
+        let blind = ProjectFacts { targets: counts(0, 0, 2), prometheus: false, ..well() };
         assert_eq!(reasons(blind), (State::Unknown, vec![(Reason::NoPrometheus, 0)]));
         let deaf = ProjectFacts { alertmanager: false, ..well() };
         assert_eq!(reasons(deaf), (State::Unknown, vec![(Reason::NoAlertmanager, 0)]));
-        let new = ProjectFacts { targets: TargetCounts { up: 3, down: 0, unknown: 1 }, ..well() };
+        let new = ProjectFacts { targets: counts(3, 0, 1), ..well() };
         assert_eq!(reasons(new), (State::Unknown, vec![(Reason::TargetsUnknown, 1)]));
         let empty = ProjectFacts {
             targets: TargetCounts::default(),
@@ -188,11 +200,7 @@ mod tests {
 
     #[test]
     fn who_is_blind_still_tells_the_worst_that_is_known() {
-        let down = ProjectFacts {
-            targets: TargetCounts { up: 0, down: 1, unknown: 1 },
-            alertmanager: false,
-            ..well()
-        };
+        let down = ProjectFacts { targets: counts(0, 1, 1), alertmanager: false, ..well() };
         let (state, why) = reasons(down);
         assert_eq!(state, State::Warning);
         assert_eq!(why.last(), Some(&(Reason::TargetsUnknown, 1)));

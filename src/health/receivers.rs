@@ -52,7 +52,9 @@ pub(super) fn alert_labels(group: &spec::RuleGroup, rule: &spec::Rule) -> Option
     Some(labels)
 }
 
-fn title(state: &DeclaredState, receiver: &str) -> String {
+/// The receiver's title, or else its name.
+#[must_use]
+pub fn title(state: &DeclaredState, receiver: &str) -> String {
     let object = state.get(Kind::Receiver, receiver);
     let title = object.and_then(|object| object.spec.get("title")?.as_str());
     title.filter(|title| !title.is_empty()).unwrap_or(receiver).to_owned()

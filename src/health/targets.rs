@@ -11,7 +11,7 @@ use serde::Deserialize;
 use std::{collections::HashMap, io::BufReader, time::Duration};
 use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState, label::Labels};
-use watchkeep_render::job_of_pool;
+use watchkeep_render::{OWN_JOB, job_of_pool};
 
 /// A Prometheus that takes longer is left out.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -41,7 +41,8 @@ pub struct ObservedScrapes {
 }
 
 impl ObservedScrapes {
-    /// What Prometheus says of an address of a job whose series carry the `declared` labels.
+    /// What Prometheus says of an address of a job whose series carry the `declared` labels. Hosts and exporters
+    /// are found by their labels `job` and `instance`.
     pub fn find(
         &self,
         job: &str,
@@ -61,7 +62,7 @@ impl ObservedScrapes {
         }
     }
 
-    fn read(answers: &[(NodeId, Response<Bytes>)]) -> Self {
+    pub(crate) fn read(answers: &[(NodeId, Response<Bytes>)]) -> Self {
         let mut seen = Self::default();
         for (node, answer) in answers {
             match active(answer) {
@@ -152,7 +153,12 @@ struct Discovered {
 }
 
 fn seen(active: Active) -> Option<((String, String), ObservedScrape)> {
-    let address = active.discovered_labels.address?;
+    let mut place =
+        (job_of_pool(&active.scrape_pool).to_owned(), active.discovered_labels.address?);
+    // All exporters of a host share its address, and central ones have another one on each node.
+    if place.0.strip_prefix(OWN_JOB).is_some_and(|rest| rest.starts_with(':')) {
+        place = (active.labels.get("job")?.clone(), active.labels.get("instance")?.clone());
+    }
     // Prometheus' zero time means: never.
     let scraped = !active.last_scrape.is_empty() && !active.last_scrape.starts_with("0001-");
     let seen = ObservedScrape {
@@ -166,7 +172,7 @@ fn seen(active: Active) -> Option<((String, String), ObservedScrape)> {
         scrape_ms: scraped.then_some(active.last_scrape_duration * 1000.0),
         error: (!active.last_error.is_empty()).then_some(active.last_error),
     };
-    Some(((job_of_pool(&active.scrape_pool).to_owned(), address), seen))
+    Some((place, seen))
 }
 
 #[cfg(test)]

@@ -89,7 +89,7 @@ mod tests {
     fn answers() -> FormValues {
         let pack = json!({
             "name": "x", "title": {"en": "", "zh": ""}, "about": {"en": "", "zh": ""},
-            "manual": {"en": "", "zh": ""},
+            "manual": {"en": "", "zh": ""}, "monitor": {"type": "service", "alert": "XDown"},
             "fields": [
                 {"name": "user", "title": {"en": "", "zh": ""}},
                 {"name": "empty", "title": {"en": "", "zh": ""}, "optional": true},

@@ -21,12 +21,14 @@ mod declare;
 mod fill;
 mod find;
 mod form;
+mod monitor;
 mod update;
 
 pub use coverage::Coverage;
 pub use declare::{Declaration, PACK, SERVICE};
 pub use find::{DetectedService, Product, found, is_packaged};
 pub use form::{Field, FieldError, FieldKind, FormValues, InputValue};
+pub use monitor::{MonitorSpec, MonitorType, of_job};
 pub use update::Update;
 
 use find::Finds;
@@ -55,6 +57,8 @@ pub struct Pack {
     pub name: Name,
     /// What is monitored.
     pub title: Text,
+    /// What its monitors are, and when they are up.
+    pub monitor: MonitorSpec,
     /// What one learns of it.
     pub about: Text,
     /// What is to be filled in.

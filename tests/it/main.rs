@@ -35,6 +35,7 @@ mod inside;
 mod intake;
 mod join;
 mod machines;
+mod monitors;
 #[path = "move.rs"]
 mod moving;
 mod node_exporter;

@@ -8,7 +8,7 @@
 mod response;
 mod view;
 
-use super::{observed_rules, targets};
+use super::{monitors, observed_rules};
 use axum::extract::State as AxumState;
 use response::{AlertCounts, Overview, ProjectHealth, Untold};
 use serde::Deserialize;
@@ -26,7 +26,7 @@ use watchkeep_health::{
     count::{self, Counts, DAYS, Observations},
     counts,
     declared::DeclaredProjects,
-    targets::ObservedScrapes,
+    monitor::Observation,
 };
 use watchkeep_model::{UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, spec::RoleName};
 use watchkeep_notify::{Lacking, lacking, receipt::tally::Tally};
@@ -106,7 +106,7 @@ struct History {
 #[derive(Clone)]
 struct Inputs {
     state: Arc<DeclaredState>,
-    targets: Arc<ObservedScrapes>,
+    monitors: Observation,
     rules: Arc<observed_rules::Observation>,
     /// `None`: no Alertmanager is responding.
     alerts: Option<Arc<AllAlerts>>,
@@ -122,7 +122,9 @@ impl Inputs {
         };
         same_alerts
             && Arc::ptr_eq(&self.state, &other.state)
-            && Arc::ptr_eq(&self.targets, &other.targets)
+            && Arc::ptr_eq(&self.monitors.scrapes, &other.monitors.scrapes)
+            && Arc::ptr_eq(&self.monitors.signals, &other.monitors.signals)
+            && Arc::ptr_eq(&self.monitors.catalog, &other.monitors.catalog)
             && Arc::ptr_eq(&self.rules, &other.rules)
             && Arc::ptr_eq(&self.past, &other.past)
     }
@@ -167,7 +169,7 @@ fn answer(
     let Snapshot { inputs, declared, counts, elsewhere } = counted;
     let (scope, whole) = (query.scope(), deps.seen.is_all());
     let answered = Responders {
-        prometheus: inputs.targets.as_of.is_some(),
+        prometheus: inputs.monitors.scrapes.as_of.is_some(),
         alertmanager: inputs.alerts.is_some(),
     };
     let both = declared.projects.iter().zip(counts);
@@ -200,7 +202,7 @@ fn answer(
         } else {
             AlertCounts::default()
         },
-        as_of: inputs.targets.as_of.map(|at| at.to_string()),
+        as_of: inputs.monitors.scrapes.as_of.map(|at| at.to_string()),
         alertmanager: answered.alertmanager,
         missing: missing.map(ToString::to_string).collect(),
         notified_since: inputs.past.tally.since.to_string(),
@@ -214,8 +216,8 @@ fn answer(
 /// Everything counted, from the newest answers.
 async fn counted(front: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Snapshot>, Problem> {
     let cache = &front.cache::<Cache>();
-    let (targets, rules, alerts, past) = tokio::join!(
-        targets::observe(front, deps),
+    let (monitors, rules, alerts, past) = tokio::join!(
+        monitors::observe(front, deps),
         observed_rules::observe(front, deps),
         alerts::everywhere(front, deps, strong),
         cache.past.get_for(TOLD_FRESH, past(deps)),
@@ -223,7 +225,8 @@ async fn counted(front: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Snap
     // Taken last: what is declared is never older than what is seen of it.
     let state = deps.whole();
     // A cluster without Alertmanager still has targets.
-    let inputs = Inputs { state, targets, rules: rules?, alerts: alerts.ok(), past: past? };
+    let inputs =
+        Inputs { state, monitors: monitors?, rules: rules?, alerts: alerts.ok(), past: past? };
     let last = cache.last.lock().unwrap_or_else(PoisonError::into_inner).clone();
     if let Some(last) = last.as_ref().filter(|last| last.inputs.are(&inputs)) {
         return Ok(Arc::clone(last));
@@ -243,10 +246,12 @@ fn count_all(
     notify: &dyn Notify,
 ) -> Snapshot {
     let declared = known.unwrap_or_else(|| Arc::new(DeclaredProjects::of(&inputs.state)));
+    let alerts = inputs.alerts.as_ref().map(|alerts| &alerts.0[..]);
+    let monitors = inputs.monitors.statuses(alerts, now());
     let seen = Observations {
-        targets: &inputs.targets,
+        monitors: &monitors,
         rules: inputs.rules.rules(),
-        alerts: inputs.alerts.as_ref().map_or(&[], |alerts| &alerts.0),
+        alerts: alerts.unwrap_or_default(),
         tally: &inputs.past.tally,
         daily: &inputs.past.daily,
         now: now(),

@@ -88,6 +88,8 @@ pub(crate) enum StateReason {
     WarningFiring,
     /// Some targets are down.
     TargetsDown,
+    /// Monitors have alerts, all of which are held back.
+    MonitorsDegraded,
     /// Rules cannot be evaluated.
     RulesFailing,
     /// No Prometheus says how targets and rules are.
@@ -149,9 +151,22 @@ pub(crate) struct Untold {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, utoipa::ToSchema)]
 pub(crate) struct TargetCounts {
     pub(super) up: usize,
+    /// Of those that are up, the ones with an alert. Left out if there is none.
+    #[serde(skip_serializing_if = "is_zero")]
+    #[schema(required = false)]
+    pub(super) degraded: usize,
+    /// Left out if there is none.
+    #[serde(skip_serializing_if = "is_zero")]
+    #[schema(required = false)]
+    pub(super) maintenance: usize,
     pub(super) down: usize,
     /// Not scraped yet, or nobody says.
     pub(super) unknown: usize,
+}
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde gives a reference")]
+const fn is_zero(count: &usize) -> bool {
+    *count == 0
 }
 
 /// Alerts: firing ones by severity, and those that tell nobody.
@@ -204,6 +219,7 @@ impl From<Finding> for Why {
             Reason::AllDown => StateReason::AllDown,
             Reason::WarningFiring => StateReason::WarningFiring,
             Reason::TargetsDown => StateReason::TargetsDown,
+            Reason::MonitorsDegraded => StateReason::MonitorsDegraded,
             Reason::RulesFailing => StateReason::RulesFailing,
             Reason::NoPrometheus => StateReason::NoPrometheus,
             Reason::NoAlertmanager => StateReason::NoAlertmanager,
@@ -228,7 +244,7 @@ macro_rules! shown {
 shown! {
     declared::TitledName => Named { name, title },
     count::UnnotifiedAlert => Untold { fingerprint, name, project, since, how },
-    counts::TargetCounts => TargetCounts { up, down, unknown },
+    counts::TargetCounts => TargetCounts { up, degraded, maintenance, down, unknown },
     counts::AlertCounts => AlertCounts { critical, warning, info, other, pending, silenced },
     counts::SilenceCounts => SilenceCounts { active, ending },
     counts::RuleCounts => RuleCounts { total, failing, disabled, untold },
@@ -247,7 +263,7 @@ macro_rules! adds {
 }
 
 adds! {
-    TargetCounts { up, down, unknown },
+    TargetCounts { up, degraded, maintenance, down, unknown },
     AlertCounts { critical, warning, info, other, pending, silenced },
     SilenceCounts { active, ending },
     RuleCounts { total, failing, disabled, untold },

@@ -29,11 +29,8 @@ pub(super) fn health(
     Responders { prometheus, alertmanager }: Responders,
     whole: bool,
 ) -> ProjectHealth {
-    let (targets, silences) = match whole {
-        true => (counts.targets, counts.silences),
-        false => (counts.own_targets, counts.own_silences),
-    };
-    let (alerts, rules) = (counts.alerts, counts.rules);
+    let silences = if whole { counts.silences } else { counts.own_silences };
+    let (targets, alerts, rules) = (counts.targets, counts.alerts, counts.rules);
     let (state, findings) =
         judge(ProjectFacts { targets, alerts, rules, prometheus, alertmanager });
     ProjectHealth {

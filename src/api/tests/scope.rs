@@ -83,6 +83,7 @@ async fn what_is_in_scope_is_there() {
         ("/api/v1/policies", "of-shop-policy"),
         ("/api/v1/silences", "of-shop-silence"),
         ("/api/v1/observed/targets", "of-shop:9100"),
+        ("/api/v1/monitors", "of-shop:9100"),
         ("/api/v1/observed/rules", "of-shop-Down"),
         ("/api/v1/observed/silences", "of-shop-silence"),
         ("/api/v1/alerts", "\"of-shop\""),

@@ -25,6 +25,8 @@ pub struct FakeCluster {
     /// By path, before what the component says to everything.
     answers: Mutex<BTreeMap<(u64, String, String), String>>,
     pub asked: Mutex<Vec<(u64, String)>>,
+    /// By path: the last `Accept-Encoding`.
+    pub encodings: Mutex<BTreeMap<String, http::HeaderValue>>,
     /// The last question, whole.
     pub last: Mutex<Option<http::Request<Bytes>>>,
     changed: Mutex<Option<watch::Sender<u64>>>,
@@ -96,6 +98,9 @@ impl Cluster for FakeCluster {
         let key = (node.0, component.to_owned(), request.uri().path().to_owned());
         let answer = self.answers.lock().unwrap().get(&key).cloned();
         let says = answer.map(|body| Some((200, body))).or(says);
+        if let Some(encoding) = request.headers().get("accept-encoding") {
+            self.encodings.lock().unwrap().insert(key.2, encoding.clone());
+        }
         *self.last.lock().unwrap() = Some(request);
         async move {
             match says.flatten() {

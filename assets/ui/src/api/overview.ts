@@ -2,7 +2,7 @@
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { get } from "./http";
 import type { Scope } from "./queries";
-import type { Overview } from "./types";
+import type { Overview, Schemas } from "./types";
 
 export interface OverviewFilter {
   q?: string | undefined;
@@ -23,23 +23,24 @@ export const overview = (scope: Scope, filter: OverviewFilter) =>
 /** Whoever looks at all projects at once looks at no more than these. */
 export const ALL_PROJECTS = 1000;
 
-interface Matrix {
-  data: { result: { metric: Record<string, string>; values: [number, string][] }[] };
-}
-
-const HOURS = 6;
-const STEP_S = 300;
-
-/** Which part of a project's targets answered, over the last hours; nothing where there is no data. */
-export const answeredShare = (project: string) =>
+/** The query reads a week of samples, and its result changes slowly. */
+export const weekAvailability = (scope: Scope) =>
   queryOptions({
-    queryKey: ["targets", "share", project],
+    queryKey: ["availability", "week", scope],
+    queryFn: ({ signal }) => get<Schemas["Availability"]>("/api/v1/availability", { ...scope }, signal),
+    refetchInterval: 1_800_000,
+    staleTime: 600_000,
+  });
+
+/** The last day of a project in half hours, without those that have no data. */
+export const dayAvailability = (project: string) =>
+  queryOptions({
+    queryKey: ["availability", "day", project],
     queryFn: async ({ signal }) => {
-      const end = Math.floor(Date.now() / 1000 / STEP_S) * STEP_S;
-      const query = `avg(up{project="${project}"})`;
-      const range = { query, start: end - HOURS * 3600, end, step: STEP_S };
-      const { data } = await get<Matrix>("/prometheus/api/v1/query_range", range, signal);
-      return (data.result[0]?.values ?? []).map(([at, value]) => ({ at, value: Number(value) }));
+      const params = { project, day: "true", from: new Date(Date.now() - 86_400_000).toISOString() };
+      const { items } = await get<Schemas["Availability"]>("/api/v1/availability", params, signal);
+      const points = items[0]?.day ?? [];
+      return points.map(({ at, availability }) => ({ at: Date.parse(at) / 1000, value: availability }));
     },
     staleTime: 60_000,
     refetchInterval: 60_000,

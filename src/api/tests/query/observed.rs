@@ -65,8 +65,8 @@ async fn declared_targets_are_joined_with_what_prometheus_sees() {
     };
     assert_eq!(answer["facets"]["state"], json!({"down": 1, "unknown": 2}));
     assert_eq!(answer["replica"], "1");
-    let asked = site.cluster.last.lock().unwrap().take().unwrap();
-    assert_eq!(asked.headers()["accept-encoding"], "gzip", "a long list is not passed on else");
+    let encodings = site.cluster.encodings.lock().unwrap().clone();
+    assert_eq!(encodings["/api/v1/targets"], "gzip", "a long list is not passed on else");
     let down = format!("{path}&state=down");
     let item = site.call(&vera, "GET", &down, Value::Null).await.json()["items"][0].clone();
     assert_eq!((item["name"].as_str(), item["error"].as_str()), (Some("shop-1"), Some("refused")));

@@ -12,18 +12,17 @@ import { Delivered, Firing, nameOf, ProjectName, Trend, UntoldSince, UpCount } f
 import { StateChip } from "../projects/StateChip";
 import { percent } from "../projects/words";
 import style from "./Home.module.css";
-import { shareOf } from "./week";
+import { availabilityOf, type ProjectAvailability } from "./week";
 
 /** So few projects are shown without being asked for. */
 const FEW = 12;
 
 interface DepartmentsProps {
   data: Overview;
-  /** Which part of a project's scrapes was answered. */
-  shares: ReadonlyMap<string, number>;
+  availability: readonly ProjectAvailability[];
 }
 
-export function Departments({ data, shares }: DepartmentsProps) {
+export function Departments({ data, availability }: DepartmentsProps) {
   const { t } = useTranslation();
   const [folded, setFolded] = useState<ReadonlySet<string>>(new Set());
   const [unfolded, setUnfolded] = useState<ReadonlySet<string>>(new Set());
@@ -73,14 +72,14 @@ export function Departments({ data, shares }: DepartmentsProps) {
                 department={department}
                 open={open}
                 flip={() => flip(name)}
-                share={shareOf(own, shares)}
+                share={availabilityOf(own, availability)}
               />
               {own.map((project) => (
                 <ProjectRow
                   key={project.project}
                   project={project}
                   open={open}
-                  share={shares.get(project.project)}
+                  share={availabilityOf([project], availability)}
                 />
               ))}
             </Fragment>

@@ -4,8 +4,7 @@ import { IconDownload, IconPrinter } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { ALL_PROJECTS, overview } from "../../api/overview";
-import { valuesAt } from "../../api/values";
+import { ALL_PROJECTS, overview, weekAvailability } from "../../api/overview";
 import { texts } from "../../app/i18n";
 import { useMayEverywhere } from "../../app/session";
 import { useScope } from "../../app/useScope";
@@ -20,10 +19,6 @@ import { Neglected } from "./Neglected";
 import { isNeglected } from "./neglect";
 import { reportOf } from "./report";
 import { Week } from "./Week";
-import { answered, sharesOf } from "./week";
-
-/** It takes Prometheus a while, and hours to change. */
-const seldom = { refetchInterval: 1_800_000, staleTime: 600_000 };
 
 const DailySummary = lazy(async () => {
   const [module] = await Promise.all([import("../first/DailySummary"), texts("first")]);
@@ -36,7 +31,7 @@ export function Manager() {
   const [asked, setAsked] = useState(false);
   const scope = useScope();
   const query = useQuery(overview(scope, { limit: ALL_PROJECTS }));
-  const week = useQuery({ ...valuesAt(answered(scope), {}), ...seldom });
+  const week = useQuery(weekAvailability(scope));
   const data = query.data;
   if (data === undefined) {
     return query.error ? (
@@ -90,7 +85,7 @@ export function Manager() {
       <div className={style.report}>
         {/* What waits for somebody comes first, where it stands above. */}
         {isNeglected(data) ? <Neglected data={data} /> : null}
-        <Departments data={data} shares={sharesOf(week.data?.samples ?? [])} />
+        <Departments data={data} availability={week.data?.items ?? []} />
         <Week />
         {isNeglected(data) ? null : <Neglected data={data} />}
       </div>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { TimelineEntry, Transition } from "../../api/types";
-import { answered, carersOf, criticalOf, shareOf, weekBegan } from "./week";
+import { availabilityOf, carersOf, criticalOf, weekBegan } from "./week";
 
 const HOUR = 3_600_000;
 const began = Date.parse("2026-11-15T00:00:00Z");
@@ -14,16 +14,14 @@ describe("the week of a meeting", () => {
     expect(new Date(weekBegan(now)).getHours()).toBe(0);
   });
 
-  it("weighs projects by their targets, and leaves out what was not measured", () => {
-    const project = (name: string, up: number) => ({ project: name, targets: { up, down: 0, unknown: 0 } });
-    const all = [project("a", 9), project("b", 1), project("c", 50)];
-    const shares = new Map([
-      ["a", 1],
-      ["b", 0.5],
-    ]);
-    expect(shareOf(all, shares)).toBeCloseTo(0.95);
-    expect(shareOf([project("c", 50)], shares)).toBeUndefined();
-    expect(answered({ owner: "li" })).toContain('up{project!="",owner="li"}[7d]');
+  it("weighs projects by their monitors, and leaves out what was not measured", () => {
+    const all = [
+      { project: "a", availability: 1, monitors: 9 },
+      { project: "b", availability: 0.5, monitors: 1 },
+      { project: "c", availability: null, monitors: 0 },
+    ];
+    expect(availabilityOf(all, all)).toBeCloseTo(0.95);
+    expect(availabilityOf([{ project: "c" }], all)).toBeUndefined();
   });
 
   it("tells how long what was critical fired, the longest first", () => {

@@ -1,8 +1,5 @@
-/** What a meeting asks about the last seven days: how much answered, what was critical, who took care. */
-import type { Scope } from "../../api/queries";
-import type { TimelineEntry, Transition } from "../../api/types";
-import type { Sample } from "../../api/values";
-import { scopeMatchers } from "../../parts/matchers";
+/** The last seven days for a report: availability, critical alerts, and who handled them. */
+import type { Schemas, TimelineEntry, Transition } from "../../api/types";
 import { severityOf } from "../../parts/severity";
 
 const DAYS = 7;
@@ -14,32 +11,21 @@ export function weekBegan(now: number): number {
   return began.setDate(began.getDate() - DAYS);
 }
 
-/** Which part of the scrapes was answered, by project. */
-export const answered = (scope: Scope) =>
-  `avg by (project) (avg_over_time(up{${['project!=""', ...scopeMatchers(scope)].join(",")}}[${DAYS}d]))`;
+export type ProjectAvailability = Pick<
+  Schemas["ProjectAvailability"],
+  "project" | "availability" | "monitors"
+>;
 
-export const sharesOf = (samples: readonly Sample[]) =>
-  new Map(samples.map(({ labels, values }) => [labels.project ?? "", Number(values[0])]));
-
-interface Weighed {
-  project: string;
-  targets: { up: number; down: number; unknown: number };
-}
-
-/** Of several projects together; those with more targets count for more. */
-export function shareOf(
-  projects: readonly Weighed[],
-  shares: ReadonlyMap<string, number>,
+/** Of several projects together; every monitor counts alike. */
+export function availabilityOf(
+  projects: readonly { project: string }[],
+  all: readonly ProjectAvailability[],
 ): number | undefined {
-  let [sum, weight] = [0, 0];
-  for (const { project, targets } of projects) {
-    const share = shares.get(project);
-    if (share === undefined) continue;
-    const count = Math.max(1, targets.up + targets.down + targets.unknown);
-    sum += share * count;
-    weight += count;
-  }
-  return weight === 0 ? undefined : sum / weight;
+  const names = new Set(projects.map(({ project }) => project));
+  const own = all.filter(({ project }) => names.has(project));
+  const monitors = own.reduce((sum, it) => sum + it.monitors, 0);
+  const sum = own.reduce((sum, it) => sum + (it.availability ?? 0) * it.monitors, 0);
+  return monitors === 0 ? undefined : sum / monitors;
 }
 
 export interface Critical {

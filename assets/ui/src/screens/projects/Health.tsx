@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { lazy, Suspense } from "react";
 import { useTranslation } from "react-i18next";
-import { answeredShare } from "../../api/overview";
+import { dayAvailability } from "../../api/overview";
 import type { ProjectHealth } from "../../api/types";
 import { texts } from "../../app/i18n";
 import { Card } from "../../parts/Card";
@@ -15,7 +15,7 @@ import { Duty } from "./Duty";
 import style from "./Projects.module.css";
 import { clock, percent } from "./words";
 
-const STEP_S = 300;
+const STEP_S = 1800;
 
 const ProjectGraphs = lazy(async () => {
   const [module] = await Promise.all([import("./ProjectGraphs"), texts("graphs")]);
@@ -94,7 +94,7 @@ function State({ project }: { project: ProjectHealth }) {
 /** Shown only where there is data: of a project without targets there is none. */
 function Share({ project }: { project: ProjectHealth }) {
   const { t, i18n } = useTranslation();
-  const { data } = useQuery(answeredShare(project.project));
+  const { data } = useQuery(dayAvailability(project.project));
   const last = data?.at(-1);
   if (data === undefined || last === undefined || data.length < 2) return null;
   const least = Math.min(...data.map(({ value }) => value));

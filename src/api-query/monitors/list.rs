@@ -1,0 +1,170 @@
+//! The list of monitors, and one of them.
+
+use super::{
+    find, observe,
+    response::{self, Monitor, Monitors},
+    visible,
+};
+use axum::{Json, extract::State};
+use http::HeaderMap;
+use serde::Deserialize;
+use std::{cmp::Ordering, collections::BTreeMap};
+use watchkeep_access::Policy;
+use watchkeep_api_alerts::alerts;
+use watchkeep_base::clock::now;
+use watchkeep_health::monitor::Status;
+use watchkeep_model::spec::RoleName;
+use watchkeep_web::{
+    AppState,
+    error::Problem,
+    extract::{Path, Query, ScopedDeps},
+    language,
+    list::{self, Page, Scope},
+    router::GuardedRouter,
+    routes,
+};
+
+pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router
+        .add(Policy::Within(RoleName::Viewer), routes!(list_monitors))
+        .add(Policy::Within(RoleName::Viewer), routes!(get_monitor))
+}
+
+#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default, deny_unknown_fields)]
+struct MonitorQuery {
+    /// Items a page, 1 to 1000.
+    limit: Option<String>,
+    /// Items to skip.
+    offset: Option<String>,
+    /// `next` of the page before.
+    cursor: Option<String>,
+    /// Words that must all occur in the name, the address or the labels.
+    q: Option<String>,
+    /// `state` (worst first, the default), `name`, `type` or `project`; `-` reverses it.
+    sort: Option<String>,
+    /// Comma-separated: `down,degraded`.
+    state: Option<String>,
+    /// Comma-separated: `machine,website`.
+    #[serde(rename = "type")]
+    monitor_type: Option<String>,
+    /// Only this department.
+    department: Option<String>,
+    /// Only this project.
+    project: Option<String>,
+    /// Only projects of this owner.
+    owner: Option<String>,
+    /// Only this environment.
+    environment: Option<String>,
+    /// `strong`: as of no earlier than this request.
+    consistency: Option<String>,
+}
+
+/// Everything that is watched, with its state and the reason.
+#[utoipa::path(get, path = "/api/v1/monitors", tag = "observed", params(MonitorQuery),
+    responses((status = 200, description = "One item per monitor", body = Monitors)))]
+async fn list_monitors(
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
+    headers: HeaderMap,
+    Query(query): Query<MonitorQuery>,
+) -> Result<Json<Monitors>, Problem> {
+    let window =
+        list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
+    let strong = query.consistency.as_deref() == Some("strong");
+    let (observation, alerts) =
+        tokio::join!(observe(&front, &deps), alerts::everywhere(&front, &deps, strong));
+    let (observation, alerts) = (observation?, alerts.ok());
+    let scope = Scope {
+        department: query.department.clone(),
+        project: query.project.clone(),
+        owner: query.owner.clone(),
+        environment: query.environment.clone(),
+    };
+    let statuses = observation.statuses(alerts.as_ref().map(|all| &all.0[..]), now());
+    let Page { items, total, next, facets } =
+        page(visible(&deps, &scope, statuses), &query, window)?;
+    let items =
+        response::monitors(&deps, &observation, &items, language::of_answer(&headers)).await;
+    let as_of = observation.scrapes.as_of.map(|at| at.to_string());
+    Ok(Json(Monitors { page: Page { items, total, next, facets }, as_of }))
+}
+
+/// One monitor.
+#[utoipa::path(get, path = "/api/v1/monitors/{id}", tag = "observed",
+    params(("id" = String, Path, description = "Its `id` in the list")),
+    responses((status = 200, description = "The monitor", body = Monitor)))]
+async fn get_monitor(
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
+    headers: HeaderMap,
+    Path(id): Path<String>,
+) -> Result<Json<Monitor>, Problem> {
+    let (observation, alerts) =
+        tokio::join!(observe(&front, &deps), alerts::everywhere(&front, &deps, false));
+    let (observation, alerts) = (observation?, alerts.ok());
+    let statuses = observation.statuses(alerts.as_ref().map(|all| &all.0[..]), now());
+    let status = [find(&deps, statuses, &id)?];
+    let mut found =
+        response::monitors(&deps, &observation, &status, language::of_answer(&headers)).await;
+    found.pop().map(Json).ok_or_else(|| Problem::missing(format!("monitor {id}")))
+}
+
+fn page<'o>(
+    mut all: Vec<Status<'o>>,
+    query: &MonitorQuery,
+    window: (usize, usize),
+) -> Result<Page<Status<'o>>, Problem> {
+    all.retain(|status| {
+        let monitor = &status.entry.monitor;
+        let texts = [&monitor.name, &monitor.address].into_iter().chain(status.labels().values());
+        list::matches_words(query.q.as_deref(), texts.map(String::as_str))
+    });
+    let is_among = |wanted: Option<&str>, value: &str| {
+        wanted.is_none_or(|wanted| wanted.is_empty() || wanted.split(',').any(|it| it == value))
+    };
+    let (mut states, mut types) = (BTreeMap::new(), BTreeMap::new());
+    all.retain(|status| {
+        let (state, monitor_type) = (status.state().as_str(), status.monitor_type().as_str());
+        let in_state = is_among(query.state.as_deref(), state);
+        let of_type = is_among(query.monitor_type.as_deref(), monitor_type);
+        *states.entry(state).or_default() += usize::from(of_type);
+        *types.entry(monitor_type).or_default() += usize::from(in_state);
+        in_state && of_type
+    });
+    sort(&mut all, query.sort.as_deref())?;
+    let facet = |counts: BTreeMap<&str, usize>| {
+        let counts = counts.into_iter().filter(|(_, count)| *count > 0);
+        counts.map(|(value, count)| (value.to_owned(), count)).collect()
+    };
+    let facets = [("state".to_owned(), facet(states)), ("type".to_owned(), facet(types))].into();
+    Ok(Page { facets, ..Page::cut(all, window) })
+}
+
+fn sort(items: &mut [Status<'_>], sort: Option<&str>) -> Result<(), Problem> {
+    let text = sort.filter(|text| !text.is_empty()).unwrap_or("state");
+    let (field, reverse) = text.strip_prefix('-').map_or((text, false), |field| (field, true));
+    let by: fn(&Status<'_>, &Status<'_>) -> Ordering = match field {
+        "state" => |a, b| a.state().cmp(&b.state()),
+        "name" => |_, _| Ordering::Equal,
+        "type" => |a, b| a.monitor_type().cmp(&b.monitor_type()),
+        "project" => |a, b| a.entry.monitor.project().cmp(b.entry.monitor.project()),
+        _ => return Err(Problem::bad_query("`sort` must be state, name, type or project")),
+    };
+    items.sort_by(|a, b| {
+        let order = by(a, b).then_with(|| natural(&a.entry.monitor.name, &b.entry.monitor.name));
+        if reverse { order.reverse() } else { order }
+    });
+    Ok(())
+}
+
+/// `web-2` comes before `web-10`.
+fn natural(a: &str, b: &str) -> Ordering {
+    fn chunks(text: &str) -> impl Iterator<Item = (usize, &[u8])> {
+        let chunks = text.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit());
+        chunks
+            .map(|chunk| (if chunk[0].is_ascii_digit() { chunk.len() } else { usize::MAX }, chunk))
+    }
+    chunks(a).cmp(chunks(b))
+}

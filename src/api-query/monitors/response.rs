@@ -1,0 +1,239 @@
+//! Monitors as the API shows them.
+
+use serde::Serialize;
+use std::time::Duration;
+use watchkeep_base::clock::now;
+use watchkeep_health::{
+    alert::KnownAlert,
+    monitor::{
+        Observation, Status,
+        history::{Day, History, Usage},
+    },
+    receivers,
+};
+use watchkeep_model::{
+    cluster::DeclaredState,
+    label::Labels,
+    language::Language,
+    matcher::{Matcher, Op},
+    monitor::IDENTITY,
+};
+use watchkeep_pack::SERVICE;
+use watchkeep_render::routing::{self, Matching};
+use watchkeep_web::{deps::Deps, list::Page};
+
+/// After this time the states are sent without their history.
+const HISTORY_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// A page of monitors.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+pub(super) struct Monitors {
+    /// Items, total, and the facets `state` and `type`.
+    #[serde(flatten)]
+    pub(super) page: Page<Monitor>,
+    /// When Prometheus responded; none if none did.
+    pub(super) as_of: Option<String>,
+}
+
+/// One thing that is watched.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+pub(super) struct Monitor {
+    /// Unique and stable.
+    id: String,
+    /// What people call it; not unique.
+    name: String,
+    /// What is scraped or probed; for an exporter, the host that runs it.
+    address: String,
+    /// Empty if it belongs to none.
+    project: String,
+    /// Name of the machine that it is, or runs on.
+    machine: Option<String>,
+    /// `machine`, `website`, `port`, `database`, `service`, `device` or `application`.
+    #[serde(rename = "type")]
+    kind: &'static str,
+    /// The pack that knows things like it.
+    pack: Option<String>,
+    /// Its name among the services of that pack, if the pack declared it.
+    service: Option<String>,
+    source: MonitorSource,
+    /// The labels of all its series.
+    labels: Labels,
+    /// Matchers that select its series.
+    matchers: Vec<String>,
+    /// `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`.
+    state: &'static str,
+    /// What its checks say, in the language of the request.
+    reason: String,
+    /// Why the last scrape failed, in Prometheus' words.
+    error: Option<String>,
+    /// RFC 3339.
+    last_scrape: Option<String>,
+    /// The worst first.
+    alerts: Vec<MonitorAlert>,
+    /// Who gets a critical alert about it; empty = nobody.
+    notifies: Vec<MonitorReceiver>,
+    /// Share of the last day's checks that found it up, without those in maintenance; none without checks.
+    availability: Option<f64>,
+    /// The last day in half hours, the oldest first; empty if Prometheus does not respond.
+    day: Vec<MonitorBucket>,
+    /// Only of machines.
+    usage: Option<MonitorUsage>,
+    maintenance: Option<MonitorMaintenance>,
+}
+
+/// The object that declares a monitor.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MonitorSource {
+    /// `host`, `target` or `exporter`.
+    kind: &'static str,
+    name: String,
+}
+
+/// An alert about a monitor.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MonitorAlert {
+    fingerprint: String,
+    name: String,
+    severity: String,
+    /// `firing`, `pending`, `silenced` or `inhibited`.
+    state: String,
+    /// May be empty.
+    summary: String,
+    /// RFC 3339.
+    starts_at: String,
+}
+
+/// A receiver of a monitor's alerts.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MonitorReceiver {
+    receiver: String,
+    title: String,
+}
+
+/// Half an hour.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MonitorBucket {
+    /// None without checks.
+    availability: Option<f64>,
+    /// A part of it was in maintenance.
+    maintenance: bool,
+}
+
+/// What is in use, from 0 to 1.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MonitorUsage {
+    cpu: Option<f64>,
+    memory: Option<f64>,
+    /// Of the fullest file system.
+    disk: Option<f64>,
+}
+
+/// The maintenance that a monitor is in.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MonitorMaintenance {
+    name: String,
+    /// RFC 3339.
+    until: String,
+}
+
+/// Adds history and receivers, which cost too much for more than a page.
+pub(super) async fn monitors(
+    deps: &Deps,
+    observation: &Observation,
+    statuses: &[Status<'_>],
+    language: Language,
+) -> Vec<Monitor> {
+    let (state, replicas) = (deps.whole(), deps.replicas());
+    let history = History { replicas: &replicas, state: &state, catalog: &observation.catalog };
+    let statuses: Vec<&Status<'_>> = statuses.iter().collect();
+    let (days, usage) =
+        tokio::join!(optional(history.day(&statuses, now())), optional(history.usage(&statuses)));
+    let (mut days, mut usage) = (days.into_iter(), usage.into_iter());
+    let tree = routing::tree(&state).ok();
+    let matching = tree.as_ref().and_then(|tree| Matching::of(tree).ok());
+    let item = |status: &Status<'_>| {
+        let past = (days.next().unwrap_or_default(), usage.next().flatten());
+        let notifies = matching.iter().flat_map(|it| notifies(&state, it, status)).collect();
+        Monitor { notifies, ..monitor(&state, status, past, language) }
+    };
+    statuses.into_iter().map(item).collect()
+}
+
+async fn optional<T>(query: impl Future<Output = Result<Vec<T>, String>>) -> Vec<T> {
+    let result = tokio::time::timeout(HISTORY_TIMEOUT, query).await;
+    result.unwrap_or_else(|elapsed| Err(elapsed.to_string())).unwrap_or_else(|error| {
+        tracing::debug!(error, "the history of monitors could not be queried");
+        Vec::new()
+    })
+}
+
+fn notifies(
+    state: &DeclaredState,
+    matching: &Matching<'_>,
+    status: &Status<'_>,
+) -> Vec<MonitorReceiver> {
+    let mut labels = status.labels().clone();
+    labels.insert("severity".to_owned(), "critical".to_owned());
+    labels.extend(status.pack.map(|pack| ("alertname".to_owned(), pack.monitor.alert.clone())));
+    let names = matching.possible_receivers(&labels, &|_| false).into_iter();
+    let receiver = |name: &str| MonitorReceiver {
+        receiver: name.to_owned(),
+        title: receivers::title(state, name),
+    };
+    names.map(receiver).collect()
+}
+
+fn monitor(
+    state: &DeclaredState,
+    status: &Status<'_>,
+    (day, usage): (Day, Option<Usage>),
+    language: Language,
+) -> Monitor {
+    let (monitor, labels) = (&status.entry.monitor, status.labels());
+    let source = state.get(monitor.source.kind, monitor.source.name.as_str());
+    let matcher = |name: &str| Some(Matcher::new(name, Op::Equal, labels.get(name)?).to_string());
+    let buckets = day.buckets.iter().map(|bucket| MonitorBucket {
+        availability: bucket.checks.availability(),
+        maintenance: bucket.maintenance,
+    });
+    Monitor {
+        id: monitor.id.clone(),
+        name: monitor.name.clone(),
+        address: monitor.address.clone(),
+        project: monitor.project().to_owned(),
+        machine: monitor.machine.clone(),
+        kind: status.monitor_type().as_str(),
+        pack: status.pack.map(|pack| pack.name.to_string()),
+        service: source.and_then(|object| object.labels.get(SERVICE).cloned()),
+        source: MonitorSource {
+            kind: monitor.source.kind.singular(),
+            name: monitor.source.name.to_string(),
+        },
+        labels: labels.clone(),
+        matchers: IDENTITY.into_iter().filter_map(matcher).collect(),
+        state: status.state().as_str(),
+        reason: status.reason_text(language),
+        error: status.scrape.and_then(|scrape| scrape.error.clone()),
+        last_scrape: status.scrape.and_then(|scrape| scrape.last_scrape.clone()),
+        alerts: status.alerts.iter().copied().map(alert).collect(),
+        notifies: Vec::new(),
+        availability: day.availability,
+        day: buckets.collect(),
+        usage: usage.map(|Usage { cpu, memory, disk }| MonitorUsage { cpu, memory, disk }),
+        maintenance: status.maintenance.map(|(name, until)| MonitorMaintenance {
+            name: name.to_owned(),
+            until: until.to_string(),
+        }),
+    }
+}
+
+fn alert(alert: &KnownAlert) -> MonitorAlert {
+    MonitorAlert {
+        fingerprint: alert.fingerprint.clone(),
+        name: alert.name.clone(),
+        severity: alert.severity.clone(),
+        state: alert.state.clone(),
+        summary: alert.annotations.get("summary").cloned().unwrap_or_default(),
+        starts_at: alert.starts_at.clone(),
+    }
+}

@@ -1,0 +1,86 @@
+//! `watchkeep monitor list`: everything that is watched, the worst first.
+
+use crate::{
+    Common,
+    client::{self, Client},
+    exit::{Exit, Outcome},
+    output::{self, Format},
+};
+use clap::Args;
+use serde_json::Value;
+
+/// Flags of `monitor list`.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:
+  watchkeep monitor list
+  watchkeep monitor list --state down,degraded --project shop")]
+pub(super) struct ListArgs {
+    /// Words that must all occur in the name, the address or the labels
+    words: Vec<String>,
+    /// Only these states
+    #[arg(long, value_delimiter = ',', value_parser = ["up", "degraded", "down", "maintenance", "unknown"])]
+    state: Vec<String>,
+    /// Only these types
+    #[arg(long = "type", value_name = "TYPE", value_delimiter = ',')]
+    #[arg(value_parser = ["machine", "website", "port", "database", "service", "device", "application"])]
+    types: Vec<String>,
+    /// Only this project
+    #[arg(long)]
+    project: Option<String>,
+}
+
+pub(super) fn run(common: &Common, args: &ListArgs) -> Outcome {
+    let client = Client::new(common)?;
+    let (words, states, types) = (args.words.join(" "), args.state.join(","), args.types.join(","));
+    let project = args.project.as_deref().unwrap_or_default();
+    let mut query =
+        vec![("q", &*words), ("state", &*states), ("type", &*types), ("project", project)];
+    query.retain(|(_, value)| !value.is_empty());
+    let list = client::run(client.all("/api/v1/monitors", &query))?;
+    match common.output {
+        Format::Json => output::json(&list)?,
+        Format::Table if list["total"] != 0 => output::line(&table(&list))?,
+        Format::Table if query.is_empty() => {
+            output::talk("nothing is monitored yet; `watchkeep monitor` shows what can be");
+        }
+        Format::Table => output::talk("no monitor matches"),
+    }
+    Ok(Exit::Done)
+}
+
+fn table(list: &Value) -> String {
+    let row = |monitor: &Value| {
+        let text = |field: &str| monitor[field].as_str().unwrap_or_default().to_owned();
+        let receivers = monitor["notifies"].as_array().into_iter().flatten();
+        let receivers: Vec<&str> = receivers.filter_map(|it| it["title"].as_str()).collect();
+        let notifies =
+            if receivers.is_empty() { "nobody".to_owned() } else { receivers.join(", ") };
+        let availability = monitor["availability"].as_f64().map(percent).unwrap_or_default();
+        vec![
+            text("state"),
+            text("name"),
+            text("type"),
+            text("project"),
+            availability,
+            notifies,
+            text("reason"),
+        ]
+    };
+    let rows: Vec<_> = list["items"].as_array().into_iter().flatten().map(row).collect();
+    output::table(&["state", "name", "type", "project", "last day", "notifies", "reason"], &rows)
+}
+
+/// Rounded down, so that an outage never reads as 100 %.
+fn percent(share: f64) -> String {
+    format!("{} %", share.mul_add(10_000.0, 1e-6).floor() / 100.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_short_outage_is_not_rounded_away() {
+        assert_eq!([1.0, 0.999_99, 0.75, 0.0].map(percent), ["100 %", "99.99 %", "75 %", "0 %"]);
+    }
+}

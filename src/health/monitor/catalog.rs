@@ -1,0 +1,143 @@
+//! What is declared of every monitor, read once for each state. Pure.
+
+use crate::targets::ObservedScrape;
+use std::collections::{HashMap, HashSet};
+use watchkeep_model::{
+    Kind, Resource, UnixMs,
+    cluster::DeclaredState,
+    label::Labels,
+    maintenance::{Schedule, Window},
+    monitor::{self, IDENTITY, Monitor},
+    spec::Maintenance,
+};
+use watchkeep_pack::Pack;
+
+/// What every probe of `blackbox_exporter` reports.
+pub(super) const PROBE_SUCCESS: &str = "probe_success";
+
+/// One monitor.
+#[derive(Debug)]
+pub struct Entry {
+    pub monitor: Monitor,
+    /// Its labels without those that only steer the scrape.
+    pub(super) labels: Labels,
+    /// The label `job` may say otherwise.
+    pub(super) scrape_job: String,
+    /// Known by the name of its job.
+    pub(super) pack: Option<&'static Pack>,
+    /// A prober is scraped in its place, so a scrape says nothing about it.
+    pub(super) is_probe: bool,
+    /// Another monitor has the same [`IDENTITY`], such as a second record of one name server.
+    has_twin: bool,
+    /// Positions in [`Catalog::schedules`].
+    pub(super) maintenances: Vec<usize>,
+}
+
+#[derive(Debug)]
+struct NamedSchedule {
+    name: String,
+    schedule: Schedule,
+    /// Declaring a maintenance does not excuse earlier outages.
+    created: UnixMs,
+}
+
+/// All monitors of one state.
+#[derive(Debug, Default)]
+pub struct Catalog {
+    pub(super) entries: Vec<Entry>,
+    schedules: Vec<NamedSchedule>,
+}
+
+impl Catalog {
+    #[must_use]
+    pub fn of(state: &DeclaredState) -> Self {
+        let monitors = monitor::all(state);
+        let mut schedules = Vec::new();
+        let mut maintenances: HashMap<String, Vec<usize>> = HashMap::new();
+        for object in state.of(Kind::Maintenance) {
+            let Ok(spec) = object.spec_as::<Maintenance>() else { continue };
+            let Ok(schedule) = Schedule::parse(&spec) else { continue };
+            for covered in monitor::covered(&monitors, spec.project.as_deref(), &spec.monitors) {
+                maintenances.entry(covered.id.clone()).or_default().push(schedules.len());
+            }
+            let (name, created) = (object.name.to_string(), object.created);
+            schedules.push(NamedSchedule { name, schedule, created });
+        }
+        let twins = twins(&monitors);
+        let probing = state.of(Kind::ScrapeJob).filter(|job| job.spec["metrics_path"] == "/probe");
+        let probing: HashSet<&str> = probing.map(|job| job.name.as_str()).collect();
+        let entry = |(monitor, has_twin): (Monitor, bool)| {
+            let source = state.get(monitor.source.kind, monitor.source.name.as_str());
+            let declared_job = source.and_then(|it| it.spec["job"].as_str());
+            let scrape_job = declared_job.unwrap_or_else(|| monitor.label("job")).to_owned();
+            let mut labels = monitor.labels.clone();
+            labels.retain(|name, _| !name.starts_with("__"));
+            Entry {
+                labels,
+                pack: watchkeep_pack::of_job(&scrape_job),
+                is_probe: probing.contains(&*scrape_job) || source.is_some_and(asks_prober),
+                scrape_job,
+                has_twin,
+                maintenances: maintenances.remove(&monitor.id).unwrap_or_default(),
+                monitor,
+            }
+        };
+        Self { entries: monitors.into_iter().zip(twins).map(entry).collect(), schedules }
+    }
+
+    /// For each schedule: its name and the end of its window, if one is open.
+    pub(super) fn open_windows(&self, now: UnixMs) -> Vec<Option<(&str, UnixMs)>> {
+        let open = self.schedules.iter().map(|it| {
+            let last = it.schedule.windows(now, UnixMs(now.0 + 1)).last()?;
+            Some((it.name.as_str(), last.end))
+        });
+        open.collect()
+    }
+
+    /// For each schedule: its windows, cut to `period`.
+    pub(super) fn windows(&self, period: Window) -> Vec<Vec<Window>> {
+        let within = |it: &NamedSchedule| {
+            let from = period.start.max(it.created);
+            let windows = it.schedule.windows(from, period.end).map(|window| Window {
+                start: window.start.max(from),
+                end: window.end.min(period.end),
+            });
+            windows.filter(|window| window.start < window.end).collect()
+        };
+        self.schedules.iter().map(within).collect()
+    }
+}
+
+fn asks_prober(object: &Resource) -> bool {
+    object.spec["asks"]["path"] == "/probe"
+}
+
+fn twins(monitors: &[Monitor]) -> Vec<bool> {
+    let mut counts: HashMap<[&str; 5], usize> = HashMap::new();
+    for monitor in monitors {
+        *counts.entry(IDENTITY.map(|name| monitor.label(name))).or_default() += 1;
+    }
+    monitors.iter().map(|monitor| counts[&IDENTITY.map(|name| monitor.label(name))] > 1).collect()
+}
+
+impl Entry {
+    /// After the job's relabelling, once Prometheus has reported it.
+    pub(super) fn series_labels<'a>(&'a self, scrape: Option<&'a ObservedScrape>) -> &'a Labels {
+        scrape.map_or(&self.labels, |scrape| &scrape.labels)
+    }
+
+    /// Whether a series or an alert of the same `instance` is about this monitor, whose series have the labels `own`.
+    /// An expression may have dropped any label but the project.
+    pub(super) fn owns(&self, own: &Labels, other: &Labels) -> bool {
+        let agrees = |name: &str| other.get(name).is_none_or(|value| own.get(name) == Some(value));
+        own.get("project") == other.get("project")
+            && IDENTITY.into_iter().all(agrees)
+            && (!self.has_twin || own.keys().all(|name| agrees(name)))
+    }
+
+    /// The metric that is 1 while it is up; `None` if a successful scrape is enough.
+    pub(super) fn up_metric(&self, pack: Option<&'static Pack>) -> Option<&'static str> {
+        let of_pack = pack.and_then(|pack| pack.monitor.up.as_deref());
+        of_pack.or(self.is_probe.then_some(PROBE_SUCCESS))
+    }
+}

@@ -1,0 +1,258 @@
+//! Availability of monitors, and the load of machines.
+//!
+//! Availability is the share of checks that found a monitor up. Times without checks, and times in maintenance, count
+//! neither way.
+
+use super::{
+    Catalog, MonitorType, Status,
+    samples::{Evaluation, Parts, Samples, value},
+};
+use crate::Replicas;
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use std::{collections::BTreeSet, ops::AddAssign, time::Duration};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::Window, matcher::Matcher};
+
+/// A day is shown in so many buckets.
+const BUCKETS: u64 = 48;
+const BUCKET_MS: u64 = 1_800_000;
+const TIMEOUT: Duration = Duration::from_mins(1);
+const CONCURRENT_QUERIES: usize = 4;
+/// For more monitors, reading all series costs less than matching a pattern.
+const MAX_NAMED_INSTANCES: usize = 1_000;
+const SCRAPE: &str = "up";
+
+/// Numbers of checks.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct Checks {
+    pub up: f64,
+    pub total: f64,
+}
+
+impl Checks {
+    /// `None` without checks.
+    #[must_use]
+    pub fn availability(self) -> Option<f64> {
+        (self.total > 0.0).then(|| self.up / self.total)
+    }
+}
+
+impl AddAssign for Checks {
+    fn add_assign(&mut self, other: Self) {
+        self.up += other.up;
+        self.total += other.total;
+    }
+}
+
+/// One monitor over a period.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct Period {
+    /// Outside of maintenance.
+    pub checks: Checks,
+    pub maintenance_ms: u64,
+}
+
+/// Half an hour of one monitor.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct Bucket {
+    pub start: UnixMs,
+    pub checks: Checks,
+    /// A part of it was in maintenance.
+    pub maintenance: bool,
+}
+
+/// The last day of one monitor.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Day {
+    pub availability: Option<f64>,
+    /// The oldest first; the last one is still filling.
+    pub buckets: Vec<Bucket>,
+}
+
+/// Shares from 0 to 1.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct Usage {
+    pub cpu: Option<f64>,
+    pub memory: Option<f64>,
+    /// Of the fullest file system.
+    pub disk: Option<f64>,
+}
+
+/// Queries the past of monitors. Results are in the order of the monitors; errors are reasons in words.
+pub struct History<'a> {
+    pub replicas: &'a Replicas,
+    pub state: &'a DeclaredState,
+    pub catalog: &'a Catalog,
+}
+
+impl History<'_> {
+    /// The period is cut at every start and end of a maintenance, so that each sample is read once.
+    ///
+    /// # Errors
+    /// Prometheus does not respond.
+    pub async fn period(
+        &self,
+        monitors: &[&Status<'_>],
+        period: Window,
+    ) -> Result<Vec<Period>, String> {
+        let windows = self.catalog.windows(period);
+        let edges = monitors.iter().flat_map(|status| own_windows(status, &windows));
+        let edges = edges.chain([&period]).flat_map(|window| [window.start, window.end]);
+        let edges: Vec<UnixMs> = edges.collect::<BTreeSet<_>>().into_iter().collect();
+        let segments: Vec<Window> =
+            edges.windows(2).map(|pair| Window { start: pair[0], end: pair[1] }).collect();
+        let query = |segment: Window| async move {
+            let parts = check_parts(monitors, segment.end.since(segment.start));
+            Ok::<_, String>((segment, self.query(&parts, Evaluation::At(segment.end)).await?))
+        };
+        let mut results = stream::iter(segments).map(query).buffered(CONCURRENT_QUERIES);
+        let mut sums = vec![Period::default(); monitors.len()];
+        while let Some((segment, samples)) = results.try_next().await? {
+            for (status, sum) in monitors.iter().zip(&mut sums) {
+                if own_windows(status, &windows).any(|window| window.contains(segment.start)) {
+                    sum.maintenance_ms += segment.end.since(segment.start);
+                } else {
+                    let series = samples.of(status.entry, status.labels());
+                    sum.checks += checks(status, &|part| value(&series, part));
+                }
+            }
+        }
+        Ok(sums)
+    }
+
+    /// # Errors
+    /// Prometheus does not respond.
+    pub async fn day(&self, monitors: &[&Status<'_>], now: UnixMs) -> Result<Vec<Day>, String> {
+        let last = UnixMs(now.0.next_multiple_of(BUCKET_MS));
+        let start = UnixMs(last.0.saturating_sub(BUCKETS * BUCKET_MS));
+        let range =
+            Evaluation::Range { first: UnixMs(start.0 + BUCKET_MS), last, step_ms: BUCKET_MS };
+        let samples = self.query(&check_parts(monitors, BUCKET_MS), range).await?;
+        let period = Window { start, end: now };
+        let windows = self.catalog.windows(period);
+        let mut days: Vec<Day> =
+            monitors.iter().map(|status| day(status, &samples, start, &windows)).collect();
+        // Buckets are too coarse to leave a maintenance out.
+        let (maintained, their_days): (Vec<_>, Vec<_>) = (monitors.iter().copied().zip(&mut days))
+            .filter(|(status, _)| own_windows(status, &windows).next().is_some())
+            .unzip();
+        for (day, sum) in their_days.into_iter().zip(self.period(&maintained, period).await?) {
+            day.availability = sum.checks.availability();
+        }
+        Ok(days)
+    }
+
+    /// `None` for what is no machine.
+    ///
+    /// # Errors
+    /// Prometheus does not respond.
+    pub async fn usage(&self, monitors: &[&Status<'_>]) -> Result<Vec<Option<Usage>>, String> {
+        let is_machine = |status: &Status<'_>| status.monitor_type() == MonitorType::Machine;
+        let machines: Vec<_> = monitors.iter().copied().filter(|it| is_machine(it)).collect();
+        let only = selector(&machines);
+        let real = r#"fstype!~"tmpfs|ramfs|devtmpfs|squashfs|iso9660|nsfs|fuse.*""#;
+        // What is free, so that the lowest value of a machine is its fullest disk.
+        let free = [
+            (
+                "cpu",
+                format!(
+                    r#"avg without (cpu, mode) (rate(node_cpu_seconds_total{{mode="idle",{only}}}[5m]))"#
+                ),
+            ),
+            (
+                "memory",
+                format!(
+                    "node_memory_MemAvailable_bytes{{{only}}} / node_memory_MemTotal_bytes{{{only}}}"
+                ),
+            ),
+            (
+                "disk",
+                format!(
+                    "node_filesystem_avail_bytes{{{real},{only}}} / node_filesystem_size_bytes{{{only}}} and node_filesystem_readonly{{{only}}} == 0"
+                ),
+            ),
+        ];
+        let parts = free.into_iter().filter(|_| !machines.is_empty());
+        let parts = parts.map(|(name, expression)| (name.to_owned(), expression)).collect();
+        let samples = self.query(&parts, Evaluation::Now).await?;
+        let usage = |status: &Status<'_>| {
+            let series = samples.of(status.entry, status.labels());
+            let used = |part| value(&series, part).map(|free| (1.0 - free).clamp(0.0, 1.0));
+            Usage { cpu: used("cpu"), memory: used("memory"), disk: used("disk") }
+        };
+        Ok(monitors.iter().map(|status| is_machine(status).then(|| usage(status))).collect())
+    }
+
+    async fn query(&self, parts: &Parts, evaluation: Evaluation) -> Result<Samples, String> {
+        Samples::query((self.replicas, self.state), parts, evaluation, TIMEOUT).await
+    }
+}
+
+fn own_windows<'w>(
+    status: &'w Status<'_>,
+    windows: &'w [Vec<Window>],
+) -> impl Iterator<Item = &'w Window> {
+    status.entry.maintenances.iter().flat_map(|at| &windows[*at])
+}
+
+fn selector(monitors: &[&Status<'_>]) -> String {
+    let instances = monitors.iter().filter_map(|status| status.labels().get("instance"));
+    let instances: BTreeSet<&str> = instances.map(String::as_str).collect();
+    if instances.len() > MAX_NAMED_INSTANCES {
+        return r#"instance!="""#.to_owned();
+    }
+    Matcher::any_of("instance", &instances.into_iter().collect::<Vec<_>>()).to_string()
+}
+
+/// The metric that has a sample for every check, and the one that must be 1 as well.
+fn metrics(status: &Status<'_>) -> (&'static str, Option<&'static str>) {
+    match status.entry.up_metric(status.pack) {
+        Some(metric) if status.entry.is_probe => (metric, None),
+        metric => (SCRAPE, metric),
+    }
+}
+
+fn check_parts(monitors: &[&Status<'_>], range_ms: u64) -> Parts {
+    let mut wanted = BTreeSet::new();
+    for (every, further) in monitors.iter().map(|status| metrics(status)) {
+        wanted.extend([("count", every), ("avg", every)]);
+        wanted.extend(further.map(|metric| ("avg", metric)));
+    }
+    let only = selector(monitors);
+    let part = |(function, metric)| {
+        let expression = format!("{function}_over_time({metric}{{{only}}}[{range_ms}ms])");
+        (format!("{function}:{metric}"), expression)
+    };
+    wanted.into_iter().map(part).collect()
+}
+
+/// Shares are multiplied, since two series that are joined from replicas can differ in their numbers of samples.
+fn checks(status: &Status<'_>, get: &dyn Fn(&str) -> Option<f64>) -> Checks {
+    let (every, further) = metrics(status);
+    let share = |metric: &str| get(&format!("avg:{metric}"));
+    let counted = || {
+        let (total, first) = (get(&format!("count:{every}"))?, share(every)?);
+        let second = further.filter(|_| first > 0.0).map_or(Some(1.0), share)?;
+        Some(Checks { up: total * first * second, total })
+    };
+    counted().unwrap_or_default()
+}
+
+fn day(status: &Status<'_>, samples: &Samples, start: UnixMs, windows: &[Vec<Window>]) -> Day {
+    let series = samples.of(status.entry, status.labels());
+    let mut sum = Checks::default();
+    let bucket = |number: u64| {
+        let from = UnixMs(start.0 + number * BUCKET_MS);
+        let to = UnixMs(from.0 + BUCKET_MS);
+        let at = Duration::from_millis(to.0).as_secs_f64();
+        let get = |part: &str| {
+            let points = series.iter().filter(|(name, _)| *name == part).flat_map(|it| it.1);
+            points.filter(|(time, _)| (time - at).abs() < 1.0).map(|it| it.1).reduce(f64::min)
+        };
+        let checks = checks(status, &get);
+        sum += checks;
+        let overlaps = |window: &Window| window.start < to && from < window.end;
+        Bucket { start: from, checks, maintenance: own_windows(status, windows).any(overlaps) }
+    };
+    let buckets = (0..BUCKETS).map(bucket).collect();
+    Day { availability: sum.availability(), buckets }
+}

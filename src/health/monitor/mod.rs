@@ -1,0 +1,140 @@
+//! The state of every monitor. Lists, projects, walls, reports and the command line all get it from here.
+//!
+//! ```text
+//! declared ─► catalog ─┐
+//! scrapes ─────────────┤
+//! signals ─────────────┼─► Observation::statuses ─► state::decide
+//! alerts ──────────────┘
+//! ```
+
+mod catalog;
+pub mod history;
+mod samples;
+mod signals;
+mod state;
+#[cfg(test)]
+mod tests;
+mod words;
+
+pub use catalog::{Catalog, Entry};
+pub use signals::Signals;
+pub use state::{ProbeFailure, Reason, State};
+pub use watchkeep_pack::MonitorType;
+
+use crate::{
+    alert::KnownAlert,
+    count::severity,
+    targets::{ObservedScrape, ObservedScrapes},
+};
+use state::Facts;
+use std::{collections::HashMap, sync::Arc};
+use watchkeep_model::{Kind, UnixMs, label::Labels};
+use watchkeep_pack::Pack;
+
+/// All that the states of monitors are decided from.
+#[derive(Clone)]
+pub struct Observation {
+    pub catalog: Arc<Catalog>,
+    pub scrapes: Arc<ObservedScrapes>,
+    pub signals: Arc<Signals>,
+    /// Tells the pack of a monitor in a job of another name, also while it is down.
+    pub past_signals: Arc<Signals>,
+}
+
+/// One monitor now.
+#[derive(Debug, Clone)]
+pub struct Status<'o> {
+    pub entry: &'o Entry,
+    pub pack: Option<&'static Pack>,
+    pub scrape: Option<&'o ObservedScrape>,
+    /// The worst first.
+    pub alerts: Vec<&'o KnownAlert>,
+    /// What its checks say, in maintenance too.
+    pub reason: Reason<'o>,
+    /// The name of the maintenance that it is in, and when that ends.
+    pub maintenance: Option<(&'o str, UnixMs)>,
+}
+
+impl Observation {
+    /// In the order of the catalog. `alerts` is `None` if no Alertmanager responds.
+    #[must_use]
+    pub fn statuses<'o>(
+        &'o self,
+        alerts: Option<&'o [KnownAlert]>,
+        now: UnixMs,
+    ) -> Vec<Status<'o>> {
+        let mut by_instance: HashMap<&str, Vec<&KnownAlert>> = HashMap::new();
+        for alert in alerts.unwrap_or_default() {
+            if let Some(instance) = alert.labels.get("instance") {
+                by_instance.entry(instance).or_default().push(alert);
+            }
+        }
+        for alerts in by_instance.values_mut() {
+            alerts.sort_by_key(|alert| {
+                (!degrades(alert), severity(&alert.severity) != Some("critical"))
+            });
+        }
+        let open = self.catalog.open_windows(now);
+        let status = |entry: &'o Entry| {
+            let scrape = self.scrape(entry);
+            let labels = entry.series_labels(scrape);
+            let candidates = labels.get("instance").and_then(|it| by_instance.get(it.as_str()));
+            let own = candidates.into_iter().flatten().filter(|it| entry.owns(labels, &it.labels));
+            let own: Vec<&KnownAlert> = own.copied().collect();
+            let signal = self.signals.of(entry, labels);
+            let pack = entry.pack.or_else(|| signal.or(self.past_signals.of(entry, labels))?.pack);
+            let reason = state::decide(&Facts {
+                prometheus: self.scrapes.as_of.is_some(),
+                scrape,
+                is_probe: entry.is_probe,
+                needs_signal: entry.up_metric(pack).is_some(),
+                signal,
+                alert: own.first().copied().filter(|alert| degrades(alert)),
+                alertmanager: alerts.is_some(),
+            });
+            let windows = entry.maintenances.iter().filter_map(|at| open[*at]);
+            let maintenance = windows.max_by_key(|(_, end)| *end);
+            Status { entry, pack, scrape, alerts: own, reason, maintenance }
+        };
+        self.catalog.entries.iter().map(status).collect()
+    }
+
+    fn scrape(&self, entry: &Entry) -> Option<&ObservedScrape> {
+        let monitor = &entry.monitor;
+        let is_target = monitor.source.kind == Kind::Target;
+        let address = if is_target { &monitor.address } else { monitor.label("instance") };
+        let found = self.scrapes.find(&entry.scrape_job, address, || entry.labels.clone())?;
+        // Another project or exporter may have the same address, and be the only one that is scraped so far.
+        let names: &[&str] = if is_target { &["project"] } else { &["project", "exporter", "via"] };
+        let is_own = |name: &&str| found.labels.get(*name) == entry.labels.get(*name);
+        names.iter().all(is_own).then_some(found)
+    }
+}
+
+/// A silence does not make anything healthy.
+fn degrades(alert: &KnownAlert) -> bool {
+    alert.state != "pending" && severity(&alert.severity) != Some("info")
+}
+
+impl Status<'_> {
+    #[must_use]
+    pub const fn state(&self) -> State {
+        if self.maintenance.is_some() { State::Maintenance } else { self.reason.state() }
+    }
+
+    #[must_use]
+    pub fn monitor_type(&self) -> MonitorType {
+        match self.pack {
+            Some(pack) => pack.monitor.monitor_type,
+            None if !self.entry.is_probe => MonitorType::Application,
+            None if self.entry.monitor.address.contains("://") => MonitorType::Website,
+            None => MonitorType::Port,
+        }
+    }
+
+    /// The labels that all of its series have.
+    #[must_use]
+    pub fn labels(&self) -> &Labels {
+        self.entry.series_labels(self.scrape)
+    }
+}

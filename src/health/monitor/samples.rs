@@ -1,0 +1,137 @@
+//! Several expressions in one query to Prometheus, with the results indexed by `instance`.
+
+use super::Entry;
+use crate::{Replicas, replica};
+use bytes::Bytes;
+use http::{HeaderValue, Method, Request, header::CONTENT_TYPE};
+use serde::Deserialize;
+use std::{collections::HashMap, time::Duration};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, label::Labels};
+use watchkeep_observe::prometheus::form;
+
+/// Says which expression a series is from. Without it, `or` would drop series that differ only in their names.
+const PART: &str = "watchkeep_part";
+
+/// Expressions by the names under which their results are found.
+pub(super) type Parts = Vec<(String, String)>;
+
+#[derive(Debug, Deserialize)]
+struct Response {
+    data: Option<Data>,
+    #[serde(default)]
+    error: String,
+}
+
+#[derive(Debug, Deserialize)]
+struct Data {
+    result: Vec<RawSeries>,
+}
+
+#[derive(Debug, Deserialize)]
+struct RawSeries {
+    metric: Labels,
+    value: Option<(f64, String)>,
+    #[serde(default)]
+    values: Vec<(f64, String)>,
+}
+
+#[derive(Debug)]
+struct Series {
+    part: String,
+    labels: Labels,
+    /// Unix time in seconds, and the value.
+    points: Vec<(f64, f64)>,
+}
+
+/// The result of one query.
+#[derive(Debug, Default)]
+pub(super) struct Samples(HashMap<String, Vec<Series>>);
+
+/// When the expressions are evaluated.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Evaluation {
+    Now,
+    At(UnixMs),
+    Range { first: UnixMs, last: UnixMs, step_ms: u64 },
+}
+
+impl Samples {
+    /// Fails with the reason, for the log or a problem document.
+    pub(super) async fn query(
+        (replicas, state): (&Replicas, &DeclaredState),
+        parts: &Parts,
+        evaluation: Evaluation,
+        timeout: Duration,
+    ) -> Result<Self, String> {
+        if parts.is_empty() {
+            return Ok(Self::default());
+        }
+        let request = request(parts, evaluation);
+        let response = replica::ask(replicas, state, "prometheus", &request);
+        let response = tokio::time::timeout(timeout, response).await;
+        let response = response.map_err(|_| format!("Prometheus took longer than {timeout:?}"))?;
+        let (_, response) = response.map_err(|error| error.to_string())?;
+        let parsed = tokio::task::spawn_blocking(move || Self::parse(response.body()));
+        parsed.await.map_err(|error| error.to_string())?
+    }
+
+    pub(super) fn parse(body: &[u8]) -> Result<Self, String> {
+        let response: Response = serde_json::from_slice(body)
+            .map_err(|error| format!("Prometheus' response cannot be read: {error}"))?;
+        let data = response.data.ok_or_else(|| format!("Prometheus failed: {}", response.error))?;
+        let mut samples = Self::default();
+        for RawSeries { metric: mut labels, value, values } in data.result {
+            let Some(part) = labels.remove(PART) else { continue };
+            let Some(instance) = labels.get("instance").cloned() else { continue };
+            let points = value.into_iter().chain(values);
+            let points = points.filter_map(|(at, value)| Some((at, value.parse::<f64>().ok()?)));
+            let points = points.filter(|(_, value)| value.is_finite()).collect();
+            samples.0.entry(instance).or_default().push(Series { part, labels, points });
+        }
+        Ok(samples)
+    }
+
+    /// The points of each series of a monitor, with the name of its part.
+    pub(super) fn of<'s>(
+        &'s self,
+        entry: &Entry,
+        labels: &Labels,
+    ) -> Vec<(&'s str, &'s [(f64, f64)])> {
+        let series = labels.get("instance").and_then(|instance| self.0.get(instance));
+        let own = series.into_iter().flatten().filter(|it| entry.owns(labels, &it.labels));
+        own.map(|it| (it.part.as_str(), &it.points[..])).collect()
+    }
+}
+
+/// The lowest value of a part: one database of several that is down counts.
+pub(super) fn value(series: &[(&str, &[(f64, f64)])], part: &str) -> Option<f64> {
+    let of_part = series.iter().filter(|(name, _)| *name == part);
+    of_part.filter_map(|(_, points)| Some(points.first()?.1)).reduce(f64::min)
+}
+
+fn request(parts: &Parts, evaluation: Evaluation) -> Request<Bytes> {
+    let tagged = parts.iter().map(|(name, expression)| {
+        format!(r#"label_replace({expression}, "{PART}", "{name}", "", "")"#)
+    });
+    let mut fields = vec![("query", tagged.collect::<Vec<_>>().join(" or "))];
+    let mut request = replica::get("/api/v1/query");
+    match evaluation {
+        Evaluation::Now => {}
+        Evaluation::At(at) => fields.push(("time", seconds(at.0))),
+        Evaluation::Range { first, last, step_ms } => {
+            request = replica::get("/api/v1/query_range");
+            let range = [("start", first.0), ("end", last.0), ("step", step_ms)];
+            fields.extend(range.map(|(name, ms)| (name, seconds(ms))));
+        }
+    }
+    let fields: Vec<_> = fields.iter().map(|(name, value)| (*name, value.as_str())).collect();
+    *request.method_mut() = Method::POST;
+    *request.body_mut() = form(&fields).into();
+    let content_type = HeaderValue::from_static("application/x-www-form-urlencoded");
+    request.headers_mut().insert(CONTENT_TYPE, content_type);
+    request
+}
+
+fn seconds(ms: u64) -> String {
+    format!("{}.{:03}", ms / 1000, ms % 1000)
+}

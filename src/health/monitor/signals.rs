@@ -1,0 +1,106 @@
+//! The metrics by which exporters and probes say whether the thing behind them is up: `redis_up`, `probe_success`.
+
+use super::{
+    Entry, ProbeFailure,
+    catalog::PROBE_SUCCESS,
+    samples::{Evaluation, Parts, Samples, value},
+};
+use crate::Replicas;
+use std::{collections::BTreeSet, time::Duration};
+use watchkeep_model::{
+    cluster::DeclaredState, label::Labels, monitor::MACHINE_JOBS, spec::HOST_EXPORTER,
+};
+use watchkeep_pack::Pack;
+
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// Every `node_exporter` has it. As for `HostDown`, a target that had it within a day is a machine.
+const MACHINE: &str = "node_uname_info";
+const STATUS: &str = "probe_http_status_code";
+const REGEX: &str = "probe_failed_due_to_regex";
+const CEL: &str = "probe_failed_due_to_cel";
+/// 0 if the name was not resolved.
+const PROTOCOL: &str = "probe_ip_protocol";
+const DURATION: &str = "probe_duration_seconds";
+/// Our modules allow five seconds, and a refused connection fails at once.
+const TIMED_OUT_SECONDS: f64 = 4.0;
+
+/// These metrics of all monitors.
+#[derive(Debug, Default)]
+pub struct Signals(pub(super) Samples);
+
+/// What they say of one monitor.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Signal {
+    /// `None` for a probe, whose metric many packs share.
+    pub(super) pack: Option<&'static Pack>,
+    pub(super) is_up: bool,
+    pub(super) failure: Option<ProbeFailure>,
+}
+
+impl Signals {
+    /// Their latest values. Empty if Prometheus does not respond, which makes those monitors unknown.
+    pub async fn current(replicas: &Replicas, state: &DeclaredState) -> Self {
+        let own = up_metrics().into_iter().map(|metric| (metric.to_owned(), metric.to_owned()));
+        let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION]
+            .map(|metric| (metric.to_owned(), format!("{metric} and {PROBE_SUCCESS} == 0")));
+        Self::query(replicas, state, &own.chain(details).collect()).await
+    }
+
+    /// Those of the last day, in jobs whose names do not tell the pack.
+    pub async fn past(replicas: &Replicas, state: &DeclaredState) -> Self {
+        let packs = watchkeep_pack::all().iter().filter_map(Pack::job);
+        let known: Vec<&str> =
+            packs.chain(MACHINE_JOBS).chain([watchkeep_render::OWN_JOB]).collect();
+        let metrics = up_metrics().into_iter().filter(|it| *it != PROBE_SUCCESS).chain([MACHINE]);
+        let part = |metric: &str| {
+            let selector = format!(r#"{metric}{{job!~"{}"}}"#, known.join("|"));
+            (metric.to_owned(), format!("last_over_time({selector}[1d])"))
+        };
+        Self::query(replicas, state, &metrics.map(part).collect()).await
+    }
+
+    async fn query(replicas: &Replicas, state: &DeclaredState, parts: &Parts) -> Self {
+        let samples = Samples::query((replicas, state), parts, Evaluation::Now, TIMEOUT).await;
+        Self(samples.unwrap_or_else(|error| {
+            tracing::debug!(error, "the states of probes and exporters could not be queried");
+            Samples::default()
+        }))
+    }
+
+    pub(super) fn of(&self, entry: &Entry, labels: &Labels) -> Option<Signal> {
+        let series = self.0.of(entry, labels);
+        if series.is_empty() {
+            return None;
+        }
+        let get = |metric: &str| value(&series, metric);
+        if let Some(success) = get(PROBE_SUCCESS) {
+            let is_up = success > 0.0;
+            return Some(Signal { pack: None, is_up, failure: (!is_up).then(|| failure(&get)) });
+        }
+        let of_pack = watchkeep_pack::all().iter().find_map(|pack| {
+            let is_up = get(pack.monitor.up.as_deref()?)? > 0.0;
+            Some(Signal { pack: Some(pack), is_up, failure: None })
+        });
+        let pack = watchkeep_pack::of_job(HOST_EXPORTER);
+        of_pack.or_else(|| get(MACHINE).map(|_| Signal { pack, is_up: true, failure: None }))
+    }
+}
+
+fn up_metrics() -> BTreeSet<&'static str> {
+    watchkeep_pack::all().iter().filter_map(|pack| pack.monitor.up.as_deref()).collect()
+}
+
+fn failure(get: &dyn Fn(&str) -> Option<f64>) -> ProbeFailure {
+    let is_set = |metric| get(metric).is_some_and(|value| value > 0.0);
+    if is_set(REGEX) || is_set(CEL) {
+        ProbeFailure::Content
+    } else if get(PROTOCOL).is_some_and(|protocol| protocol < 1.0) {
+        ProbeFailure::NameNotResolved
+    } else if get(DURATION).is_some_and(|seconds| seconds >= TIMED_OUT_SECONDS) {
+        ProbeFailure::TimedOut
+    } else if let Some(status) = get(STATUS).filter(|status| *status > 0.0) {
+        ProbeFailure::Status(status)
+    } else {
+        ProbeFailure::NoConnection
+    }
+}

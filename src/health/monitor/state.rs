@@ -1,0 +1,101 @@
+//! The one function that decides the state of a monitor. Pure.
+
+use super::signals::Signal;
+use crate::{alert::KnownAlert, targets::ObservedScrape};
+
+/// The worst first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum State {
+    Down,
+    /// It is up, and an alert about it fires.
+    Degraded,
+    Unknown,
+    Maintenance,
+    Up,
+}
+
+impl State {
+    /// As in JSON.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Down => "down",
+            Self::Degraded => "degraded",
+            Self::Unknown => "unknown",
+            Self::Maintenance => "maintenance",
+            Self::Up => "up",
+        }
+    }
+}
+
+/// As much as the prober's metrics tell.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum ProbeFailure {
+    NameNotResolved,
+    NoConnection,
+    TimedOut,
+    /// The HTTP status code.
+    Status(f64),
+    Content,
+}
+
+/// Why a monitor is in its state.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Reason<'o> {
+    NoPrometheus,
+    NotChecked,
+    ProberUnreachable,
+    ScrapeFailed,
+    ProbeFailed(ProbeFailure),
+    /// The exporter responds, but cannot reach its server.
+    ServerUnreachable,
+    Alert(&'o KnownAlert),
+    /// It is up, but no Alertmanager says whether an alert fires.
+    AlertsUnknown,
+    Responding,
+}
+
+impl Reason<'_> {
+    #[must_use]
+    pub const fn state(&self) -> State {
+        match self {
+            Self::NoPrometheus | Self::NotChecked | Self::ProberUnreachable => State::Unknown,
+            Self::ScrapeFailed | Self::ProbeFailed(_) | Self::ServerUnreachable => State::Down,
+            Self::Alert(_) => State::Degraded,
+            Self::AlertsUnknown | Self::Responding => State::Up,
+        }
+    }
+}
+
+pub(super) struct Facts<'o> {
+    /// A Prometheus responds.
+    pub(super) prometheus: bool,
+    /// An Alertmanager responds.
+    pub(super) alertmanager: bool,
+    pub(super) scrape: Option<&'o ObservedScrape>,
+    pub(super) is_probe: bool,
+    /// A successful scrape alone does not show that it is up.
+    pub(super) needs_signal: bool,
+    pub(super) signal: Option<Signal>,
+    /// The worst one that fires, silenced or not.
+    pub(super) alert: Option<&'o KnownAlert>,
+}
+
+pub(super) fn decide<'o>(facts: &Facts<'o>) -> Reason<'o> {
+    match facts.scrape.map(|scrape| scrape.health.as_str()) {
+        _ if !facts.prometheus => return Reason::NoPrometheus,
+        Some("up") => {}
+        Some("down") if facts.is_probe => return Reason::ProberUnreachable,
+        Some("down") => return Reason::ScrapeFailed,
+        _ => return Reason::NotChecked,
+    }
+    match (facts.signal, facts.alert) {
+        (Some(Signal { is_up: false, failure, .. }), _) => {
+            failure.map_or(Reason::ServerUnreachable, Reason::ProbeFailed)
+        }
+        (None, _) if facts.needs_signal => Reason::NotChecked,
+        (_, Some(alert)) => Reason::Alert(alert),
+        _ if facts.alertmanager => Reason::Responding,
+        _ => Reason::AlertsUnknown,
+    }
+}

@@ -1,0 +1,75 @@
+//! The reason for a monitor's state, as a sentence.
+
+use super::{MonitorType, ProbeFailure, Reason, Status};
+use watchkeep_model::{Kind, language::Language};
+
+impl Status<'_> {
+    /// What its checks say; in maintenance too, so that people see when it is back.
+    #[must_use]
+    pub fn reason_text(&self, language: Language) -> String {
+        let pick =
+            |(en, zh): (&str, &str)| if language == Language::Zh { zh } else { en }.to_owned();
+        pick(match self.reason {
+            Reason::NoPrometheus => ("No Prometheus is responding", "没有可用的 Prometheus"),
+            Reason::NotChecked => ("Not checked yet", "尚未检查"),
+            Reason::ProberUnreachable => {
+                ("Not checked: the prober does not respond", "未能检查：探测程序没有响应")
+            }
+            Reason::ScrapeFailed => self.scrape_failure(),
+            Reason::ServerUnreachable => (
+                "The exporter cannot connect or log in to the server",
+                "采集器无法连接或登录该服务",
+            ),
+            Reason::ProbeFailed(ProbeFailure::Status(code)) => {
+                return pick((
+                    &format!("Responds with HTTP status {code}"),
+                    &format!("返回 HTTP 状态码 {code}"),
+                ));
+            }
+            Reason::ProbeFailed(failure) => self.probe_failure(failure),
+            Reason::Alert(alert) => {
+                return alert.annotations.get("summary").unwrap_or(&alert.name).clone();
+            }
+            Reason::AlertsUnknown => {
+                ("Responds; its alerts cannot be read", "响应正常，但无法读取它的告警")
+            }
+            Reason::Responding => ("Responds", "响应正常"),
+        })
+    }
+
+    fn scrape_failure(&self) -> (&'static str, &'static str) {
+        let error = self.scrape.and_then(|scrape| scrape.error.as_deref()).unwrap_or_default();
+        let has_exporter = self.entry.monitor.source.kind == Kind::Exporter;
+        if has_exporter && self.monitor_type() == MonitorType::Device {
+            ("The device or its exporter does not respond", "设备或其采集器没有响应")
+        } else if has_exporter {
+            ("The exporter or its host does not respond", "采集器或其所在主机没有响应")
+        } else if error.contains("connection refused") {
+            ("The connection is refused", "连接被拒绝")
+        } else if error.contains("deadline exceeded") || error.contains("no route to host") {
+            ("Does not respond", "没有响应")
+        } else if error.contains("no such host") {
+            ("The name cannot be resolved", "无法解析域名")
+        } else {
+            ("Its metrics cannot be read", "无法读取它的指标")
+        }
+    }
+
+    fn probe_failure(&self, failure: ProbeFailure) -> (&'static str, &'static str) {
+        match failure {
+            ProbeFailure::NameNotResolved => ("The name cannot be resolved", "无法解析域名"),
+            ProbeFailure::TimedOut => ("Does not respond in time", "响应超时"),
+            ProbeFailure::Content => {
+                ("The response does not have the expected content", "响应内容不符合预期")
+            }
+            _ if self.entry.monitor.address.starts_with("https://") => (
+                "The connection is refused, or the certificate is not trusted",
+                "连接被拒绝，或证书不受信任",
+            ),
+            _ if self.monitor_type() == MonitorType::Website => {
+                ("The connection fails", "连接失败")
+            }
+            _ => ("The check fails", "检查未通过"),
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! A real website and a real Redis stop. The list, the monitor, the project, the report and the command line say so.
+
+use crate::harness::{
+    home, needs,
+    node::{Node, PATIENCE, Plan, admin_token},
+    program,
+    wait::eventually,
+};
+use axum::{Router, http::StatusCode, routing::get};
+use serde_json::{Value, json};
+use std::{
+    process::Stdio,
+    sync::{Arc, Mutex},
+};
+use tokio::{net::TcpListener, process::Command, sync::oneshot};
+use watchkeep_base::clock::now;
+use watchkeep_model::UnixMs;
+
+const ADDRESS: &str = "127.0.76.1";
+const SERVERS: &str = "127.0.76.2";
+/// The website fails these of its first 24 requests.
+const FAILING: std::ops::Range<usize> = 6..12;
+
+struct Site {
+    node: Node,
+    token: String,
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
+    needs::installed("redis-server");
+    let dir = home();
+    let mut redis = Command::new("redis-server");
+    redis.args(["--bind", SERVERS, "--protected-mode", "no", "--save", ""]);
+    let mut redis =
+        redis.current_dir(dir.path()).stdout(Stdio::null()).kill_on_drop(true).spawn().unwrap();
+    let (url, requests, stop_website) = website().await;
+    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
+    plan.add_unpacked_programs();
+    let node = plan.start();
+    let site = Site { token: admin_token(&[&node]).await, node };
+    site.declare(&url).await;
+
+    assert_eq!(site.wait_for(&url, "down").await["reason"], "Responds with HTTP status 503");
+    assert_eq!(site.wait_for("cache", "up").await["type"], "database");
+    let last = eventually("24 checks and one more", PATIENCE, || async {
+        let requests = requests.lock().unwrap();
+        requests.get(24).map(|_| requests[23]).ok_or_else(|| format!("{}", requests.len()))
+    })
+    .await;
+    let report = site.get(&format!("/api/v1/availability?project=shop&to={last}")).await;
+    assert!((report["items"][0]["availability"].as_f64().unwrap() - 0.75).abs() < 1e-9, "{report}");
+    let website = site.wait_for(&url, "up").await;
+    assert!((0.75..1.0).contains(&website["availability"].as_f64().unwrap()), "{website}");
+
+    drop(stop_website);
+    redis.kill().await.unwrap();
+    for (name, reason) in [
+        (&*url, "The connection fails"),
+        ("cache", "The exporter cannot connect or log in to the server"),
+    ] {
+        let id = site.monitor(name).await["id"].as_str().unwrap().to_owned();
+        let path = format!("/api/v1/monitors/{id}");
+        // It returns after one scrape.
+        let (_, check) = site
+            .node
+            .call(&site.token, "POST", &format!("{path}/check"), Value::Null)
+            .await
+            .unwrap();
+        assert_eq!((&check["up"], &check["fresh"]), (&json!(false), &json!(true)), "{check}");
+        for monitor in [site.get(&path).await, site.monitor(name).await] {
+            assert_eq!((&monitor["state"], &monitor["reason"]), (&json!("down"), &json!(reason)));
+        }
+        let list = site.cli(&["monitor", "list", "--state", "down"]).await;
+        assert!(list.lines().any(|it| it.contains(name) && it.ends_with(reason)), "{list}");
+    }
+    let overview = site.get("/api/v1/overview").await;
+    for project in overview["items"].as_array().unwrap() {
+        assert_eq!(
+            (&project["state"], &project["targets"]["down"]),
+            (&json!("critical"), &json!(1))
+        );
+    }
+    assert_eq!(site.get("/api/v1/observed/targets").await["items"][0]["state"], "down");
+    site.maintenance_is_counted_apart(&url).await;
+}
+
+/// Its address, the times of its requests, and what stops it when dropped.
+async fn website() -> (String, Arc<Mutex<Vec<UnixMs>>>, oneshot::Sender<()>) {
+    let requests = Arc::new(Mutex::new(Vec::new()));
+    let log = Arc::clone(&requests);
+    let page = move || async move {
+        let mut log = log.lock().unwrap();
+        let fails = FAILING.contains(&log.len());
+        log.push(now());
+        if fails { StatusCode::SERVICE_UNAVAILABLE } else { StatusCode::OK }
+    };
+    let listener = TcpListener::bind((SERVERS, 0)).await.unwrap();
+    let url = format!("http://{}/", listener.local_addr().unwrap());
+    let (stop, stopped) = oneshot::channel();
+    let server = axum::serve(listener, Router::new().route("/", get(page)));
+    tokio::spawn(
+        server.with_graceful_shutdown(async { stopped.await.unwrap_or_default() }).into_future(),
+    );
+    (url, requests, stop)
+}
+
+impl Site {
+    async fn declare(&self, url: &str) {
+        let redis = json!({"program": "redis_exporter", "central": true, "project": "till",
+            "environment": {"REDIS_ADDR": format!("redis://{SERVERS}:6379")}});
+        for (name, spec) in [
+            (
+                "settings/default",
+                json!({"prometheus": {"scrape_interval": "1s", "scrape_timeout": "1s"}}),
+            ),
+            ("projects/shop", json!({})),
+            ("projects/till", json!({})),
+            ("exporters/cache", redis),
+        ] {
+            self.node.put(&self.token, name, spec).await;
+        }
+        self.cli(&["monitor", "http", url, "--project", "shop"]).await;
+    }
+
+    async fn maintenance_is_counted_apart(&self, url: &str) {
+        let starts = UnixMs(now().0 - 3_600_000).to_string();
+        let spec =
+            json!({"project": "shop", "monitors": [url], "starts": starts[..16], "duration": "2h"});
+        self.node.put(&self.token, "maintenances/repair", spec).await;
+        let before = self.wait_for(url, "maintenance").await;
+        let path = format!("/api/v1/monitors/{}/check", before["id"].as_str().unwrap());
+        self.node.call(&self.token, "POST", &path, Value::Null).await.unwrap();
+        let during = self.monitor(url).await["availability"].clone();
+        self.node.call(&self.token, "POST", &path, Value::Null).await.unwrap();
+        assert_eq!(self.monitor(url).await["availability"], during, "it is still down");
+        // The outage before the maintenance was declared stays.
+        assert!(during.as_f64().unwrap() < 0.8, "{during}");
+        let report = self.get("/api/v1/availability?project=shop").await;
+        assert!(
+            (1..600).contains(&report["items"][0]["maintenance_seconds"].as_u64().unwrap()),
+            "{report}"
+        );
+    }
+
+    async fn get(&self, path: &str) -> Value {
+        let (status, body) = self.node.call(&self.token, "GET", path, Value::Null).await.unwrap();
+        assert_eq!(status, 200, "{path}: {body}");
+        body
+    }
+
+    async fn monitor(&self, name: &str) -> Value {
+        let list = self.get("/api/v1/monitors").await;
+        list["items"].as_array().unwrap().iter().find(|it| it["name"] == name).unwrap().clone()
+    }
+
+    async fn wait_for(&self, name: &str, state: &str) -> Value {
+        eventually(&format!("{name} to be {state}"), PATIENCE, || async {
+            let monitor = self.monitor(name).await;
+            if monitor["state"] == state { Ok(monitor) } else { Err(monitor.to_string()) }
+        })
+        .await
+    }
+
+    async fn cli(&self, args: &[&str]) -> String {
+        let mut command = Command::new(program());
+        let output =
+            command.args(args).arg("--data-dir").arg(self.node.plan.data()).output().await.unwrap();
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        String::from_utf8(output.stdout).unwrap()
+    }
+}
