@@ -320,6 +320,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/availability": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** How much of a period the monitors of each project were up, leaving out maintenance. */
+        get: operations["availability"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/bundles/back": {
         parameters: {
             query?: never;
@@ -564,6 +581,45 @@ export interface paths {
         post?: never;
         /** Delete one of departments. */
         delete: operations["delete_department"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/dependencies": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List dependencies.
+         * @description Monitors whose alerts are held back while the one they depend on is down.
+         */
+        get: operations["list_dependency"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/dependencies/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read one of dependencies. */
+        get: operations["read_dependency"];
+        /** Create or replace one of dependencies. */
+        put: operations["put_dependency"];
+        post?: never;
+        /** Delete one of dependencies. */
+        delete: operations["delete_dependency"];
         options?: never;
         head?: never;
         patch?: never;
@@ -1018,6 +1074,45 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/maintenances": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List maintenances.
+         * @description Times in which monitors notify nobody: once, weekly or monthly.
+         */
+        get: operations["list_maintenance"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/maintenances/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read one of maintenances. */
+        get: operations["read_maintenance"];
+        /** Create or replace one of maintenances. */
+        put: operations["put_maintenance"];
+        post?: never;
+        /** Delete one of maintenances. */
+        delete: operations["delete_maintenance"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/members": {
         parameters: {
             query?: never;
@@ -1086,6 +1181,57 @@ export interface paths {
         put?: never;
         /** Fill in a receiver's template without saving it or sending anything. */
         post: operations["preview_message"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/monitors": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Everything that is watched, with its state and the reason. */
+        get: operations["list_monitors"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/monitors/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** One monitor. */
+        get: operations["get_monitor"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/monitors/{id}/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Waits for the next check of a monitor, and returns its result. */
+        post: operations["check_monitor"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2607,6 +2753,45 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/thresholds": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List thresholds.
+         * @description Another threshold of an alert for some monitors.
+         */
+        get: operations["list_threshold"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/thresholds/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read one of thresholds. */
+        get: operations["read_threshold"];
+        /** Create or replace one of thresholds. */
+        put: operations["put_threshold"];
+        post?: never;
+        /** Delete one of thresholds. */
+        delete: operations["delete_threshold"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/time-intervals": {
         parameters: {
             query?: never;
@@ -3808,6 +3993,22 @@ export interface components {
              */
             next?: string | null;
         };
+        /** @description The availability of projects. */
+        Availability: {
+            /** @description RFC 3339. */
+            from: string;
+            /** @description Projects that have monitors, by name. */
+            items: components["schemas"]["ProjectAvailability"][];
+            /** @description RFC 3339. */
+            to: string;
+        };
+        /** @description Half an hour of a project. */
+        AvailabilityPoint: {
+            /** @description RFC 3339: its start. */
+            at: string;
+            /** Format: double */
+            availability: number;
+        };
         BTreeMap: {
             [key: string]: string;
         };
@@ -4584,10 +4785,119 @@ export interface components {
         };
         /** @enum {string} */
         MessageSeverity: "critical" | "warning" | "info";
+        /** @description One thing that is watched. */
+        Monitor: {
+            /** @description What is scraped or probed; for an exporter, the host that runs it. */
+            address: string;
+            /** @description The worst first. */
+            alerts: components["schemas"]["MonitorAlert"][];
+            /**
+             * Format: double
+             * @description Share of the last day's checks that found it up, without those in maintenance; none without checks.
+             */
+            availability?: number | null;
+            /** @description The last day in half hours, the oldest first; empty if Prometheus does not respond. */
+            day: components["schemas"]["MonitorBucket"][];
+            /** @description Why the last scrape failed, in Prometheus' words. */
+            error?: string | null;
+            /** @description Unique and stable. */
+            id: string;
+            /** @description The labels of all its series. */
+            labels: components["schemas"]["BTreeMap"];
+            /** @description RFC 3339. */
+            last_scrape?: string | null;
+            /** @description Name of the machine that it is, or runs on. */
+            machine?: string | null;
+            maintenance?: components["schemas"]["MonitorMaintenance"] | null;
+            /** @description Matchers that select its series. */
+            matchers: string[];
+            /** @description What people call it; not unique. */
+            name: string;
+            /** @description Who gets a critical alert about it; empty = nobody. */
+            notifies: components["schemas"]["MonitorReceiver"][];
+            /** @description The pack that knows things like it. */
+            pack?: string | null;
+            /** @description Empty if it belongs to none. */
+            project: string;
+            /** @description What its checks say, in the language of the request. */
+            reason: string;
+            /** @description Its name among the services of that pack, if the pack declared it. */
+            service?: string | null;
+            source: components["schemas"]["MonitorSource"];
+            /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`. */
+            state: string;
+            /** @description `machine`, `website`, `port`, `database`, `service`, `device` or `application`. */
+            type: string;
+            usage?: components["schemas"]["MonitorUsage"] | null;
+        };
+        /** @description An alert about a monitor. */
+        MonitorAlert: {
+            fingerprint: string;
+            name: string;
+            severity: string;
+            /** @description RFC 3339. */
+            starts_at: string;
+            /** @description `firing`, `pending`, `silenced` or `inhibited`. */
+            state: string;
+            /** @description May be empty. */
+            summary: string;
+        };
+        /** @description Half an hour. */
+        MonitorBucket: {
+            /**
+             * Format: double
+             * @description None without checks.
+             */
+            availability?: number | null;
+            /** @description A part of it was in maintenance. */
+            maintenance: boolean;
+        };
+        /** @description The result of a check. */
+        MonitorCheck: {
+            /**
+             * Format: double
+             * @description How long the check took.
+             */
+            duration_ms?: number | null;
+            /** @description The check began after this request. If none does within 28 seconds, the result is that of the last one. */
+            fresh: boolean;
+            /** @description In the language of the request. */
+            reason: string;
+            up: boolean;
+        };
+        /** @description The maintenance that a monitor is in. */
+        MonitorMaintenance: {
+            name: string;
+            /** @description RFC 3339. */
+            until: string;
+        };
         /** @description What monitoring something does, or would do. */
         MonitorOutcome: components["schemas"]["Applied"] & {
             /** @description What it is called. */
             service: string;
+        };
+        /** @description A receiver of a monitor's alerts. */
+        MonitorReceiver: {
+            receiver: string;
+            title: string;
+        };
+        /** @description The object that declares a monitor. */
+        MonitorSource: {
+            /** @description `host`, `target` or `exporter`. */
+            kind: string;
+            name: string;
+        };
+        /** @description What is in use, from 0 to 1. */
+        MonitorUsage: {
+            /** Format: double */
+            cpu?: number | null;
+            /**
+             * Format: double
+             * @description Of the fullest file system.
+             */
+            disk?: number | null;
+            /** Format: double */
+            memory?: number | null;
         };
         /** @description A form that is filled in. Never printed. */
         Monitored: {
@@ -4599,6 +4909,11 @@ export interface components {
             };
             /** @description What was filled in, by field: a text, or a list of texts. */
             values?: Record<string, never>;
+        };
+        /** @description A page of monitors. */
+        Monitors: components["schemas"]["Page_Monitor"] & {
+            /** @description When Prometheus responded; none if none did. */
+            as_of?: string | null;
         };
         /** @description Something with a title. */
         Named: {
@@ -5027,6 +5342,64 @@ export interface components {
             total: number;
         };
         /** @description One page of a list. */
+        Page_Monitor: {
+            /** @description How many items have which value, before the filter on that same field. */
+            facets?: {
+                [key: string]: {
+                    [key: string]: number;
+                };
+            };
+            /** @description The items of this page. */
+            items: {
+                /** @description What is scraped or probed; for an exporter, the host that runs it. */
+                address: string;
+                /** @description The worst first. */
+                alerts: components["schemas"]["MonitorAlert"][];
+                /**
+                 * Format: double
+                 * @description Share of the last day's checks that found it up, without those in maintenance; none without checks.
+                 */
+                availability?: number | null;
+                /** @description The last day in half hours, the oldest first; empty if Prometheus does not respond. */
+                day: components["schemas"]["MonitorBucket"][];
+                /** @description Why the last scrape failed, in Prometheus' words. */
+                error?: string | null;
+                /** @description Unique and stable. */
+                id: string;
+                /** @description The labels of all its series. */
+                labels: components["schemas"]["BTreeMap"];
+                /** @description RFC 3339. */
+                last_scrape?: string | null;
+                /** @description Name of the machine that it is, or runs on. */
+                machine?: string | null;
+                maintenance?: components["schemas"]["MonitorMaintenance"] | null;
+                /** @description Matchers that select its series. */
+                matchers: string[];
+                /** @description What people call it; not unique. */
+                name: string;
+                /** @description Who gets a critical alert about it; empty = nobody. */
+                notifies: components["schemas"]["MonitorReceiver"][];
+                /** @description The pack that knows things like it. */
+                pack?: string | null;
+                /** @description Empty if it belongs to none. */
+                project: string;
+                /** @description What its checks say, in the language of the request. */
+                reason: string;
+                /** @description Its name among the services of that pack, if the pack declared it. */
+                service?: string | null;
+                source: components["schemas"]["MonitorSource"];
+                /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`. */
+                state: string;
+                /** @description `machine`, `website`, `port`, `database`, `service`, `device` or `application`. */
+                type: string;
+                usage?: components["schemas"]["MonitorUsage"] | null;
+            }[];
+            /** @description Give it as `cursor` for the next page; none = this is the last. */
+            next?: string | null;
+            /** @description How many there are over all pages. */
+            total: number;
+        };
+        /** @description One page of a list. */
         Page_ObservedRule: {
             /** @description How many items have which value, before the filter on that same field. */
             facets?: {
@@ -5119,7 +5492,7 @@ export interface components {
             items: {
                 /** @description One of its `spec.targets`. */
                 address: string;
-                /** @description Why the last scrape failed, in Prometheus' words. */
+                /** @description Why it is down; for a failed scrape, in Prometheus' words. */
                 error?: string | null;
                 /** @description Its scrape job. */
                 job: string;
@@ -5127,6 +5500,8 @@ export interface components {
                 labels: components["schemas"]["BTreeMap"];
                 /** @description RFC 3339. */
                 last_scrape?: string | null;
+                /** @description Id of the monitor that it is. */
+                monitor: string;
                 /** @description Name of the declared target. */
                 name: string;
                 /** @description Its project. */
@@ -5138,7 +5513,7 @@ export interface components {
                 scrape_ms?: number | null;
                 /** @description The other system that said that it is there; none = somebody declared it. */
                 source?: string | null;
-                /** @description `up`, `down`, or `unknown` while no Prometheus has scraped it. */
+                /** @description `up`, `down` (the scrape fails, or the website or server behind it), or `unknown` while it has not been scraped. */
                 state: string;
             }[];
             /** @description Give it as `cursor` for the next page; none = this is the last. */
@@ -5335,6 +5710,28 @@ export interface components {
             machines: string[];
             /** @description As its origin spells it. */
             version: string;
+        };
+        /** @description The monitors that a project has today, over the period. */
+        ProjectAvailability: {
+            /**
+             * Format: double
+             * @description The average of their shares of checks that found them up; none if there are none.
+             */
+            availability?: number | null;
+            /** @description With `day`: the half hours of the last day that have checks outside of maintenance, the oldest first. */
+            day: components["schemas"]["AvailabilityPoint"][];
+            /**
+             * Format: int64
+             * @description Time in maintenance, summed over all of its monitors.
+             */
+            maintenance_seconds: number;
+            /**
+             * Format: int32
+             * @description Monitors that were checked in the period, outside of maintenance.
+             */
+            monitors: number;
+            /** @description Empty for monitors without a project. */
+            project: string;
         };
         /** @description A message that is on its way. */
         PushedMessage: {
@@ -6271,7 +6668,11 @@ export interface components {
         };
         /** @description Scraped addresses. */
         TargetCounts: {
+            /** @description Of those that are up, the ones with an alert. Left out if there is none. */
+            degraded?: number;
             down: number;
+            /** @description Left out if there is none. */
+            maintenance?: number;
             /** @description Not scraped yet, or nobody says. */
             unknown: number;
             up: number;
@@ -6701,7 +7102,7 @@ export interface components {
          * @description One reason for a state.
          * @enum {string}
          */
-        What: "critical_firing" | "all_down" | "warning_firing" | "targets_down" | "rules_failing" | "no_prometheus" | "no_alertmanager" | "targets_unknown" | "nothing_watched";
+        What: "critical_firing" | "all_down" | "warning_firing" | "targets_down" | "monitors_degraded" | "rules_failing" | "no_prometheus" | "no_alertmanager" | "targets_unknown" | "nothing_watched";
         /** @description Why a project is in its state. */
         Why: {
             /** @description How many alerts, targets or rules; 0 where there is nothing to count. */
@@ -7156,6 +7557,37 @@ export interface components {
             total: number;
             next?: string | null;
         };
+        /** @description Another threshold of an alert for some monitors. */
+        ThresholdInput: {
+            /** @constant */
+            kind?: "threshold";
+            name?: string;
+            labels?: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["Threshold"];
+        };
+        /** @description Another threshold of an alert for some monitors. */
+        ThresholdResource: {
+            /** @constant */
+            kind: "threshold";
+            name: string;
+            labels: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["Threshold"];
+            revision: string;
+            /** Format: date-time */
+            created: string;
+            /** Format: date-time */
+            updated: string;
+            by: string;
+        };
+        ThresholdPage: {
+            items: components["schemas"]["ThresholdResource"][];
+            total: number;
+            next?: string | null;
+        };
         /** @description Graphs of a project, or for everybody (Grafana's classic dashboard model). */
         DashboardInput: {
             /** @constant */
@@ -7466,6 +7898,68 @@ export interface components {
             total: number;
             next?: string | null;
         };
+        /** @description Times in which monitors notify nobody: once, weekly or monthly. */
+        MaintenanceInput: {
+            /** @constant */
+            kind?: "maintenance";
+            name?: string;
+            labels?: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["Maintenance"];
+        };
+        /** @description Times in which monitors notify nobody: once, weekly or monthly. */
+        MaintenanceResource: {
+            /** @constant */
+            kind: "maintenance";
+            name: string;
+            labels: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["Maintenance"];
+            revision: string;
+            /** Format: date-time */
+            created: string;
+            /** Format: date-time */
+            updated: string;
+            by: string;
+        };
+        MaintenancePage: {
+            items: components["schemas"]["MaintenanceResource"][];
+            total: number;
+            next?: string | null;
+        };
+        /** @description Monitors whose alerts are held back while the one they depend on is down. */
+        DependencyInput: {
+            /** @constant */
+            kind?: "dependency";
+            name?: string;
+            labels?: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["Dependency"];
+        };
+        /** @description Monitors whose alerts are held back while the one they depend on is down. */
+        DependencyResource: {
+            /** @constant */
+            kind: "dependency";
+            name: string;
+            labels: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["Dependency"];
+            revision: string;
+            /** Format: date-time */
+            created: string;
+            /** Format: date-time */
+            updated: string;
+            by: string;
+        };
+        DependencyPage: {
+            items: components["schemas"]["DependencyResource"][];
+            total: number;
+            next?: string | null;
+        };
         /** @description The one object `default` with the settings of the cluster. */
         SettingsInput: {
             /** @constant */
@@ -7768,6 +8262,60 @@ export interface components {
              * @description Number of the shard that scrapes them, from 0; none = the one that their addresses give.
              */
             shard?: number | null;
+            /** @description Options for websites, in a job that probes through the nodes' `blackbox_exporter`. */
+            check?: components["schemas"]["HttpCheck"] | null;
+        };
+        /** @description How the addresses of a target are requested, and which responses count as up. */
+        HttpCheck: {
+            /** @description Accepted status codes and ranges: `200-299`, `401`. None = 200 to 299. */
+            status?: string[];
+            /** @description Text that the body must contain. */
+            contains?: string | null;
+            /** @description Text that the body must not contain. */
+            excludes?: string | null;
+            /** @description A value that the body must have, read as JSON. */
+            json?: components["schemas"]["JsonCondition"] | null;
+            /** @description None = `GET`. */
+            method?: string | null;
+            /** @description Body of the request. */
+            body?: string | null;
+            /** @description Headers of the request. Everybody who sees the target can read them. */
+            headers?: {
+                [key: string]: string;
+            };
+            /** @description A user name and password. */
+            basic_auth?: components["schemas"]["BasicLogin"] | null;
+            /** @description A token. */
+            authorization?: components["schemas"]["TokenLogin"] | null;
+            /** @description Certificates of the site's authority, as PEM text. None = the public authorities. */
+            ca?: string | null;
+            /** @description Any certificate is accepted. */
+            insecure_skip_verify?: boolean;
+            /** @description Time between two checks: `30s`. None = the scrape job's interval. */
+            interval?: string | null;
+            /** @description How long the site must be down before it alerts: `5m`. None = as the rule says. */
+            alert_after?: string | null;
+        };
+        /** @description A value in a JSON body. */
+        JsonCondition: {
+            /** @description Field names and list positions, separated by dots: `components.db.status`. */
+            path: string;
+            /** @description The value as text: `UP`, `true`, `3`. */
+            equals: string;
+        };
+        /** @description A user and the password of a secret. */
+        BasicLogin: {
+            /** @description Who signs in. */
+            username: string;
+            /** @description Name of the secret that holds the password. */
+            password_secret: string;
+        };
+        /** @description A token in the header `Authorization`. */
+        TokenLogin: {
+            /** @description What stands before it; `Bearer` where nothing is said. */
+            type?: string | null;
+            /** @description Name of the secret that holds the token. */
+            credentials_secret: string;
         };
         /**
          * @description Spec of a `source`: another system is asked again and again which targets there are, and they become
@@ -7825,13 +8373,6 @@ export interface components {
         SourceType: "consul" | "dns" | "http-sd" | "json" | "csv";
         /** @description Part of [`Source`]. */
         RecordType: "SRV" | "A" | "AAAA";
-        /** @description A user and the password of a secret. */
-        BasicLogin: {
-            /** @description Who signs in. */
-            username: string;
-            /** @description Name of the secret that holds the password. */
-            password_secret: string;
-        };
         /**
          * @description Spec of a `remote-storage`: where every Prometheus sends its series to as well, and may read old ones
          *     from. Fields that Prometheus' `remote_write` has, too, are called as there.
@@ -7871,13 +8412,6 @@ export interface components {
             queue_config?: components["schemas"]["RemoteQueue"] | null;
             /** @description Reads series back that the Prometheus here do not have any more. Without Thanos only. */
             read?: components["schemas"]["RemoteRead"] | null;
-        };
-        /** @description A token in the header `Authorization`. */
-        TokenLogin: {
-            /** @description What stands before it; `Bearer` where nothing is said. */
-            type?: string | null;
-            /** @description Name of the secret that holds the token. */
-            credentials_secret: string;
         };
         /** @description How the storage proves who it is. */
         RemoteTls: {
@@ -8016,6 +8550,26 @@ export interface components {
             tests: {
                 [key: string]: unknown;
             }[];
+        };
+        /** @description Spec of a `threshold`: another threshold of an alerting rule for some of its series. */
+        Threshold: {
+            /** @description For people. */
+            title?: string;
+            /** @description Name of the project whose series it applies to. None = all projects. */
+            project?: string | null;
+            /** @description Name of the alert: `HostDiskAlmostFull`. */
+            alert: string;
+            /** @description Names or ids of monitors. None = all monitors of the project. */
+            monitors?: string[];
+            /** @description Further conditions on the alert's labels, all of which must hold: `mountpoint="/data"`. */
+            matchers?: string[];
+            /**
+             * Format: double
+             * @description The number that takes the place of the rule's own. Either this or `never`.
+             */
+            value?: number | null;
+            /** @description The alert never fires for these series. */
+            never?: boolean;
         };
         /**
          * @description Spec of a `dashboard`: Grafana's classic JSON model as it was sent, with fields that nobody here
@@ -9434,6 +9988,62 @@ export interface components {
              * @default true
              */
             isEqual: boolean;
+        };
+        /** @description Spec of a `maintenance`: times in which monitors notify nobody, and do not count towards availability. */
+        Maintenance: {
+            /** @description For people. */
+            title?: string;
+            /** @description Name of the project whose monitors it applies to. None = all projects. */
+            project?: string | null;
+            /** @description Names or ids of monitors, at least one. A machine includes its exporters and the probes of its address. */
+            monitors: string[];
+            /**
+             * @description Start of the window in `zone`: `2026-01-13T22:00`. With `repeat`: the first possible day, and the time of all
+             *     windows.
+             */
+            starts: string;
+            /** @description Length of a window: `2h`. */
+            duration: string;
+            /** @description Time zone, such as `Europe/Berlin`. None = UTC. */
+            zone?: string;
+            /** @description None = once. */
+            repeat?: components["schemas"]["Recurrence"] | null;
+        };
+        /** @description The days on which a window starts: `weekdays` alone is weekly, with `week` monthly; `day` is monthly, too. */
+        Recurrence: {
+            /** @description Days of the week. */
+            weekdays?: components["schemas"]["Weekday"][];
+            /**
+             * Format: int8
+             * @description Which of these weekdays in a month: 1 to 4, or -1 for the last. `2` with `tuesday` is the second Tuesday.
+             */
+            week?: number | null;
+            /**
+             * Format: int8
+             * @description Day of the month: 1 to 31, or -1 for the last. In a shorter month it is the last day.
+             */
+            day?: number | null;
+            /** @description The last day on which a window may start: `2026-12-31`. */
+            until?: string | null;
+        };
+        /**
+         * @description A day of the week.
+         * @enum {string}
+         */
+        Weekday: "monday" | "tuesday" | "wednesday" | "thursday" | "friday" | "saturday" | "sunday";
+        /** @description Spec of a `dependency`: monitors that cannot be reached while another one is down. */
+        Dependency: {
+            /** @description For people. */
+            title?: string;
+            /** @description Name of the project of the parent and the monitors. None = they may be of any project. */
+            project?: string | null;
+            /** @description Name or id of the monitor that they depend on: a switch, a router, a hypervisor. */
+            parent: string;
+            /**
+             * @description Names or ids of the monitors behind it, at least one. A machine includes its exporters and the probes of its
+             *     address.
+             */
+            monitors: string[];
         };
         /** @description Spec of the one `settings` object, `default`. */
         Settings: {
@@ -11174,6 +11784,59 @@ export interface operations {
             };
         };
     };
+    availability: {
+        parameters: {
+            query?: {
+                /** @description RFC 3339; default: seven days before `to`. At most 366 days before it. */
+                from?: string;
+                /** @description RFC 3339; default: now. */
+                to?: string;
+                /** @description Also the last day in half hours. */
+                day?: boolean;
+                /** @description Only this department. */
+                department?: string;
+                /** @description Only this project. */
+                project?: string;
+                /** @description Only projects of this owner. */
+                owner?: string;
+                /** @description Only this environment. */
+                environment?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One item per project */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Availability"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ways_back: {
         parameters: {
             query?: never;
@@ -12307,6 +12970,216 @@ export interface operations {
         };
     };
     delete_department: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Deleted */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    list_dependency: {
+        parameters: {
+            query?: {
+                /** @description Items a page, 1 to 1000; default 50. */
+                limit?: number;
+                /** @description Items to skip. */
+                offset?: number;
+                /** @description `next` of the page before; instead of `offset`. */
+                cursor?: string;
+                /** @description Words that must all occur, whatever their case. */
+                q?: string;
+                /** @description The object's own labels: `team=web,stage!=test`. */
+                label?: string;
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                sort?: string;
+                /** @description `strong`: as of no earlier than this request. */
+                consistency?: string;
+                /** @description Only this department. */
+                department?: string;
+                /** @description Only this project. */
+                project?: string;
+                /** @description Only projects of this owner. */
+                owner?: string;
+                /** @description Only this environment. */
+                environment?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One page */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DependencyPage"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_dependency: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The object, with its ETag */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DependencyResource"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_dependency: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description ETag that the object must still have */
+                "If-Match"?: string;
+                /** @description `*`: create only */
+                "If-None-Match"?: string;
+                /** @description A repetition with the same key is done once */
+                "Idempotency-Key"?: string;
+                /** @description Reason for the history, percent-encoded */
+                "X-WK-Why"?: string;
+            };
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DependencyInput"];
+            };
+        };
+        responses: {
+            /** @description Replaced, or as it was */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DependencyResource"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DependencyResource"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_dependency: {
         parameters: {
             query?: never;
             header?: never;
@@ -14149,6 +15022,216 @@ export interface operations {
             };
         };
     };
+    list_maintenance: {
+        parameters: {
+            query?: {
+                /** @description Items a page, 1 to 1000; default 50. */
+                limit?: number;
+                /** @description Items to skip. */
+                offset?: number;
+                /** @description `next` of the page before; instead of `offset`. */
+                cursor?: string;
+                /** @description Words that must all occur, whatever their case. */
+                q?: string;
+                /** @description The object's own labels: `team=web,stage!=test`. */
+                label?: string;
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                sort?: string;
+                /** @description `strong`: as of no earlier than this request. */
+                consistency?: string;
+                /** @description Only this department. */
+                department?: string;
+                /** @description Only this project. */
+                project?: string;
+                /** @description Only projects of this owner. */
+                owner?: string;
+                /** @description Only this environment. */
+                environment?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One page */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MaintenancePage"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_maintenance: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The object, with its ETag */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MaintenanceResource"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_maintenance: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description ETag that the object must still have */
+                "If-Match"?: string;
+                /** @description `*`: create only */
+                "If-None-Match"?: string;
+                /** @description A repetition with the same key is done once */
+                "Idempotency-Key"?: string;
+                /** @description Reason for the history, percent-encoded */
+                "X-WK-Why"?: string;
+            };
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MaintenanceInput"];
+            };
+        };
+        responses: {
+            /** @description Replaced, or as it was */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MaintenanceResource"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MaintenanceResource"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_maintenance: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Deleted */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     members: {
         parameters: {
             query?: never;
@@ -14311,6 +15394,151 @@ export interface operations {
                 };
                 content: {
                     "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    list_monitors: {
+        parameters: {
+            query?: {
+                /** @description Items a page, 1 to 1000. */
+                limit?: string;
+                /** @description Items to skip. */
+                offset?: string;
+                /** @description `next` of the page before. */
+                cursor?: string;
+                /** @description Words that must all occur in the name, the address or the labels. */
+                q?: string;
+                /** @description `state` (worst first, the default), `name`, `type` or `project`; `-` reverses it. */
+                sort?: string;
+                /** @description Comma-separated: `down,degraded`. */
+                state?: string;
+                /** @description Comma-separated: `machine,website`. */
+                type?: string;
+                /** @description Only this department. */
+                department?: string;
+                /** @description Only this project. */
+                project?: string;
+                /** @description Only projects of this owner. */
+                owner?: string;
+                /** @description Only this environment. */
+                environment?: string;
+                /** @description `strong`: as of no earlier than this request. */
+                consistency?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One item per monitor */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Monitors"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    get_monitor: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Its `id` in the list */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The monitor */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Monitor"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    check_monitor: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Its `id` in the list */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MonitorCheck"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
@@ -20404,6 +21632,216 @@ export interface operations {
         };
     };
     delete_team: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Deleted */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    list_threshold: {
+        parameters: {
+            query?: {
+                /** @description Items a page, 1 to 1000; default 50. */
+                limit?: number;
+                /** @description Items to skip. */
+                offset?: number;
+                /** @description `next` of the page before; instead of `offset`. */
+                cursor?: string;
+                /** @description Words that must all occur, whatever their case. */
+                q?: string;
+                /** @description The object's own labels: `team=web,stage!=test`. */
+                label?: string;
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                sort?: string;
+                /** @description `strong`: as of no earlier than this request. */
+                consistency?: string;
+                /** @description Only this department. */
+                department?: string;
+                /** @description Only this project. */
+                project?: string;
+                /** @description Only projects of this owner. */
+                owner?: string;
+                /** @description Only this environment. */
+                environment?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One page */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ThresholdPage"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_threshold: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The object, with its ETag */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ThresholdResource"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_threshold: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description ETag that the object must still have */
+                "If-Match"?: string;
+                /** @description `*`: create only */
+                "If-None-Match"?: string;
+                /** @description A repetition with the same key is done once */
+                "Idempotency-Key"?: string;
+                /** @description Reason for the history, percent-encoded */
+                "X-WK-Why"?: string;
+            };
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ThresholdInput"];
+            };
+        };
+        responses: {
+            /** @description Replaced, or as it was */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ThresholdResource"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ThresholdResource"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_threshold: {
         parameters: {
             query?: never;
             header?: never;
