@@ -53,10 +53,12 @@ async fn the_past_is_whole_after_every_step_there_and_back() {
 
     road.run(&["region", "remove", "eu"]).unwrap();
     road.run(&["topology", "go", "ha"]).unwrap();
+    road.has_shards(1).await;
+    road.goes_on("distributed").await;
+
     road.run(&["storage", "remove"]).unwrap_err();
     road.is_at("distributed").await;
     road.run(&["storage", "remove", "--yes"]).unwrap();
-    road.has_shards(1).await;
     road.goes_on("ha").await;
 }
 
