@@ -11,6 +11,7 @@ use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
+    monitor,
     spec::{RoleName, Settings, User},
 };
 use watchkeep_render::routing::{self, Branch};
@@ -43,7 +44,7 @@ pub(crate) struct FirstSteps {
     named: bool,
     /// Machines are monitored besides those of the cluster.
     monitored: bool,
-    /// A receiver that is notified of alerts; none = nobody is.
+    /// A receiver that is notified of alerts; none while the alerts of some monitor reach nobody.
     receiver: Option<String>,
     /// Somebody has got a message.
     arrived: bool,
@@ -69,7 +70,9 @@ impl FirstSteps {
             monitored: [Kind::Host, Kind::Target]
                 .iter()
                 .any(|kind| state.of(*kind).next().is_some()),
-            receiver: told(&tree).map(str::to_owned),
+            receiver: first_receiver(&tree)
+                .filter(|_| routes_all(&state, &tree))
+                .map(str::to_owned),
             arrived: is_there(ARRIVED)?,
             spare: has_other_admin(&state, &settings) || is_there(BACKED_UP)?,
             elsewhere: front.settings().own_alertmanager,
@@ -80,9 +83,20 @@ impl FirstSteps {
     }
 }
 
-/// The first in the tree that is told of something.
-fn told(branch: &Branch) -> Option<&str> {
-    branch.receiver.as_deref().or_else(|| branch.children.iter().find_map(told))
+fn first_receiver(branch: &Branch) -> Option<&str> {
+    branch.receiver.as_deref().or_else(|| branch.children.iter().find_map(first_receiver))
+}
+
+/// Whether a critical alert about each monitor can reach a receiver.
+fn routes_all(state: &DeclaredState, tree: &Branch) -> bool {
+    let Ok(matching) = routing::Matching::of(tree) else { return false };
+    let is_routed = |monitor: monitor::Monitor| {
+        let mut labels = monitor.labels;
+        labels.insert("severity".to_owned(), "critical".to_owned());
+        !matching.possible_receivers(&labels, &|name| name == "alertname").is_empty()
+    };
+    // The default receiver takes whatever is left.
+    tree.receiver.is_some() || monitor::all(state).into_iter().all(is_routed)
 }
 
 /// Whether somebody still gets in when one administrator's password is lost.

@@ -37,6 +37,20 @@ async fn what_is_declared_is_done_and_the_last_step_closes_the_list() {
 }
 
 #[tokio::test]
+async fn choosing_who_is_notified_is_done_only_once_every_monitor_reaches_a_receiver() {
+    let site = site().await;
+    let admin = site.cookie("admin").await;
+    site.put(Kind::Project, "shop", json!({})).await;
+    site.put(Kind::Receiver, "ops", json!({"channels": []})).await;
+    site.put(Kind::Policy, "shop", json!({"projects": ["shop"], "receiver": "ops"})).await;
+    let target = json!({"job": "node", "project": "shop", "targets": ["10.0.0.5:9100"]});
+    site.put(Kind::Target, "db-1", target).await;
+    assert_eq!(steps(&site, &admin).await["receiver"], "ops");
+    site.put(Kind::Host, "cache-1", json!({"agent": "ab".repeat(16), "address": "10.0.0.1"})).await;
+    assert_eq!(steps(&site, &admin).await["receiver"], Value::Null);
+}
+
+#[tokio::test]
 async fn the_list_is_closed_for_all_admins_and_is_nobody_elses() {
     let site = site().await;
     site.put(Kind::User, "olga", json!({"role": "admin", "disabled": false})).await;
