@@ -41,6 +41,22 @@ test("an account's first page is its choice, and stays it in another browser", L
   await other.close();
 });
 
+test("a report takes any period, groups by owner, and shows the load of machines", async ({ page, api }) => {
+  await page.goto(await home("manager")(api));
+  await page.getByRole("link", { name: "Report for a period" }).click();
+  const availability = page.getByRole("region", { name: "Availability" });
+  const shop = availability.getByRole("row", { name: /Web shop/ }).getByRole("cell").nth(2);
+  await expect(shop).toHaveText(/^\d+(\.\d)?%$/);
+  const machine = page.getByRole("row", { name: /sample-1/ }).getByRole("cell");
+  await expect(machine.nth(5)).toHaveText(/^[1-9]\d*%$/);
+  await page.getByText("By owner").click();
+  await expect(availability.getByRole("row", { name: /Li Na/ })).toBeVisible();
+  await picture(page, "report");
+  await page.getByRole("button", { name: "Previous month" }).click();
+  await expect(page).toHaveURL(/first=\d{4}-\d\d-01/);
+  await expect(shop).toHaveText("–");
+});
+
 test("a manager unfolds a department with the keyboard and takes the report along", async ({ page, api }) => {
   await page.goto(await home("manager")(api));
   const retail = page.getByRole("button", { name: "Retail", exact: true });

@@ -29,6 +29,7 @@ lookAt([
     zh: "采集目标",
     drawer: true,
   },
+  { name: "report", path: "/report", en: "Report", zh: "报表" },
   { name: "alert", path: someAlert, en: "Alerts", zh: "告警", drawer: true },
   {
     name: "revision",

@@ -1,12 +1,16 @@
 //! The availability of projects over a period.
 
-use super::{observe, visible};
+use super::{list::natural, observe, visible};
 use axum::{Json, extract::State};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
-use watchkeep_health::monitor::history::{Checks, Day, History, Period};
+use watchkeep_health::monitor::{
+    Status,
+    history::{Checks, Day, History, Period},
+    load::Load,
+};
 use watchkeep_model::{UnixMs, maintenance::Window, spec::RoleName};
 use watchkeep_web::{
     AppState,
@@ -35,6 +39,8 @@ struct AvailabilityQuery {
     to: Option<String>,
     /// Also the last day in half hours.
     day: bool,
+    /// Also the load of machines.
+    machines: bool,
     /// Only this department.
     department: Option<String>,
     /// Only this project.
@@ -54,6 +60,24 @@ struct Availability {
     to: String,
     /// Projects that have monitors, by name.
     items: Vec<ProjectAvailability>,
+    /// With `machines`: each of them, by project and name.
+    machines: Vec<MachineLoad>,
+}
+
+/// What a machine used, from 0 to 1; none without data.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MachineLoad {
+    /// Of its monitor.
+    id: String,
+    name: String,
+    project: String,
+    cpu_average: Option<f64>,
+    /// Of the busiest five minutes; beyond a week, of a longer time.
+    cpu_peak: Option<f64>,
+    memory_average: Option<f64>,
+    memory_peak: Option<f64>,
+    /// Of the fullest file system.
+    disk_peak: Option<f64>,
 }
 
 /// The monitors that a project has today, over the period.
@@ -88,7 +112,7 @@ async fn availability(
     Query(query): Query<AvailabilityQuery>,
 ) -> Result<Json<Availability>, Problem> {
     let period = period(&query, now())?;
-    let AvailabilityQuery { department, project, owner, environment, day, .. } = query;
+    let AvailabilityQuery { department, project, owner, environment, day, machines, .. } = query;
     let scope = Scope { department, project, owner, environment };
     let observation = observe(&front, &deps).await?;
     let statuses = visible(&deps, &scope, observation.statuses(None, now()));
@@ -108,13 +132,39 @@ async fn availability(
             projects.entry(project).or_default().day.push(point);
         }
     }
+    let machines = if machines { loads(&history, &statuses, period).await? } else { Vec::new() };
     let items = projects.into_iter();
     let items = items.map(|(name, sum)| ProjectAvailability { project: name.to_owned(), ..sum });
     Ok(Json(Availability {
         from: period.start.to_string(),
         to: period.end.to_string(),
         items: items.collect(),
+        machines,
     }))
+}
+
+async fn loads(
+    history: &History<'_>,
+    statuses: &[&Status<'_>],
+    period: Window,
+) -> Result<Vec<MachineLoad>, Problem> {
+    let loads = history.load(statuses, period).await.map_err(Problem::no_replica)?;
+    let machines = statuses.iter().zip(loads).filter_map(|(status, load)| {
+        let (monitor, Load { average, peak }) = (&status.entry.monitor, load?);
+        Some(MachineLoad {
+            id: monitor.id.clone(),
+            name: monitor.name.clone(),
+            project: monitor.project().to_owned(),
+            cpu_average: average.cpu,
+            cpu_peak: peak.cpu,
+            memory_average: average.memory,
+            memory_peak: peak.memory,
+            disk_peak: peak.disk,
+        })
+    });
+    let mut machines: Vec<_> = machines.collect();
+    machines.sort_by(|a, b| a.project.cmp(&b.project).then_with(|| natural(&a.name, &b.name)));
+    Ok(machines)
 }
 
 /// For each project and half hour, the average availability of its monitors.

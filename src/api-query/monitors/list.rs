@@ -160,7 +160,7 @@ fn sort(items: &mut [Status<'_>], sort: Option<&str>) -> Result<(), Problem> {
 }
 
 /// `web-2` comes before `web-10`.
-fn natural(a: &str, b: &str) -> Ordering {
+pub(super) fn natural(a: &str, b: &str) -> Ordering {
     fn chunks(text: &str) -> impl Iterator<Item = (usize, &[u8])> {
         let chunks = text.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit());
         chunks

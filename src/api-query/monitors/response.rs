@@ -7,7 +7,8 @@ use watchkeep_health::{
     alert::KnownAlert,
     monitor::{
         Observation, Status,
-        history::{Day, History, Usage},
+        history::{Day, History},
+        load::Usage,
     },
     receivers,
 };

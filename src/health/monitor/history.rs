@@ -1,10 +1,10 @@
-//! Availability of monitors, and the load of machines.
+//! The availability of monitors.
 //!
 //! Availability is the share of checks that found a monitor up. Times without checks, and times in maintenance, count
 //! neither way.
 
 use super::{
-    Catalog, MonitorType, Status,
+    Catalog, Status,
     samples::{Evaluation, Parts, Samples, value},
 };
 use crate::Replicas;
@@ -66,15 +66,6 @@ pub struct Day {
     pub availability: Option<f64>,
     /// The oldest first; the last one is still filling.
     pub buckets: Vec<Bucket>,
-}
-
-/// Shares from 0 to 1.
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
-pub struct Usage {
-    pub cpu: Option<f64>,
-    pub memory: Option<f64>,
-    /// Of the fullest file system.
-    pub disk: Option<f64>,
 }
 
 /// Queries the past of monitors. Results are in the order of the monitors; errors are reasons in words.
@@ -141,48 +132,11 @@ impl History<'_> {
         Ok(days)
     }
 
-    /// `None` for what is no machine.
-    ///
-    /// # Errors
-    /// Prometheus does not respond.
-    pub async fn usage(&self, monitors: &[&Status<'_>]) -> Result<Vec<Option<Usage>>, String> {
-        let is_machine = |status: &Status<'_>| status.monitor_type() == MonitorType::Machine;
-        let machines: Vec<_> = monitors.iter().copied().filter(|it| is_machine(it)).collect();
-        let only = selector(&machines);
-        let real = r#"fstype!~"tmpfs|ramfs|devtmpfs|squashfs|iso9660|nsfs|fuse.*""#;
-        // What is free, so that the lowest value of a machine is its fullest disk.
-        let free = [
-            (
-                "cpu",
-                format!(
-                    r#"avg without (cpu, mode) (rate(node_cpu_seconds_total{{mode="idle",{only}}}[5m]))"#
-                ),
-            ),
-            (
-                "memory",
-                format!(
-                    "node_memory_MemAvailable_bytes{{{only}}} / node_memory_MemTotal_bytes{{{only}}}"
-                ),
-            ),
-            (
-                "disk",
-                format!(
-                    "node_filesystem_avail_bytes{{{real},{only}}} / node_filesystem_size_bytes{{{only}}} and node_filesystem_readonly{{{only}}} == 0"
-                ),
-            ),
-        ];
-        let parts = free.into_iter().filter(|_| !machines.is_empty());
-        let parts = parts.map(|(name, expression)| (name.to_owned(), expression)).collect();
-        let samples = self.query(&parts, Evaluation::Now).await?;
-        let usage = |status: &Status<'_>| {
-            let series = samples.of(status.entry, status.labels());
-            let used = |part| value(&series, part).map(|free| (1.0 - free).clamp(0.0, 1.0));
-            Usage { cpu: used("cpu"), memory: used("memory"), disk: used("disk") }
-        };
-        Ok(monitors.iter().map(|status| is_machine(status).then(|| usage(status))).collect())
-    }
-
-    async fn query(&self, parts: &Parts, evaluation: Evaluation) -> Result<Samples, String> {
+    pub(super) async fn query(
+        &self,
+        parts: &Parts,
+        evaluation: Evaluation,
+    ) -> Result<Samples, String> {
         Samples::query((self.replicas, self.state), parts, evaluation, TIMEOUT).await
     }
 }
@@ -194,7 +148,7 @@ fn own_windows<'w>(
     status.entry.maintenances.iter().flat_map(|at| &windows[*at])
 }
 
-fn selector(monitors: &[&Status<'_>]) -> String {
+pub(super) fn selector(monitors: &[&Status<'_>]) -> String {
     let instances = monitors.iter().filter_map(|status| status.labels().get("instance"));
     let instances: BTreeSet<&str> = instances.map(String::as_str).collect();
     if instances.len() > MAX_NAMED_INSTANCES {

@@ -9,6 +9,7 @@
 
 mod catalog;
 pub mod history;
+pub mod load;
 mod samples;
 mod signals;
 mod state;

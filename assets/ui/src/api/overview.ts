@@ -32,6 +32,15 @@ export const weekAvailability = (scope: Scope) =>
     staleTime: 600_000,
   });
 
+/** Availability and the load of machines between two instants. */
+export const periodReport = (scope: Scope, period: { from: string; to: string }) =>
+  queryOptions({
+    queryKey: ["availability", "report", scope, period],
+    queryFn: ({ signal }) =>
+      get<Schemas["Availability"]>("/api/v1/availability", { ...scope, ...period, machines: "true" }, signal),
+    staleTime: 600_000,
+  });
+
 /** The last day of a project in half hours, without those that have no data. */
 export const dayAvailability = (project: string) =>
   queryOptions({

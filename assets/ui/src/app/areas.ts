@@ -22,6 +22,7 @@ import type people from "../locales/en/people.json";
 import type projects from "../locales/en/projects.json";
 import type regions from "../locales/en/regions.json";
 import type remote from "../locales/en/remote.json";
+import type report from "../locales/en/report.json";
 import type routes from "../locales/en/routes.json";
 import type rules from "../locales/en/rules.json";
 import type silences from "../locales/en/silences.json";
@@ -54,6 +55,7 @@ export interface Areas {
   projects: typeof projects;
   regions: typeof regions;
   remote: typeof remote;
+  report: typeof report;
   routes: typeof routes;
   silences: typeof silences;
   sources: typeof sources;

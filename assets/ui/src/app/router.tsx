@@ -11,6 +11,7 @@ import { hostRoutes } from "./hostRoutes";
 import { notificationRoutes } from "./notificationRoutes";
 import { projectRoutes } from "./projectRoutes";
 import { queryClient } from "./queryClient";
+import { reportRoutes } from "./reportRoutes";
 import { root } from "./root";
 import { ruleRoutes } from "./ruleRoutes";
 import { ScreenError } from "./ScreenError";
@@ -164,6 +165,7 @@ export const router = createRouter({
     ...projectRoutes,
     ...ruleRoutes,
     ...systemRoutes,
+    ...reportRoutes,
     ...notificationRoutes,
   ]),
   basepath: boot.prefix === "" ? "/" : boot.prefix,
