@@ -5,6 +5,7 @@ pub mod api_token;
 pub mod audit;
 pub mod body;
 pub mod cluster;
+pub mod dependency;
 pub mod deployment;
 pub mod duration;
 pub mod fingerprint;

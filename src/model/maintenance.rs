@@ -4,8 +4,11 @@
 //! the clocks change.
 
 use super::{
-    UnixMs,
+    Kind, Resource, UnixMs,
+    cluster::DeclaredState,
     duration::duration_ms,
+    label::Labels,
+    monitor::{self, Monitor},
     spec::{Maintenance, Recurrence, Weekday},
     wall_clock,
 };
@@ -13,6 +16,7 @@ use jiff::{
     civil::{self, Date, DateTime},
     tz::TimeZone,
 };
+use std::cell::LazyCell;
 
 const DAY_MS: u64 = 86_400_000;
 const MAX_DURATION_MS: u64 = 366 * DAY_MS;
@@ -41,6 +45,7 @@ pub struct Schedule {
     zone: TimeZone,
     repeat: Option<Recurrence>,
     last_day: Date,
+    ended_early: Vec<UnixMs>,
 }
 
 /// A path below the spec, and what is wrong there.
@@ -57,13 +62,19 @@ impl Schedule {
             .ok_or_else(|| ("duration", "write it like 2h or 1h30m; at most 366d".to_owned()));
         let zone = wall_clock::zone(&spec.zone).map_err(|message| ("zone", message));
         let last_day = spec.repeat.as_ref().map(last_day).transpose();
+        let ended_early: Result<Vec<_>, _> =
+            spec.ended_early.iter().map(|text| UnixMs::parse(text)).collect();
+        let ended_early = ended_early.map_err(|_| {
+            vec![("ended_early", "write them like 2026-01-13T22:30:00Z".to_owned())]
+        })?;
         match (starts, duration, zone, last_day) {
             (Ok(starts), _, _, Ok(Some(last))) if last < starts.date() => {
                 Err(vec![("repeat/until", "must not be before `starts`".to_owned())])
             }
             (Ok(starts), Ok(duration_ms), Ok(zone), Ok(last_day)) => {
                 let last_day = last_day.unwrap_or_else(|| starts.date());
-                Ok(Self { starts, duration_ms, zone, repeat: spec.repeat.clone(), last_day })
+                let repeat = spec.repeat.clone();
+                Ok(Self { starts, duration_ms, zone, repeat, last_day, ended_early })
             }
             (starts, duration, zone, last_day) => {
                 let errors = [starts.err(), duration.err(), zone.err(), last_day.err()];
@@ -82,10 +93,18 @@ impl Schedule {
             .filter(|day| self.repeat.as_ref().is_none_or(|repeat| recurs_on(repeat, *day)))
             .map(|day| {
                 let start = wall_clock::when(&self.zone, day, self.starts.time());
-                Window { start, end: UnixMs(start.0.saturating_add(self.duration_ms)) }
+                let planned =
+                    Window { start, end: UnixMs(start.0.saturating_add(self.duration_ms)) };
+                let early = self.ended_early.iter().copied().filter(|at| planned.contains(*at));
+                Window { start, end: early.min().unwrap_or(planned.end) }
             })
             .take_while(move |window| window.start < to)
-            .filter(move |window| window.end > from)
+            .filter(move |window| window.end > from.max(window.start))
+    }
+
+    /// The windows that start after `at`, in order.
+    pub fn upcoming(&self, at: UnixMs) -> impl Iterator<Item = Window> + '_ {
+        self.windows(at, UnixMs(u64::MAX)).filter(move |window| window.start > at)
     }
 
     /// The window that is open at `now`, or else the next one; `None` after the last.
@@ -93,6 +112,76 @@ impl Schedule {
     pub fn next(&self, now: UnixMs) -> Option<Window> {
         let first = wall_clock::when(&self.zone, self.starts.date(), self.starts.time());
         self.windows(now, UnixMs(now.max(first).0.saturating_add(LONGEST_GAP_MS))).next()
+    }
+}
+
+/// A valid object of kind `maintenance`.
+#[derive(Debug, Clone)]
+pub struct DeclaredMaintenance<'s> {
+    pub object: &'s Resource,
+    pub spec: Maintenance,
+    pub schedule: Schedule,
+}
+
+impl<'s> DeclaredMaintenance<'s> {
+    /// By name.
+    pub fn all(state: &'s DeclaredState) -> impl Iterator<Item = Self> {
+        state.of(Kind::Maintenance).filter_map(Self::of)
+    }
+
+    #[must_use]
+    pub fn of(object: &'s Resource) -> Option<Self> {
+        let spec: Maintenance = object.spec_as().ok()?;
+        Some(Self { object, schedule: Schedule::parse(&spec).ok()?, spec })
+    }
+
+    /// Its title, or else its name.
+    #[must_use]
+    pub fn title(&self) -> &str {
+        if self.spec.title.is_empty() { self.object.name.as_str() } else { &self.spec.title }
+    }
+
+    /// The window that is open at `at`; of several, the one that ends last. None was before the object's creation.
+    #[must_use]
+    pub fn open(&self, at: UnixMs) -> Option<Window> {
+        let open = self.schedule.windows(at, UnixMs(at.0.saturating_add(1))).last();
+        open.filter(|_| self.object.created <= at)
+    }
+
+    /// The first `count` windows that start after `at`.
+    #[must_use]
+    pub fn upcoming(&self, at: UnixMs, count: usize) -> Vec<Window> {
+        self.schedule.upcoming(at).take(count).collect()
+    }
+
+    #[must_use]
+    pub fn covered<'m>(&self, all: &'m [Monitor]) -> Vec<&'m Monitor> {
+        monitor::covered(all, self.spec.project.as_deref(), &self.spec.monitors)
+    }
+}
+
+/// The maintenances that are open at one instant, resolved once for many alerts.
+#[derive(Debug, Clone)]
+pub struct OpenWindows<'s>(Vec<(DeclaredMaintenance<'s>, Window, Vec<Monitor>)>);
+
+impl<'s> OpenWindows<'s> {
+    #[must_use]
+    pub fn at(state: &'s DeclaredState, at: UnixMs) -> Self {
+        let all = LazyCell::new(|| monitor::all(state));
+        let open = DeclaredMaintenance::all(state).filter_map(|maintenance| {
+            let window = maintenance.open(at)?;
+            let monitors: Vec<Monitor> = maintenance.covered(&all).into_iter().cloned().collect();
+            Some((maintenance, window, monitors))
+        });
+        Self(open.collect())
+    }
+
+    /// The one that silences an alert with these labels for longest.
+    #[must_use]
+    pub fn covering(&self, alert: &Labels) -> Option<(&DeclaredMaintenance<'s>, Window)> {
+        let covering =
+            self.0.iter().filter(|(.., monitors)| monitors.iter().any(|it| it.owns(alert)));
+        covering.map(|(maintenance, window, _)| (maintenance, *window)).max_by_key(|(_, it)| it.end)
     }
 }
 
@@ -128,7 +217,7 @@ fn recurs_on(repeat: &Recurrence, date: Date) -> bool {
     repeat.weekdays.contains(&weekday(date)) && repeat.week.is_none_or(in_week)
 }
 
-fn weekday(date: Date) -> Weekday {
+pub(crate) fn weekday(date: Date) -> Weekday {
     match date.weekday() {
         civil::Weekday::Monday => Weekday::Monday,
         civil::Weekday::Tuesday => Weekday::Tuesday,
@@ -197,6 +286,17 @@ mod tests {
         let limited = parse("2026-01-01T10:00", &json!({"day": 5, "until": "2026-02-05"})).unwrap();
         assert_eq!(limited.next(at("2026-01-06T00:00")).unwrap().start, at("2026-02-05T09:00"));
         assert_eq!(limited.next(at("2026-02-06T00:00")), None);
+    }
+
+    #[test]
+    fn an_early_end_shortens_its_window_and_leaves_the_next_one() {
+        let spec = json!({"monitors": ["web-1"], "starts": "2026-01-05T22:00", "duration": "2h",
+            "repeat": {"weekdays": ["monday"]}, "ended_early": ["2026-01-05T22:30:00Z"]});
+        let schedule = Schedule::parse(&serde_json::from_value(spec).unwrap()).unwrap();
+        let window = |start, end| Some(Window { start: at(start), end: at(end) });
+        let next = |now| schedule.next(at(now));
+        assert_eq!(next("2026-01-05T22:29"), window("2026-01-05T22:00", "2026-01-05T22:30"));
+        assert_eq!(next("2026-01-05T22:30"), window("2026-01-12T22:00", "2026-01-13T00:00"));
     }
 
     #[test]

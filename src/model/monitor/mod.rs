@@ -9,11 +9,13 @@
 //!
 //! The labels agree with `render::targets`, which a test there checks.
 
+mod matchers;
 mod select;
 #[cfg(test)]
 mod tests;
 
-pub use select::{covered, select};
+pub use matchers::matcher_sets;
+pub use select::{covered, select, unmatched};
 
 use crate::{
     Kind, Resource,

@@ -22,6 +22,14 @@ pub fn covered<'m>(
     within(all, project).filter(|it| is_named(it, &names) || is_there(it)).collect()
 }
 
+/// Those of `names` for which [`select`] finds nothing.
+#[must_use]
+pub fn unmatched<'n>(all: &[Monitor], project: Option<&str>, names: &'n [String]) -> Vec<&'n str> {
+    let found = select(all, project, names).into_iter();
+    let known: HashSet<&String> = found.flat_map(|it| [&it.id, &it.name, &it.address]).collect();
+    names.iter().filter(|name| !known.contains(name)).map(String::as_str).collect()
+}
+
 fn within<'m>(all: &'m [Monitor], project: Option<&str>) -> impl Iterator<Item = &'m Monitor> {
     all.iter().filter(move |monitor| project.is_none_or(|project| monitor.project() == project))
 }

@@ -3,16 +3,16 @@
 //! ```text
 //!            09:00        09:00        09:00
 //! Monday ──────┼─ Monday ───┼─ Tuesday ──┼── …   a day goes from its handover to the next
-//! ann ─────────┼─ bo ───────┴────────────┴── …   a turn is one day or seven
+//! ann ─────────┼─ bo ───────┴────────────┴── …   a shift is a number of days or weeks
 //! ```
 //!
-//! Somebody always is on call. Of a day people are asked in an order: whoever has taken it, whose turn it
-//! is, whoever is next; those who are away come last. So there is somebody also where all are away, and
-//! somebody else where the first cannot be reached.
+//! Contacts are tried in an order: who has swapped in, whose shift it is, who is next; those who are away come
+//! last. So a staffed day has a contact even if all are away, and another one if the first cannot be reached.
 
 use super::{
     UnixMs,
-    spec::{self, OnCallDays, TurnLength},
+    maintenance::{Window, weekday},
+    spec::{self, OnCallDays, TurnLength, Weekday},
     wall_clock,
 };
 use jiff::{
@@ -25,28 +25,32 @@ use std::collections::BTreeSet;
 const MOST_CONTACTS: usize = 100;
 /// Most entries of `swaps`, and of `away`.
 const MOST_DAYS: usize = 1_000;
-/// So far is looked for the end of a turn.
-const LONGEST: usize = 400;
+/// How far ahead the end of a shift is looked for.
+const HORIZON_MS: u64 = 400 * 86_400_000;
+
+static UTC: TimeZone = TimeZone::UTC;
 
 /// A rotation that was read.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Rotation {
     /// Never empty.
     contacts: Vec<String>,
-    /// Days of a turn.
+    unit: TurnLength,
+    /// Units of a shift; at least 1.
     length: i64,
+    /// Empty = all.
+    weekdays: Vec<Weekday>,
     starts: Date,
     handover: Time,
     zone: TimeZone,
-    swaps: Vec<Days>,
-    away: Vec<Days>,
+    swaps: Vec<Period>,
+    away: Vec<Period>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Days {
+struct Period {
     contact: String,
-    first: Date,
-    last: Date,
+    window: Window,
 }
 
 /// One day of a rotation.
@@ -58,15 +62,16 @@ pub struct Day<'a> {
     pub from: UnixMs,
     /// The next one.
     pub until: UnixMs,
-    /// Who is on call.
+    /// Who is on call at the handover; empty = nobody.
     pub contact: &'a str,
-    /// Whose turn it would be.
+    /// Whose shift it is; empty on a day that is not staffed.
     pub regular: &'a str,
 }
 
 /// Somebody on call without a break.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OnCallShift<'a> {
+    /// Empty = nobody.
     pub contact: &'a str,
     /// `None` = not within a year.
     pub until: Option<UnixMs>,
@@ -104,15 +109,20 @@ pub fn read(declared: &spec::Rotation) -> Result<Rotation, Vec<(String, String)>
     if let Err(message) = &zone {
         bad("zone", message);
     }
-    let swaps = days("swaps", &declared.swaps, &mut bad);
-    let away = days("away", &declared.away, &mut bad);
+    let length = declared.length.unwrap_or(1);
+    if !(1..=365).contains(&length) {
+        bad("length", "1 to 365");
+    }
+    // Stand-ins for invalid fields, so that the errors of the periods are found as well.
+    let clock = (zone.as_ref().unwrap_or(&UTC), handover.unwrap_or(Time::midnight()));
+    let swaps = periods("swaps", &declared.swaps, clock, &mut bad);
+    let away = periods("away", &declared.away, clock, &mut bad);
     match (starts, handover, zone) {
         (Some(starts), Some(handover), Ok(zone)) if wrong.is_empty() => Ok(Rotation {
             contacts: declared.contacts.clone(),
-            length: match declared.every {
-                TurnLength::Day => 1,
-                TurnLength::Week => 7,
-            },
+            unit: declared.every,
+            length: length.into(),
+            weekdays: declared.weekdays.clone(),
             starts,
             handover,
             zone,
@@ -123,50 +133,128 @@ pub fn read(declared: &spec::Rotation) -> Result<Rotation, Vec<(String, String)>
     }
 }
 
-fn days(field: &str, declared: &[OnCallDays], bad: &mut impl FnMut(&str, &str)) -> Vec<Days> {
+fn periods(
+    field: &str,
+    declared: &[OnCallDays],
+    clock: (&TimeZone, Time),
+    bad: &mut impl FnMut(&str, &str),
+) -> Vec<Period> {
     if declared.len() > MOST_DAYS {
         bad(field, "at most 1000; remove those that are over");
     }
-    let mut days = Vec::new();
-    for (position, OnCallDays { contact, from, to }) in declared.iter().enumerate() {
-        let mut read = |name: &str, text: &str| {
-            let date = wall_clock::date(text);
-            if date.is_none() {
-                bad(&format!("{field}/{position}/{name}"), "write it like 2026-01-15");
-            }
-            date
-        };
-        let first = read("from", from);
-        let last = to.as_ref().map_or(first, |to| read("to", to));
-        let (Some(first), Some(last)) = (first, last) else { continue };
-        if last < first {
-            bad(&format!("{field}/{position}/to"), "must not be before `from`");
+    let mut periods = Vec::new();
+    for (position, days) in declared.iter().enumerate() {
+        match window(days, clock) {
+            Ok(window) => periods.push(Period { contact: days.contact.clone(), window }),
+            Err((name, message)) => bad(&format!("{field}/{position}/{name}"), message),
         }
-        days.push(Days { contact: contact.clone(), first, last });
     }
-    days
+    periods
+}
+
+/// The error is a field, and what is wrong with it.
+fn window(
+    days: &OnCallDays,
+    (zone, handover): (&TimeZone, Time),
+) -> Result<Window, (&'static str, &'static str)> {
+    let date = |name, text: &str| wall_clock::date(text).ok_or((name, "write it like 2026-01-15"));
+    let time = |name, text: &str| wall_clock::time(text).ok_or((name, "write it like 18:00"));
+    let first = date("from", &days.from)?;
+    let last = days.to.as_deref().map_or(Ok(first), |text| date("to", text))?;
+    if last < first {
+        return Err(("to", "must not be before `from`"));
+    }
+    let from_time =
+        days.from_time.as_deref().map_or(Ok(handover), |text| time("from_time", text))?;
+    let to_time = days.to_time.as_deref().map(|text| time("to_time", text)).transpose()?;
+    let day_after = last.tomorrow().unwrap_or(last);
+    let end = match to_time {
+        None => (day_after, handover),
+        Some(time) if days.to.is_none() && time <= from_time => (day_after, time),
+        Some(time) if (last, time) > (first, from_time) => (last, time),
+        Some(_) => return Err(("to_time", "must be after the start")),
+    };
+    let (start, end) =
+        (wall_clock::when(zone, first, from_time), wall_clock::when(zone, end.0, end.1));
+    Ok(Window { start, end })
 }
 
 impl Rotation {
-    /// Everybody who may be asked at `at`, in that order, each once: the first is on call. Never empty.
+    /// All contacts that may be tried at `at`, in that order, each once: the first is on call. Empty while nobody is.
     #[must_use]
     pub fn order(&self, at: UnixMs) -> Vec<Candidate<'_>> {
-        self.order_on(self.date(at))
+        let date = self.date(at);
+        let holds = |period: &&Period| period.window.contains(at);
+        let swapped = self.swaps.iter().rfind(holds).map(|period| period.contact.as_str());
+        if swapped.is_none() && !self.is_staffed(date) {
+            return Vec::new();
+        }
+        let (before, from) = self.contacts.split_at(self.place(date));
+        let regular = from.iter().chain(before).map(String::as_str);
+        let away: BTreeSet<&str> =
+            self.away.iter().filter(holds).map(|period| period.contact.as_str()).collect();
+        let mut order: Vec<Candidate<'_>> = Vec::new();
+        for contact in swapped.into_iter().chain(regular) {
+            if order.iter().all(|known| known.contact != contact) {
+                order.push(Candidate { contact, is_away: away.contains(contact) });
+            }
+        }
+        // The sort is stable, so both parts keep their order.
+        order.sort_by_key(|candidate| candidate.is_away);
+        order
     }
 
     /// Who is on call at `at`, and for how long.
     #[must_use]
     pub fn turn(&self, at: UnixMs) -> OnCallShift<'_> {
-        let mut date = self.date(at);
-        let contact = self.contact(date);
-        for _ in 0..LONGEST {
-            let Ok(next) = date.tomorrow() else { break };
-            if self.contact(next) != contact {
-                return OnCallShift { contact, until: Some(self.begins(next)) };
+        let contact = self.contact(at);
+        let mut changes = self.changes(at, UnixMs(at.0.saturating_add(HORIZON_MS)));
+        OnCallShift { contact, until: changes.find(|change| self.contact(*change) != contact) }
+    }
+
+    /// Who is on call when, from `from` to `to` without a break; an empty contact is nobody.
+    #[must_use]
+    pub fn shifts(&self, from: UnixMs, to: UnixMs) -> Vec<(&str, Window)> {
+        self.runs(from, to, |at| self.contact(at))
+    }
+
+    /// The times from `from` to `to` in which nobody is on call, or only a contact who is away.
+    #[must_use]
+    pub fn gaps(&self, from: UnixMs, to: UnixMs) -> Vec<Window> {
+        let runs = self.runs(from, to, |at| self.order(at).first().is_none_or(|it| it.is_away));
+        runs.into_iter().filter(|(is_gap, _)| *is_gap).map(|(_, window)| window).collect()
+    }
+
+    /// Cuts the time wherever `value` changes.
+    fn runs<T: PartialEq>(
+        &self,
+        from: UnixMs,
+        to: UnixMs,
+        value: impl Fn(UnixMs) -> T,
+    ) -> Vec<(T, Window)> {
+        let mut runs: Vec<(T, Window)> = Vec::new();
+        for start in self.changes(from, to) {
+            let value = value(start);
+            if let Some((last, window)) = runs.last_mut() {
+                if *last == value {
+                    continue;
+                }
+                window.end = start;
             }
-            date = next;
+            runs.push((value, Window { start, end: to }));
         }
-        OnCallShift { contact, until: None }
+        runs
+    }
+
+    /// `from`, and every handover and bound of a period before `to`.
+    fn changes(&self, from: UnixMs, to: UnixMs) -> impl Iterator<Item = UnixMs> {
+        let next = move |at: &UnixMs| {
+            let periods = self.swaps.iter().chain(&self.away);
+            let bounds = periods.flat_map(|period| [period.window.start, period.window.end]);
+            let handover = self.date(*at).tomorrow().ok().map(|date| self.begins(date));
+            bounds.chain(handover).filter(|bound| bound > at).min()
+        };
+        std::iter::successors(Some(from), next).take_while(move |at| *at < to)
     }
 
     /// So many days from `first` on. A date that the zone never had is left out.
@@ -174,7 +262,7 @@ impl Rotation {
         let dates = std::iter::successors(Some(first), |date| date.tomorrow().ok());
         let days = dates.take(count).filter_map(move |date| {
             let (from, until) = (self.begins(date), self.begins(date.tomorrow().ok()?));
-            let (contact, regular) = (self.contact(date), self.regular(date));
+            let (contact, regular) = (self.contact(from), self.regular(date));
             Some(Day { date, from, until, contact, regular })
         });
         days.filter(|day| day.from < day.until)
@@ -195,38 +283,34 @@ impl Rotation {
         wall_clock::when(&self.zone, date, self.handover)
     }
 
-    fn contact(&self, date: Date) -> &str {
-        self.order_on(date).first().map_or("", |first| first.contact)
+    fn contact(&self, at: UnixMs) -> &str {
+        self.order(at).first().map_or("", |first| first.contact)
     }
 
     fn regular(&self, date: Date) -> &str {
-        self.contacts.get(self.place(date)).map_or("", String::as_str)
+        let contact = self.contacts.get(self.place(date)).filter(|_| self.is_staffed(date));
+        contact.map_or("", String::as_str)
     }
 
-    /// Whose turn it is on a day, by their place among the contacts. Turns go on in both directions from
-    /// the day on which they start.
+    fn is_staffed(&self, date: Date) -> bool {
+        self.weekdays.is_empty() || self.weekdays.contains(&weekday(date))
+    }
+
+    /// Whose shift a day belongs to, by their place among the contacts. Shifts go on in both directions from the
+    /// day on which they start.
     fn place(&self, date: Date) -> usize {
         let days = date.duration_since(self.starts).as_hours() / 24;
+        let weeks = days.div_euclid(7);
+        let staffed_of_first = |count: i64| -> i64 {
+            let dates = std::iter::successors(Some(self.starts), |date| date.tomorrow().ok());
+            (0..count).zip(dates).map(|(_, date)| i64::from(self.is_staffed(date))).sum()
+        };
+        let units = match self.unit {
+            TurnLength::Week => weeks,
+            TurnLength::Day => weeks * staffed_of_first(7) + staffed_of_first(days.rem_euclid(7)),
+        };
         let count = i64::try_from(self.contacts.len()).unwrap_or(i64::MAX).max(1);
-        usize::try_from(days.div_euclid(self.length).rem_euclid(count)).unwrap_or(0)
-    }
-
-    fn order_on(&self, date: Date) -> Vec<Candidate<'_>> {
-        let on_that_day = |days: &&Days| days.first <= date && date <= days.last;
-        let taken = self.swaps.iter().rfind(on_that_day).map(|days| days.contact.as_str());
-        let (before, from) = self.contacts.split_at(self.place(date));
-        let in_turn = from.iter().chain(before).map(String::as_str);
-        let away: BTreeSet<&str> =
-            self.away.iter().filter(on_that_day).map(|days| days.contact.as_str()).collect();
-        let mut order: Vec<Candidate<'_>> = Vec::new();
-        for contact in taken.into_iter().chain(in_turn) {
-            if order.iter().all(|known| known.contact != contact) {
-                order.push(Candidate { contact, is_away: away.contains(contact) });
-            }
-        }
-        // Keeps the order among those who are there, and among the others.
-        order.sort_by_key(|candidate| candidate.is_away);
-        order
+        usize::try_from(units.div_euclid(self.length).rem_euclid(count)).unwrap_or(0)
     }
 }
 

@@ -121,6 +121,46 @@ fn a_week_in_which_all_are_away_has_somebody() {
     let rotation = rotation(&all).unwrap();
     let order = rotation.order(at("2026-01-15T12:00:00Z"));
     assert!(order.iter().all(|candidate| candidate.is_away) && order.len() == 3, "{order:?}");
+    let gap = Window { start: at("2026-01-12T08:00:00Z"), end: at("2026-01-19T08:00:00Z") };
+    assert_eq!(rotation.gaps(at("2026-01-01T00:00:00Z"), at("2026-02-01T00:00:00Z")), [gap]);
+}
+
+/// The first letter of who is on call on each of `count` days from 5 January, a Monday.
+fn initials(more: &Value, count: usize) -> String {
+    let rotation = rotation(more).unwrap();
+    let days = rotation.days(wall_clock::date("2026-01-05").unwrap(), count);
+    days.map(|day| day.contact.chars().next().unwrap_or('-')).collect()
+}
+
+#[test]
+fn shifts_last_any_number_of_days_or_weeks_and_skip_days_that_are_not_staffed() {
+    let weekdays = json!(["monday", "tuesday", "wednesday", "thursday", "friday"]);
+    assert_eq!(initials(&json!({"every": "day", "length": 3}), 10), "aaabbbccca");
+    assert_eq!(initials(&json!({"length": 2}), 16), "aaaaaaaaaaaaaabb");
+    assert_eq!(initials(&json!({"weekdays": weekdays}), 9), "aaaaa--bb");
+    assert_eq!(initials(&json!({"every": "day", "weekdays": weekdays}), 9), "abcab--ca");
+    let later = json!({"every": "day", "weekdays": weekdays, "starts": "2026-01-13"});
+    assert_eq!(initials(&later, 9), "abcab--ca");
+}
+
+#[test]
+fn a_swap_by_the_hour_may_cross_midnight_and_fill_a_gap() {
+    let more = json!({"zone": "UTC", "weekdays": ["monday", "tuesday", "wednesday", "thursday", "friday"],
+        "swaps": [
+            {"contact": "bo", "from": "2026-01-06", "from_time": "18:00", "to_time": "02:00"},
+            {"contact": "cho", "from": "2026-01-10", "to_time": "17:00"}]});
+    let rotation = rotation(&more).unwrap();
+    let january = |time: &str| at(&format!("2026-01-{time}:00:00Z"));
+    let window = |start, end| Window { start: january(start), end: january(end) };
+    let shifts = [
+        ("ann", window("06T09", "06T18")),
+        ("bo", window("06T18", "07T02")),
+        ("ann", window("07T02", "07T09")),
+    ];
+    assert_eq!(rotation.shifts(january("06T09"), january("07T09")), shifts);
+    assert_eq!(rotation.turn(january("06T12")).until, Some(january("06T18")));
+    assert_eq!(rotation.gaps(january("05T09"), january("13T09")), [window("10T17", "12T09")]);
+    assert!(rotation.order(january("11T12")).is_empty());
 }
 
 #[test]
@@ -147,6 +187,10 @@ fn everything_that_is_wrong_is_said_at_its_place() {
     }));
     let paths: Vec<String> = wrong.unwrap_err().into_iter().map(|(path, _)| path).collect();
     assert_eq!(paths, ["contacts", "starts", "handover", "zone", "swaps/0/to", "away/0/from"]);
+    let backwards =
+        json!({"contact": "ann", "from": "2026-01-15", "to": "2026-01-15", "to_time": "08:00"});
+    let wrong = rotation(&json!({"length": 0, "swaps": [backwards]})).unwrap_err();
+    assert_eq!([wrong[0].0.as_str(), wrong[1].0.as_str()], ["length", "swaps/0/to_time"]);
 }
 
 fn any_days() -> impl Strategy<Value = Value> {

@@ -1,9 +1,10 @@
 //! Who is on call when, and when people want to sleep.
 
+use super::Weekday;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Spec of a `rotation`: people who take turns at being on call. Somebody always is.
+/// Spec of a `rotation`: people who are on call one after the other.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Rotation {
@@ -16,9 +17,16 @@ pub struct Rotation {
     pub project: Option<String>,
     /// Names of contacts in the order of their turns, at least one.
     pub contacts: Vec<String>,
-    /// How long a turn lasts.
+    /// The unit of a shift's length.
     #[serde(default)]
     pub every: TurnLength,
+    /// How many days or weeks a shift lasts, 1 to 365. None = 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub length: Option<u16>,
+    /// The days that are staffed, each from its handover to the next. On the others nobody is on call, and shifts in
+    /// days do not count them. None = all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub weekdays: Vec<Weekday>,
     /// A day on which a turn of the first contact begins: `2026-01-05`.
     pub starts: String,
     /// When one hands over to the next: `09:00`, which is the default.
@@ -27,10 +35,10 @@ pub struct Rotation {
     /// Time zone of `handover`, such as `Europe/Berlin`. None = UTC.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub zone: String,
-    /// Days that somebody takes, whoever's turn it is. Of several for one day the last one counts.
+    /// Days or hours that a contact takes over. Where they overlap, the last one counts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub swaps: Vec<OnCallDays>,
-    /// Days on which somebody cannot be on call: whoever is next takes them.
+    /// Days or hours in which a contact cannot be on call: the next one takes them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub away: Vec<OnCallDays>,
 }
@@ -57,6 +65,13 @@ pub struct OnCallDays {
     /// The last day, if it is another one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
+    /// When it starts on the first day: `18:00`. None = at the handover.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from_time: Option<String>,
+    /// When it ends on the last day; without `to`, a time that is not after the start is on the next day. None = at
+    /// the handover after the last day.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to_time: Option<String>,
 }
 
 /// Hours in which somebody is left in peace, unless it is bad: what waits comes together at their end.

@@ -52,6 +52,9 @@ pub struct Maintenance {
     /// None = once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeat: Option<Recurrence>,
+    /// Instants at which a window was ended before its time, RFC 3339.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ended_early: Vec<String>,
 }
 
 /// The days on which a window starts: `weekdays` alone is weekly, with `week` monthly; `day` is monthly, too.
