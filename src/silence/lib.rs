@@ -1,6 +1,6 @@
 //! Declared silences in Alertmanager: an object of kind `silence` is posted there by the Raft
 //! leader, kept alive, changed and ended. The store is what is true; an Alertmanager that lost
-//! its data gets them again.
+//! its data gets them again. The windows of a `maintenance` become silences in the same way.
 //!
 //! ```text
 //! silences of the store ─┐
@@ -13,6 +13,7 @@
 //! and `web` (reading).
 
 pub mod declared;
+pub mod maintenance;
 pub mod plan;
 pub mod remote;
 pub mod sync;

@@ -2,7 +2,7 @@
 //! hints: each round reads all that is declared and all that is held.
 
 use super::{
-    DeclaredSilence, RemoteSilence,
+    DeclaredSilence, RemoteSilence, maintenance,
     plan::{Instance, MissingSilences, Step, plan},
     remote::{PATH, path_of},
 };
@@ -81,7 +81,7 @@ impl Syncer {
         }
     }
 
-    /// Returns when other silences are declared than in `before`.
+    /// Returns when other silences or maintenances are declared than in `before`.
     async fn silences_changed(
         &self,
         changes: &mut tokio::sync::watch::Receiver<u64>,
@@ -92,22 +92,23 @@ impl Syncer {
                 return std::future::pending().await;
             }
             let now = self.store.state();
-            let (old, new) =
-                (before.resources.get(&Kind::Silence), now.resources.get(&Kind::Silence));
-            let same = match (old, new) {
+            let is_same = |kind: &Kind| match (before.resources.get(kind), now.resources.get(kind))
+            {
                 (Some(old), Some(new)) => old.ptr_eq(new),
                 (old, new) => old.is_none() && new.is_none(),
             };
-            if !same {
+            if ![Kind::Silence, Kind::Maintenance].iter().all(is_same) {
                 return;
             }
         }
     }
 
     async fn round(&self, state: &DeclaredState, lacking: &mut MissingSilences) {
-        let wanted = DeclaredSilence::all(state);
         let instances = read(&*self.alertmanagers).await;
-        let steps = plan(&wanted, &instances, lacking, UnixMs(now_unix_ms()));
+        let now = UnixMs(now_unix_ms());
+        let mut wanted = DeclaredSilence::all(state);
+        wanted.extend(maintenance::silences(state, now));
+        let steps = plan(&wanted, &instances, lacking, now);
         for step in steps {
             self.take(step).await;
         }

@@ -43,7 +43,10 @@ use watchkeep_channel::{
     message::{Item, NotificationKind},
 };
 use watchkeep_model::duration::duration_ms;
-use watchkeep_model::{Kind, Resource, Revision, UnixMs, cluster::DeclaredState};
+use watchkeep_model::{
+    Kind, Resource, Revision, UnixMs, cluster::DeclaredState, label::Labels,
+    maintenance::OpenWindows,
+};
 use watchkeep_render::routing::{Matching, is_silenced, tells};
 use watchkeep_store::{
     StoreError, WriteError,
@@ -262,8 +265,12 @@ async fn climb(
     if let Some((row, step)) = row.and_then(|row| row.steps.first().cloned().map(|it| (row, it))) {
         let (mut told, mut waiting) = (Vec::new(), BTreeMap::<UnixMs, Vec<Item>>::new());
         let is_muted = !tells(&state, &row.active, &row.mute, now);
+        let maintenance = OpenWindows::at(&state, now);
+        let is_suppressed = |labels: &Labels| {
+            is_muted || is_silenced(&state, labels, now) || maintenance.covering(labels).is_some()
+        };
         for item in &row.items {
-            match fate(cluster, &state, *item, &step, is_muted, now)? {
+            match fate(cluster, *item, &step, &is_suppressed, now)? {
                 StepResult::Tell(revision, episode) => told.push((revision, *episode)),
                 StepResult::Wait(until) => waiting.entry(until).or_default().push(*item),
                 StepResult::Over => {}
@@ -290,10 +297,9 @@ async fn climb(
 
 fn fate(
     cluster: &dyn Cluster,
-    state: &DeclaredState,
     item: Item,
     step: &Next,
-    is_muted: bool,
+    is_suppressed: &impl Fn(&Labels) -> bool,
     now: UnixMs,
 ) -> Result<StepResult, StoreError> {
     let found = cluster.row(Space::Episode, &episode_key(item))?;
@@ -305,7 +311,7 @@ fn fate(
     let again = |since: UnixMs| UnixMs(since.0.saturating_add(step.after_ms));
     let firing = handling::began(&episode.span);
     let is_held = handling::holder(cluster, item.fingerprint, firing)?.is_some();
-    if is_held || is_muted || is_silenced(state, &episode.alert.labels, now) {
+    if is_held || is_suppressed(&episode.alert.labels) {
         return Ok(StepResult::Wait(again(now)));
     }
     // Whoever had it has given it back: from then on nobody has.

@@ -15,7 +15,9 @@ pub(crate) fn why_nobody(state: &DeclaredState, receiver: &str) -> String {
     let declared = state.get(Kind::Receiver, receiver);
     let named = declared.and_then(|receiver| receiver.spec.get("rotation")?.as_str());
     match on_call::addressed(receiver).or(named) {
-        Some(rotation) => format!("nobody of rotation `{rotation}` has a channel that works"),
+        Some(rotation) => {
+            format!("nobody of rotation `{rotation}` is on call with a channel that works")
+        }
         None => format!("there is no receiver `{receiver}` with a channel"),
     }
 }

@@ -10,6 +10,7 @@ use futures_util::future::BoxFuture;
 use http::{Request, Response};
 use serde_json::json;
 use std::{
+    collections::BTreeMap,
     net::{IpAddr, SocketAddr, TcpListener},
     path::PathBuf,
     process::{self, Child, Stdio},
@@ -18,7 +19,7 @@ use std::{
 };
 use tempfile::TempDir;
 use watchkeep_base::{atomic_file, clock::now_unix_ms, shutdown::Shutdown};
-use watchkeep_model::{Kind, NodeId, UnixMs, label::Labels, resource::Key};
+use watchkeep_model::{Kind, NodeId, UnixMs, label::Labels, resource::Key, wall_clock};
 use watchkeep_peer::testing::own_loopback;
 use watchkeep_store::{
     Store,
@@ -269,6 +270,95 @@ async fn a_declared_silence_survives_the_loss_of_every_alertmanager_and_all_thei
     let alive = read(&*handle).await[0].held.iter().filter(|held| held.is_alive()).count();
     assert_eq!(alive, 1);
     assert!(DeclaredSilence::all(&store.state()).is_empty());
+    shutdown.cancel();
+    syncing.await.unwrap();
+}
+
+/// Posts an alert for each `project/job/instance`, and returns those that Alertmanager does not silence.
+async fn unsilenced(handle: &Handle, alerts: &[&str]) -> Vec<String> {
+    let alert = |text: &&str| {
+        let pairs = ["project", "job", "instance"].into_iter().zip(text.split('/'));
+        let labels = pairs.chain([("alertname", *text)]).filter(|(_, value)| !value.is_empty());
+        json!({"labels": labels.collect::<BTreeMap<_, _>>()})
+    };
+    let body = serde_json::to_vec(&alerts.iter().map(alert).collect::<Vec<_>>()).unwrap();
+    let post = Request::post("/api/v2/alerts").header("content-type", "application/json");
+    assert!(
+        handle.ask(NodeId(1), post.body(body.into()).unwrap()).await.unwrap().status().is_success()
+    );
+    let get = Request::get("/api/v2/alerts?silenced=false").body(Bytes::new()).unwrap();
+    let response = handle.ask(NodeId(1), get).await.unwrap();
+    let active: Vec<serde_json::Value> = serde_json::from_slice(response.body()).unwrap();
+    let name =
+        |alert: &serde_json::Value| alert["labels"]["alertname"].as_str().unwrap().to_owned();
+    let mut names: Vec<String> = active.iter().map(name).collect();
+    names.sort();
+    names
+}
+
+/// Waits until every Alertmanager has so many active and pending silences.
+async fn wait_for_silences(handle: &Handle, active: usize, pending: usize) {
+    let until = Instant::now() + PATIENCE;
+    loop {
+        let instances = read(handle).await;
+        let count = |held: &[RemoteSilence], state: &str| {
+            held.iter().filter(|it| it.status.state == state).count()
+        };
+        let has = |held: &[RemoteSilence]| {
+            (count(held, "active"), count(held, "pending")) == (active, pending)
+        };
+        if instances.len() == 3 && instances.iter().all(|instance| has(&instance.held)) {
+            return;
+        }
+        assert!(Instant::now() < until, "{active} active, {pending} pending: {instances:#?}");
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_maintenance_silences_exactly_its_monitors_and_posts_its_next_windows_ahead() {
+    let three = Three::start();
+    let dir = tempfile::tempdir().unwrap();
+    let (store, handle) = (testing::single(dir.path()).await, three.handle());
+    let put = async |kind, name: &str, spec| {
+        write(
+            &store,
+            Change::Put { kind, name: name.parse().unwrap(), labels: Labels::new(), spec },
+        )
+        .await;
+    };
+    for project in ["shop", "bank"] {
+        put(Kind::Project, project, json!({})).await;
+    }
+    for (name, project, job, targets) in [
+        ("machines", "shop", "node", json!(["a:9100", "b:9100"])),
+        ("pings", "shop", "ping", json!(["a", "b"])),
+        ("foreign", "bank", "ping", json!(["a"])),
+    ] {
+        put(Kind::Target, name, json!({"job": job, "project": project, "targets": targets})).await;
+    }
+    let days = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+    let starts = wall_clock::written(UnixMs(now_unix_ms()), None).replace('Z', "");
+    let mut spec = json!({"project": "shop", "monitors": ["a:9100"], "starts": starts,
+        "duration": "1h", "repeat": {"weekdays": days}});
+    put(Kind::Maintenance, "nightly", spec.clone()).await;
+    // The first round posts them, which takes an Alertmanager that responds.
+    wait_for_silences(&handle, 0, 0).await;
+    let shutdown = Shutdown::new();
+    let syncer = Syncer { store: store.clone(), alertmanagers: handle.clone() };
+    let syncing = tokio::spawn(syncer.run(shutdown.clone()));
+
+    wait_for_silences(&handle, 2, 4).await;
+    let covered = ["shop//a:9100", "shop/node/a:9100", "shop/ping/a"];
+    let others =
+        ["bank/ping/a", "shop/node/a", "shop/node/b:9100", "shop/ping/a:9100", "shop/ping/b"];
+    let all = [&covered[..], &others[..]].concat();
+    assert_eq!(unsilenced(&handle, &all).await, others);
+
+    spec["ended_early"] = json!([UnixMs(now_unix_ms())]);
+    put(Kind::Maintenance, "nightly", spec).await;
+    wait_for_silences(&handle, 0, 4).await;
+    assert_eq!(unsilenced(&handle, &all).await.len(), all.len());
     shutdown.cancel();
     syncing.await.unwrap();
 }

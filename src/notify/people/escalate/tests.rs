@@ -113,6 +113,26 @@ async fn silenced_alerts_and_receivers_that_are_gone_wake_nobody() {
 }
 
 #[tokio::test]
+async fn steps_wait_for_the_end_of_a_maintenance() {
+    let mut declared = ladder("http://127.0.0.1:1", "10m");
+    // The alerts of these tests have neither a project nor an instance.
+    let target =
+        json!({"job": "node", "project": "", "targets": ["a:1"], "labels": {"instance": ""}});
+    declared.put(Kind::Target, "a", target);
+    let starts = watchkeep_model::wall_clock::written(at(5), None).replace('Z', "");
+    declared.put(
+        Kind::Maintenance,
+        "work",
+        json!({"monitors": ["a:1"], "starts": starts, "duration": "10m"}),
+    );
+    let decisions = Decisions::new(declared);
+    decisions.post("firing", 0, 1).await;
+    assert_eq!(decisions.look(11).await, told(&[("ops", NotificationKind::Firing)]));
+    let after = told(&[("lead", NotificationKind::Firing), ("ops", NotificationKind::Firing)]);
+    assert_eq!(decisions.look(21).await, after);
+}
+
+#[tokio::test]
 async fn a_leader_that_dies_at_each_step_loses_none_and_doubles_none() {
     let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
     let shared = Shared::new(ladder(&inbox.url(), "2s"));

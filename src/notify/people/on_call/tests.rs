@@ -111,7 +111,10 @@ async fn nobody_who_can_be_reached_leaves_a_receipt_that_says_so() {
     let rows = decisions.0.rows(Space::Receipt, &[], 10).unwrap();
     let receipt: Value = serde_json::from_slice(&rows[0].2).unwrap();
     assert_eq!(receipt["state"], "failed");
-    assert_eq!(receipt["reason"], "nobody of rotation `night` has a channel that works");
+    assert_eq!(
+        receipt["reason"],
+        "nobody of rotation `night` is on call with a channel that works"
+    );
 }
 
 #[tokio::test]

@@ -1,0 +1,66 @@
+//! The windows of maintenances as silences. Pure.
+
+use super::DeclaredSilence;
+use std::cell::LazyCell;
+use watchkeep_model::{
+    UnixMs,
+    cluster::DeclaredState,
+    fingerprint::Fingerprint,
+    label::Labels,
+    maintenance::{DeclaredMaintenance, Window},
+    matcher::Matcher,
+    monitor::{self, Monitor, matcher_sets},
+    spec::SilenceMatcher,
+};
+
+/// Windows that are posted before they start, so that they open without a leader.
+const AHEAD: usize = 2;
+
+/// The silences for the open and the next windows of all maintenances.
+#[must_use]
+pub fn silences(state: &DeclaredState, now: UnixMs) -> Vec<DeclaredSilence> {
+    let all = LazyCell::new(|| monitor::all(state));
+    let mut silences = Vec::new();
+    for maintenance in DeclaredMaintenance::all(state) {
+        let mut windows = maintenance.upcoming(now, AHEAD);
+        // Not `open`: the creation is stamped by another node's clock.
+        windows.extend(maintenance.schedule.windows(now, UnixMs(now.0 + 1)).last());
+        if !windows.is_empty() {
+            silences.extend(of_windows(&maintenance, &maintenance.covered(&all), &windows));
+        }
+    }
+    silences
+}
+
+/// One for each window and list of matchers. Their names have slashes, as no object's name has. A list that changes
+/// gets another name, so its new silence is posted before the old one is ended.
+#[must_use]
+pub fn of_windows(
+    maintenance: &DeclaredMaintenance<'_>,
+    covered: &[&Monitor],
+    windows: &[Window],
+) -> Vec<DeclaredSilence> {
+    let mut silences = Vec::new();
+    for set in matcher_sets(covered.iter().copied()) {
+        let values: Labels = set.iter().map(|it| (it.name.clone(), it.value.clone())).collect();
+        let (name, hash) = (&maintenance.object.name, Fingerprint::of(&values));
+        silences.extend(windows.iter().map(|window| DeclaredSilence {
+            name: format!("maintenance/{name}/{}/{hash}", window.start.0),
+            by: maintenance.object.by.clone(),
+            starts: window.start,
+            ends: window.end,
+            matchers: set.iter().map(silence_matcher).collect(),
+            comment: format!("Maintenance: {}", maintenance.title()),
+        }));
+    }
+    silences
+}
+
+fn silence_matcher(matcher: &Matcher) -> SilenceMatcher {
+    SilenceMatcher {
+        name: matcher.name.clone(),
+        value: matcher.value.clone(),
+        is_regex: matcher.op.is_regex(),
+        is_equal: matcher.op.is_equal(),
+    }
+}
