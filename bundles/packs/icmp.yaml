@@ -42,7 +42,10 @@ shared:
           annotations:
             summary: {en: "{{ $labels.instance }} does not answer", zh: "{{ $labels.instance }} 没有响应"}
         - alert: PingLoss
-          expr: avg_over_time(probe_success{job="blackbox-icmp"}[15m]) < 0.9 > 0
+          # An outage that had its own alert stays in the average for 15 minutes, and is no news.
+          expr: &ping_loss >-
+            (avg_over_time(probe_success{job="blackbox-icmp"}[15m]) unless on (job, instance, project)
+            last_over_time(ALERTS{alertname=~"PingFails|DependencyDown",alertstate="firing"}[15m])) < 0.9 > 0
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -60,7 +63,20 @@ shared:
 
 dashboard: probes
 
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 8
+    replaces:
+      - {old: 'avg_over_time(probe_success{job="blackbox-icmp"}[15m]) < 0.9 > 0', new: *ping_loss}
+
 tests:
+  - name: no warning about lost pings follows an outage
+    interval: 1m
+    input_series:
+      - {series: 'probe_success{job="blackbox-icmp",instance="10.0.1.1"}', values: "1x10 0x5 1x30"}
+    alert_rule_test:
+      - {eval_time: 22m, alertname: PingLoss, exp_alerts: []}
+      - {eval_time: 28m, alertname: PingLoss, exp_alerts: []}
   - name: nothing fires where all is well
     interval: 1m
     input_series:

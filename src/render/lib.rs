@@ -28,6 +28,7 @@ pub mod thanos;
 mod alertmanager;
 mod blackbox_exporter;
 mod claims;
+mod dependencies;
 mod expression_check;
 mod heartbeat;
 mod process;
@@ -91,6 +92,7 @@ pub const NOT_READ: &[Kind] = &[
     Kind::Channel,
     Kind::Rotation,
     Kind::Silence,
+    Kind::Maintenance,
     Kind::Role,
     Kind::User,
     Kind::Token,

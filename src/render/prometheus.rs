@@ -12,7 +12,7 @@ mod scraping;
 
 use super::{
     Alone, Check, CheckArgument, Component, Context, File, ProgramState, Reload, RenderError,
-    Rendered, Replica, heartbeat,
+    Rendered, Replica, dependencies, heartbeat,
     known::{Known, Port, Told},
     placement::most_on_one,
     process::{Frame, MIB, Process, socket},
@@ -83,6 +83,7 @@ fn component(
     if which.0.scrapes(context.state) {
         component.files = rules::files(context, version)?;
         component.files.extend(region_rules::rule_file(context)?);
+        component.files.extend(dependencies::rule_file(context, version)?);
     }
     component.files.extend(heartbeat::rule_file(context, which.0.prometheus())?);
     let config = config::file(context, which, version, &component.files, &live_dir)?;

@@ -5,7 +5,7 @@ mod pulse;
 
 use super::CONFIG;
 use crate::{
-    Context, RenderError, heartbeat,
+    Context, RenderError, dependencies, heartbeat,
     process::socket,
     routing::{self, NOBODY, Timing},
     spec, yaml,
@@ -131,7 +131,12 @@ fn inhibit_rules(context: &Context<'_>) -> Result<Vec<InhibitRule>, RenderError>
         target_matchers.push(heartbeat::spared());
         Ok(InhibitRule { source_matchers, target_matchers, equal })
     });
-    rules.collect()
+    let of_dependencies = dependencies::inhibitions(context.state).into_iter().map(
+        |(source_matchers, target_matchers)| {
+            Ok(InhibitRule { source_matchers, target_matchers, equal: Vec::new() })
+        },
+    );
+    rules.chain(of_dependencies).collect()
 }
 
 fn time_intervals(context: &Context<'_>) -> Result<Vec<Value>, RenderError> {

@@ -31,7 +31,7 @@ pub static ALERTMANAGER: Known = Known {
     port: |ports, _| ports.alertmanager,
     api: api::ALL,
     told: api::TOLD,
-    made_of: &[Kind::Route, Kind::Policy, Kind::TimeInterval, Kind::Inhibition],
+    made_of: &[Kind::Route, Kind::Policy, Kind::TimeInterval, Kind::Inhibition, Kind::Dependency],
     is_on: |_, _, _| true,
     add,
 };
@@ -70,6 +70,8 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
     if clustered(context) {
         component.process.start_args = peers(context);
     }
+    let start_delay = crate::dependencies::start_delay(context, frame.build.minor_version());
+    component.process.start_args.extend(start_delay);
     Ok(component)
 }
 

@@ -1,6 +1,7 @@
 //! Tests of rendering as a whole.
 
 mod checkers;
+mod dependencies;
 mod golden;
 mod off;
 mod probes;

@@ -1,0 +1,134 @@
+//! Dependencies: one alert for each parent that is down, and inhibitions by which it replaces the alerts of the parent
+//! and of all behind it. `DESIGN.md` has the reasons for the times.
+
+use super::{Context, File, RenderError, rules, yaml};
+use serde_json::{Value, json};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    dependency::{ALERT, Graph, PARENT_LABEL, Parent},
+    duration::duration_ms,
+    language::Language,
+    matcher::{Matcher, Op},
+    monitor::{self, Monitor, matcher_sets},
+};
+
+/// Below the two minutes that the packs' alerts wait.
+const FOR: &str = "1m";
+/// How long the alert outlasts the outage, so that the monitors behind it can recover.
+const RECOVERY_MINUTES: usize = 3;
+/// Prometheus sends a firing alert again with the first evaluation after this time.
+const RESEND_SECONDS: u64 = 60;
+/// Gauges of the packs that are 0 while the monitored thing is down.
+const HEALTH: &str = "up|probe_success|apache_up|mysql_up|nginx_up|pg_up|redis_up";
+
+/// The matchers of one inhibition: source and target.
+pub(super) type Inhibition = (Vec<String>, Vec<String>);
+
+fn with_parents<T>(state: &DeclaredState, read: impl FnOnce(&[Parent<'_>]) -> T) -> Option<T> {
+    state.of(Kind::Dependency).next()?;
+    let all = monitor::all(state);
+    let parents = Graph::new(state, &all).parents();
+    (!parents.is_empty()).then(|| read(&parents))
+}
+
+/// `None` without parents. `version` is Prometheus' (major, minor).
+pub(super) fn rule_file(
+    context: &Context<'_>,
+    version: (u32, u32),
+) -> Result<Option<(String, File)>, RenderError> {
+    let language = context.settings.language.unwrap_or_default();
+    let rules = with_parents(context.state, |parents| {
+        parents.iter().map(|it| rule(it, parents, language, version)).collect::<Vec<_>>()
+    });
+    let Some(rules) = rules else { return Ok(None) };
+    // No declared group can have this name.
+    let path = format!("{}/_dependencies.yml", rules::DIR);
+    let bytes = yaml::file(&path, &json!({"groups": [{"name": "_dependencies", "rules": rules}]}))?;
+    Ok(Some((path, File::new(bytes, None))))
+}
+
+fn rule(parent: &Parent<'_>, all: &[Parent<'_>], language: Language, version: (u32, u32)) -> Value {
+    let mut expr = is_down(parent.monitor);
+    let above: Vec<&str> = ancestors(parent, all).map(|it| it.monitor.id.as_str()).collect();
+    if !above.is_empty() {
+        // Both fail at once, and this one must not be the first to fire.
+        let above = Matcher::any_of(PARENT_LABEL, &above);
+        expr = format!(r#"{expr} unless on () ALERTS{{alertstate="pending",{above}}}"#);
+    }
+    let mut rule = json!({
+        "alert": ALERT,
+        "expr": expr,
+        "for": FOR,
+        "labels": {"severity": "critical", PARENT_LABEL: parent.monitor.id},
+        "annotations": {"summary": summary(parent, language)},
+    });
+    if version >= (2, 42) {
+        // It has to outlast the alerts of the parents behind it.
+        let depth = |it: &Parent<'_>| ancestors(it, all).count();
+        let deepest = all.iter().filter(|it| is_above(parent, it)).map(depth).max();
+        let levels = deepest.map_or(0, |deepest| deepest.saturating_sub(above.len()).max(1));
+        rule["keep_firing_for"] = format!("{}m", RECOVERY_MINUTES + levels).into();
+    }
+    rule
+}
+
+fn is_above(upper: &Parent<'_>, lower: &Parent<'_>) -> bool {
+    let id = &lower.monitor.id;
+    upper.monitor.id != *id && upper.inhibited.binary_search_by_key(&id, |it| &it.id).is_ok()
+}
+
+fn ancestors<'a, 'm>(
+    parent: &'a Parent<'m>,
+    all: &'a [Parent<'m>],
+) -> impl Iterator<Item = &'a Parent<'m>> {
+    all.iter().filter(move |other| is_above(other, parent))
+}
+
+fn is_down(monitor: &Monitor) -> String {
+    // For a probe, `up` is about the prober.
+    let is_probe = monitor.label("job").starts_with("blackbox-");
+    let name = Matcher::new("__name__", Op::Regex, if is_probe { "probe_success" } else { HEALTH });
+    let matchers = texts([name].into_iter().chain(matcher_sets([monitor]).into_iter().flatten()));
+    format!("min without () ({{{}}}) == 0", matchers.join(","))
+}
+
+fn summary(parent: &Parent<'_>, language: Language) -> String {
+    // Annotations are templates, and the name is a user's text.
+    let name = parent.monitor.name.replace('{', r#"{{ "{" }}"#);
+    match (language, parent.affected) {
+        (Language::En, 1) => format!("{name} is down; 1 monitor behind it is affected"),
+        (Language::En, count) => format!("{name} is down; {count} monitors behind it are affected"),
+        (Language::Zh, count) => format!("{name} 已中断，依赖它的 {count} 个监控对象受到影响"),
+    }
+}
+
+/// The source names the parent's project, so that no rule of another project can pose as it.
+pub(super) fn inhibitions(state: &DeclaredState) -> Vec<Inhibition> {
+    let of_parent = |parent: &Parent<'_>| -> Vec<Inhibition> {
+        let id = &parent.monitor.id;
+        let source = texts([
+            Matcher::new("alertname", Op::Equal, ALERT),
+            Matcher::new(PARENT_LABEL, Op::Equal, id),
+            Matcher::new("project", Op::Equal, parent.monitor.project()),
+        ]);
+        let spared = Matcher::new(PARENT_LABEL, Op::NotEqual, id);
+        let targets = matcher_sets(parent.inhibited.iter().copied()).into_iter();
+        targets
+            .map(|set| (source.clone(), texts(set.into_iter().chain([spared.clone()]))))
+            .collect()
+    };
+    with_parents(state, |parents| parents.iter().flat_map(of_parent).collect()).unwrap_or_default()
+}
+
+/// Keeps an Alertmanager that has started from notifying until it has received the parents' alerts again.
+pub(super) fn start_delay(context: &Context<'_>, version: (u32, u32)) -> Option<String> {
+    context.state.of(Kind::Dependency).next()?;
+    let interval = duration_ms(&context.settings.prometheus.evaluation_interval)? / 1_000;
+    let seconds = RESEND_SECONDS + interval.min(RESEND_SECONDS) + 5;
+    (version >= (0, 30)).then(|| format!("--dispatch.start-delay={seconds}s"))
+}
+
+fn texts(matchers: impl IntoIterator<Item = Matcher>) -> Vec<String> {
+    matchers.into_iter().map(|matcher| matcher.to_string()).collect()
+}
