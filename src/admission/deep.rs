@@ -82,6 +82,7 @@ pub(super) fn warnings(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
     let mut warnings = settings::losses(plan);
     warnings.extend(across_projects(plan));
     warnings.extend(crate::shadowed::warnings(plan));
+    warnings.extend(crate::validate::unmatched_monitors(plan));
     warnings.extend(of_rules(plan, facts));
     warnings
 }

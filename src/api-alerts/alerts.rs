@@ -10,7 +10,7 @@ use super::{
 use axum::extract::State as AxumState;
 use filter::AlertFilter;
 use serde::{Deserialize, Serialize};
-use std::{borrow::Borrow, collections::BTreeMap, sync::Arc};
+use std::{borrow::Borrow, cell::LazyCell, collections::BTreeMap, ops::Deref, sync::Arc};
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
 use watchkeep_channel::alert::Fingerprint;
@@ -20,7 +20,7 @@ use watchkeep_health::{
     past_alert, pending,
     timeline::{self, timeline},
 };
-use watchkeep_model::{NodeId, label::Labels, spec::RoleName};
+use watchkeep_model::{NodeId, label::Labels, maintenance::OpenWindows, spec::RoleName};
 use watchkeep_notify::{episodes::table::Episode, receipt::Filter};
 use watchkeep_observe::rules::{AlertLog, Transition};
 use watchkeep_silence::DeclaredSilence;
@@ -74,6 +74,9 @@ pub struct Alert {
     pub silenced_by: Vec<String>,
     /// Fingerprints of alerts that hold it back.
     pub inhibited_by: Vec<String>,
+    /// The maintenance that silences it, if one does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub maintenance: Option<AlertMaintenance>,
     /// Who has it; none = nobody.
     #[serde(default)]
     pub acknowledged: Option<Acknowledged>,
@@ -82,6 +85,33 @@ pub struct Alert {
     /// What happened to it, oldest first; only for a single alert.
     #[serde(default)]
     pub timeline: Vec<TimelineEntry>,
+}
+
+/// The open window of a maintenance.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct AlertMaintenance {
+    /// Its title, or else its name; empty if it is outside of your scope.
+    pub title: String,
+    /// RFC 3339.
+    pub until: String,
+}
+
+impl AlertMaintenance {
+    /// `open` is resolved only if an alert is silenced: it takes a pass over all monitors.
+    fn of<'s>(
+        alert: &KnownAlert,
+        open: &impl Deref<Target = OpenWindows<'s>>,
+        deps: &Deps,
+    ) -> Option<Self> {
+        if alert.state != "silenced" {
+            return None;
+        }
+        let (maintenance, window) = open.covering(&alert.labels)?;
+        let is_visible =
+            maintenance.spec.project.as_ref().map_or(deps.seen.is_all(), |it| deps.seen.holds(it));
+        let title = if is_visible { maintenance.title() } else { "" };
+        Some(Self { title: title.to_owned(), until: window.end.to_string() })
+    }
 }
 
 impl From<KnownAlert> for Alert {
@@ -101,6 +131,7 @@ impl From<KnownAlert> for Alert {
             receivers: alert.receivers,
             silenced_by: alert.silenced_by,
             inhibited_by: alert.inhibited_by,
+            maintenance: None,
             acknowledged: None,
             receipts: Vec::new(),
             timeline: Vec::new(),
@@ -186,9 +217,12 @@ async fn alerts(
     if is_by_need(query.sort.as_deref()) {
         chosen.nobodys_first(&mut items);
     }
+    let state = deps.whole();
+    let open = LazyCell::new(|| OpenWindows::at(&state, now()));
     let shown = |alert: &KnownAlert| {
         let acknowledged = hands.get(&alert.fingerprint).cloned();
-        Alert { acknowledged, ..alert.clone().into() }
+        let maintenance = AlertMaintenance::of(alert, &open, &deps);
+        Alert { maintenance, acknowledged, ..alert.clone().into() }
     };
     let mut page = Page::cut(items, window).map(shown);
     page.facets = facets;
@@ -222,7 +256,10 @@ async fn alert(
     };
     let timeline = timeline(&known, now()).into_iter().map(TimelineEntry::from).collect();
     let receipts = receipts.iter().map(|it| Receipt::seen(it, &deps.seen)).collect();
-    Ok(axum::Json(Alert { acknowledged, receipts, timeline, ..alert.into() }))
+    let state = deps.whole();
+    let maintenance =
+        AlertMaintenance::of(&alert, &LazyCell::new(|| OpenWindows::at(&state, now())), &deps);
+    Ok(axum::Json(Alert { maintenance, acknowledged, receipts, timeline, ..alert.into() }))
 }
 
 /// What is known of an alert.

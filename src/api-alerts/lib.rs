@@ -3,7 +3,9 @@
 mod ack;
 mod alert_history;
 pub mod alerts;
+mod dependencies;
 pub mod handling;
+mod maintenance;
 mod messages;
 mod on_call;
 pub mod receipts;
@@ -22,7 +24,9 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         ack::routes,
         alert_history::routes,
         alerts::routes,
+        dependencies::routes,
         handling::routes,
+        maintenance::routes,
         messages::routes,
         on_call::routes,
         receipts::routes,

@@ -1,12 +1,13 @@
 //! `/api/v1/on-call`: who is on call, until when, and on which days.
 
+use super::maintenance::TimeWindow;
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, Resource, UnixMs,
     cluster::DeclaredState,
-    rotation::{Day, OnCallShift},
+    rotation::{self, Day, OnCallShift},
     spec::{Contact, Rotation},
     wall_clock,
 };
@@ -21,6 +22,8 @@ use watchkeep_web::{
 /// A week.
 const DAYS: usize = 7;
 const MOST_DAYS: usize = 92;
+/// How far ahead gaps are listed.
+const GAPS_AHEAD_MS: u64 = 28 * 86_400_000;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Read(Kind::Rotation), routes!(on_call_list))
@@ -73,6 +76,8 @@ pub(crate) struct OnCallRotation {
     next: Option<OnCallTurn>,
     /// Whoever is on call has no channel that works: others are notified, if anybody.
     unreachable: bool,
+    /// Times in the next four weeks in which nobody is on call, or only a contact who is away.
+    gaps: Vec<TimeWindow>,
     /// Day by day.
     days: Vec<OnCallDay>,
 }
@@ -80,7 +85,7 @@ pub(crate) struct OnCallRotation {
 /// Somebody on call without a break.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct OnCallTurn {
-    /// Name of the contact.
+    /// Name of the contact; empty = nobody, on a day that is not staffed.
     contact: String,
     /// For people; the name where it has none.
     title: String,
@@ -97,12 +102,14 @@ pub(crate) struct OnCallDay {
     from: String,
     /// When it ends, RFC 3339.
     until: String,
-    /// Name of the contact who is on call.
+    /// Name of the contact who is on call at the handover; empty = nobody.
     contact: String,
     /// For people; the name where it has none.
     title: String,
     /// Whose turn it would be, for people; none = theirs.
     instead_of: Option<String>,
+    /// Who is on call from the handover on, one after the other; more than one with swaps by the hour.
+    shifts: Vec<OnCallTurn>,
 }
 
 /// Who is on call at a time, and on the days around it.
@@ -132,6 +139,7 @@ async fn on_call_list(
         let Rotation { title, project, .. } = object.spec_as().ok()?;
         let now = read.turn(at);
         let listed = read.days(first.unwrap_or_else(|| read.date(at)), days);
+        let gaps = read.gaps(at, UnixMs(at.0.saturating_add(GAPS_AHEAD_MS)));
         Some(OnCallRotation {
             name: object.name.to_string(),
             title: if title.is_empty() { object.name.to_string() } else { title },
@@ -139,7 +147,8 @@ async fn on_call_list(
             next: now.until.map(|until| turn(&state, &read.turn(until))),
             now: turn(&state, &now),
             unreachable: on_call::unreachable(&deps.whole(), object.name.as_str(), at).is_some(),
-            days: listed.map(|it| day(&state, &it)).collect(),
+            gaps: gaps.into_iter().map(TimeWindow::from).collect(),
+            days: listed.map(|it| day(&state, &read, &it)).collect(),
         })
     };
     let items = state.of(Kind::Rotation).filter_map(rotation).collect();
@@ -154,14 +163,18 @@ fn turn(state: &DeclaredState, turn: &OnCallShift<'_>) -> OnCallTurn {
     }
 }
 
-fn day(state: &DeclaredState, day: &Day<'_>) -> OnCallDay {
+fn day(state: &DeclaredState, rotation: &rotation::Rotation, day: &Day<'_>) -> OnCallDay {
+    let shifts = rotation.shifts(day.from, day.until).into_iter();
+    let shifts = shifts.map(|(contact, window)| OnCallShift { contact, until: Some(window.end) });
+    let is_replaced = day.regular != day.contact && !day.regular.is_empty();
     OnCallDay {
         date: day.date.to_string(),
         from: day.from.to_string(),
         until: day.until.to_string(),
         contact: day.contact.to_owned(),
         title: called(state, day.contact),
-        instead_of: (day.regular != day.contact).then(|| called(state, day.regular)),
+        instead_of: is_replaced.then(|| called(state, day.regular)),
+        shifts: shifts.map(|shift| turn(state, &shift)).collect(),
     }
 }
 

@@ -183,7 +183,7 @@ async fn observed_silences(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Si
     Ok(axum::Json(Silences { items, active }))
 }
 
-type HeldBy = BTreeMap<NodeId, Vec<RemoteSilence>>;
+pub(super) type HeldBy = BTreeMap<NodeId, Vec<RemoteSilence>>;
 
 /// The silences of every Alertmanager that answers.
 pub async fn ask_all(deps: &Deps) -> HeldBy {
@@ -203,7 +203,7 @@ pub async fn ask_all(deps: &Deps) -> HeldBy {
 }
 
 /// Nodes that answered and do not have it.
-fn missing(silence: &DeclaredSilence, held: &HeldBy, now: UnixMs) -> Vec<NodeId> {
+pub(super) fn missing(silence: &DeclaredSilence, held: &HeldBy, now: UnixMs) -> Vec<NodeId> {
     if silence.phase(now) == Phase::Expired {
         return Vec::new();
     }

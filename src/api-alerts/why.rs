@@ -56,8 +56,8 @@ pub(crate) struct WhyAnswer {
 /// One stage.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct WhyStep {
-    /// `rule`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
-    /// `forgotten`; `silenced`, `inhibited`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
+    /// `rule`, `rule_dependency`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
+    /// `forgotten`; `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
     /// `delivered`, `merged`, `failed`, `limited`, `quiet_hours`, `waiting`, `nothing_sent`,
     /// `sent_forgotten`; `changed`.
     what: &'static str,

@@ -18,6 +18,7 @@ mod host;
 mod import;
 mod install;
 mod level;
+mod maintenance;
 mod manual;
 mod monitor;
 mod notify;
@@ -157,6 +158,8 @@ enum Command {
     /// Show, acknowledge and silence alerts
     #[command(alias = "alerts")]
     Alert(alerts::AlertArgs),
+    /// Start, schedule and end maintenance of monitors
+    Maintenance(maintenance::MaintenanceArgs),
     /// Show who is on call
     OnCall(on_call::OnCallArgs),
     /// Send a message to a receiver, for example from a script
@@ -297,6 +300,7 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         }
         Command::Logs(args) => cluster::logs(common, &args),
         Command::Alert(args) => alerts::alert(common, args),
+        Command::Maintenance(args) => maintenance::run(common, &args),
         Command::OnCall(args) => on_call::on_call(common, &args),
         Command::Notify(args) => notify::notify(common, args),
         Command::Secret(args) => secret::run(common, args),

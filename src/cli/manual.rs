@@ -31,8 +31,8 @@ macro_rules! pages {
 }
 
 /// All of them, in the order of the README's table. The portal has the same list.
-pub(super) static PAGES: [Page; 11] = pages!(
-    "install" "cluster" "monitor" "see" "notify" "access" "hosts" "backup" "upgrade" "channel" "measure"
+pub(super) static PAGES: [Page; 12] = pages!(
+    "install" "cluster" "monitor" "see" "notify" "maintenance" "access" "hosts" "backup" "upgrade" "channel" "measure"
 );
 
 /// Flags of `manual`.

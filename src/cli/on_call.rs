@@ -36,15 +36,28 @@ pub(super) fn on_call(common: &Common, args: &OnCallArgs) -> Outcome {
         return Ok(Exit::Done);
     }
     output::line(&output::table(&["rotation", "on call", "until", "next"], &rows))?;
+    for warning in answer["items"].as_array().into_iter().flatten().filter_map(gap_warning) {
+        output::talk(&warning);
+    }
     Ok(Exit::Done)
 }
 
+fn gap_warning(rotation: &Value) -> Option<String> {
+    let (name, gap) = (rotation["name"].as_str()?, &rotation["gaps"][0]);
+    let (from, until) = (gap["from"].as_str()?, gap["until"].as_str()?);
+    Some(format!("warning: nobody is available in {name} from {from} until {until}"))
+}
+
 fn row(rotation: &Value) -> Vec<String> {
+    let who = |shift: &Value| match shift["title"].as_str() {
+        Some("") => "nobody".to_owned(),
+        title => title.unwrap_or_default().to_owned(),
+    };
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let (now, next) = (&rotation["now"], &rotation["next"]);
     let warning = if rotation["unreachable"] == true { " (cannot be notified)" } else { "" };
-    let on_call = format!("{}{warning}", text(&now["title"]));
-    vec![text(&rotation["name"]), on_call, text(&now["until"]), text(&next["title"])]
+    let on_call = format!("{}{warning}", who(now));
+    vec![text(&rotation["name"]), on_call, text(&now["until"]), who(next)]
 }
 
 #[cfg(test)]
@@ -61,5 +74,13 @@ mod tests {
         assert_eq!(row(&rotation), cells);
         let alone = json!({"name": "day", "now": {"title": "cho", "until": null}, "next": null});
         assert_eq!(row(&alone), ["day", "cho", "", ""]);
+        assert_eq!(gap_warning(&alone), None);
+        let gap =
+            json!({"name": "day", "now": {"title": ""}, "gaps": [{"from": "A", "until": "B"}]});
+        assert_eq!(row(&gap)[1], "nobody");
+        assert_eq!(
+            gap_warning(&gap).unwrap(),
+            "warning: nobody is available in day from A until B"
+        );
     }
 }

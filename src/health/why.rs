@@ -8,6 +8,7 @@
 //! What happened is read from the history of alert states and from receipts, what holds things back
 //! from what is declared today: whatever was changed since then is named.
 
+mod monitors;
 mod step;
 
 pub use step::{Step, Verdict};
@@ -17,6 +18,7 @@ use watchkeep_channel::{message::NotificationKind, outcome::Class};
 use watchkeep_model::{
     Kind, Resource, UnixMs,
     cluster::DeclaredState,
+    dependency,
     fingerprint::Fingerprint,
     label::Labels,
     matcher::{Matcher, MatcherError, all_hold},
@@ -103,7 +105,9 @@ pub fn why(known: &Evidence<'_>) -> Result<Why, MatcherError> {
         let name = named(silence);
         steps.push(Step::new("silenced", Verdict::Stopped).about(name, comment));
     }
+    steps.extend(monitors::maintenance(known));
     steps.extend(inhibited(known)?);
+    steps.extend(monitors::parent_down(known));
     steps.extend(explained.told.iter().map(|told| way(known, told)));
     steps.extend(acknowledged(known, since));
     let sent = sent(known, since);
@@ -124,6 +128,9 @@ fn rule(known: &Evidence<'_>) -> Step {
     let Some(alert) = known.labels.get("alertname") else {
         return Step::new("rule_unnamed", Verdict::Unknown);
     };
+    if known.labels.contains_key(dependency::PARENT_LABEL) && alert == dependency::ALERT {
+        return Step::new("rule_dependency", Verdict::Passed);
+    }
     let mut disabled = None;
     for object in known.visible.of(Kind::RuleGroup) {
         let Ok(group) = object.spec_as::<RuleGroup>() else { continue };
@@ -291,13 +298,15 @@ fn of_receipt(receipt: &Receipt) -> Step {
 
 /// What decides who is notified, and is not as it was then.
 fn changed(known: &Evidence<'_>) -> Option<Step> {
-    const KINDS: [Kind; 8] = [
+    const KINDS: [Kind; 10] = [
         Kind::Settings,
         Kind::Route,
         Kind::Policy,
         Kind::TimeInterval,
         Kind::Inhibition,
         Kind::Silence,
+        Kind::Maintenance,
+        Kind::Dependency,
         Kind::Receiver,
         Kind::Team,
     ];

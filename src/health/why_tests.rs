@@ -112,6 +112,44 @@ fn whatever_held_it_back_is_named() {
 }
 
 #[test]
+fn a_maintenance_and_a_parent_that_was_down_are_named() {
+    let mut state = site();
+    let pings = json!({"job": "ping", "project": "web", "targets": ["switch", "db"]});
+    put(&mut state, Kind::Target, "pings", pings);
+    put(&mut state, Kind::Dependency, "rack", json!({"parent": "switch", "monitors": ["db"]}));
+    let window = json!({"title": "New disks", "monitors": ["db"], "starts": "2027-01-15T07:30", "duration": "1h"});
+    put(&mut state, Kind::Maintenance, "disks", window);
+    let all = watchkeep_model::monitor::all(&state);
+    let monitor = |name: &str| all.iter().find(|it| it.name == name).unwrap();
+    let mut parent = monitor("switch").labels.clone();
+    parent.extend(labels(&[
+        ("alertname", "DependencyDown"),
+        ("parent_monitor", &monitor("switch").id),
+    ]));
+    let reasons = |alert: &Labels, parent_is: State| -> Vec<String> {
+        let history = [change(&parent, parent_is, 5)];
+        let evidence = Evidence {
+            labels: alert,
+            at: AT,
+            now: AT,
+            state: &state,
+            visible: &state,
+            history: &history,
+            since: minutes(1_000),
+            episodes: &[],
+            receipts: &[],
+            done: &[],
+        };
+        let steps = why(&evidence).unwrap().steps.into_iter();
+        let steps = steps.filter(|step| ["maintenance", "parent_down"].contains(&step.what));
+        steps.map(|step| step.name).collect()
+    };
+    assert_eq!(reasons(&monitor("db").labels, State::Firing), ["New disks", "switch"]);
+    assert_eq!(reasons(&monitor("db").labels, State::Resolved), ["New disks"]);
+    assert_eq!(reasons(&parent, State::Firing), [""; 0]);
+}
+
+#[test]
 fn an_alert_that_did_not_fire_and_one_that_nobody_remembers_are_told_apart() {
     for (to, what) in [(State::Pending, "pending"), (State::Resolved, "over")] {
         let told = ask(&site(), &[change(&disk_full(), to, 5)], &[]);

@@ -10,6 +10,7 @@ mod exporter;
 mod host;
 mod labels;
 mod matcher;
+mod monitor_sets;
 pub mod notification;
 mod people;
 mod regexp;
@@ -26,6 +27,7 @@ mod storage;
 mod target;
 mod template;
 
+pub(super) use monitor_sets::unmatched_monitors;
 pub use remote_storage::is_secretive_header;
 pub(super) use rule_group::check_rule;
 pub use scrape_job::is_forbidden_in_job;
@@ -92,8 +94,10 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
         Kind::TimeInterval => with(value, found, routing::time_interval),
         Kind::Inhibition => with(value, found, routing::inhibition),
         Kind::Silence => with(value, found, alerting::silence),
-        Kind::Maintenance => with(value, found, of_right_shape::<spec::Maintenance>),
-        Kind::Dependency => with(value, found, of_right_shape::<spec::Dependency>),
+        Kind::Maintenance => with(value, found, monitor_sets::maintenance),
+        Kind::Dependency => with(value, found, |it: &spec::Dependency, found| {
+            monitor_sets::dependency(declared.name.as_str(), it, state, found);
+        }),
         Kind::Settings => with(value, found, |it: &spec::Settings, found| {
             settings::check(declared.name.as_str(), it, state, found);
         }),

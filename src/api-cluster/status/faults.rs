@@ -78,7 +78,9 @@ fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine
         None => "nobody is notified".to_owned(),
     };
     let read = on_call::read(state, name)?;
-    let since = read.days(read.date(at), 1).next().map_or(at, |day| day.from);
+    let handover = read.days(read.date(at), 1).next().map_or(at, |day| day.from);
+    let since = read.shifts(handover, at).last().map_or(at, |(_, shift)| shift.start);
+    let since = since.max(rotation.created);
     Some(FaultLine {
         code: "WK-5004".into(),
         object: format!("rotation/{name}"),

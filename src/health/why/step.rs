@@ -46,6 +46,9 @@ impl Step {
         let since = self.at.map(|at| format!(" since {at}")).unwrap_or_default();
         match self.what {
             "rule" => format!("rule {more} of group {name} raises this alert"),
+            "rule_dependency" => {
+                "a dependency raises this alert while its parent is down".to_owned()
+            }
             "rule_disabled" => format!("rule {more} of group {name} is disabled"),
             "rule_missing" => format!("there is no rule called {name}"),
             "rule_unnamed" => "the labels do not say which alert it is (alertname)".to_owned(),
@@ -55,6 +58,8 @@ impl Step {
             "quiet" => "it was not firing".to_owned(),
             "forgotten" => "whether it was firing is no longer known".to_owned(),
             "silenced" => format!("silenced by {name}: {more}"),
+            "maintenance" => format!("its monitor was in maintenance{since}: {name}"),
+            "parent_down" => format!("{name} was down{since}; its one alert stands for this one"),
             "inhibited" => format!("inhibited by {name}, because of {more}"),
             "route" => format!("the receiver is {name}: {more}"),
             "nobody" => "no policy, route or team leads to a receiver".to_owned(),

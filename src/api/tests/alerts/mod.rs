@@ -3,6 +3,7 @@
 mod ack;
 mod ack_callback;
 mod care;
+mod maintenance;
 mod messages;
 mod notifications;
 mod on_call;

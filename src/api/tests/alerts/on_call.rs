@@ -107,3 +107,22 @@ async fn whoever_is_on_call_and_cannot_be_told_is_a_fault() {
     assert!(message.starts_with("bo is on call and has no channel"), "{message}");
     assert!(message.contains("so nobody is notified"), "{message}");
 }
+
+#[tokio::test]
+async fn a_weekend_without_staff_is_a_gap_except_for_the_hours_of_a_swap() {
+    let site = site().await;
+    seed(&site).await;
+    let swap = json!({"contact": "bo", "from": "2026-01-10", "to_time": "17:00"});
+    let rotation = json!({"contacts": ["ann", "bo"], "starts": "2026-01-05", "swaps": [swap],
+        "weekdays": ["monday", "tuesday", "wednesday", "thursday", "friday"]});
+    site.put(Kind::Rotation, "night", rotation).await;
+    let response =
+        read(&site, &site.cookie("vera").await, "at=2026-01-10T20:00:00Z&days=1").await.json();
+    let night = &response["items"][0];
+    assert_eq!((&night["now"]["contact"], &night["next"]["contact"]), (&json!(""), &json!("bo")));
+    let gap = json!({"from": "2026-01-10T20:00:00.000Z", "until": "2026-01-12T09:00:00.000Z"});
+    assert_eq!(night["gaps"][0], gap);
+    let shifts = json!([{"contact": "bo", "title": "bo", "until": "2026-01-10T17:00:00.000Z"},
+        {"contact": "", "title": "", "until": "2026-01-11T09:00:00.000Z"}]);
+    assert_eq!(night["days"][0]["shifts"], shifts);
+}

@@ -5,6 +5,7 @@ export const topics = [
   "monitor",
   "see",
   "notify",
+  "maintenance",
   "access",
   "hosts",
   "backup",

@@ -1,0 +1,290 @@
+//! Maintenances: where each stands, what one would cover, and ending a window early.
+
+use super::silences::{self, HeldBy};
+use axum::{extract::Request, http::StatusCode};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use watchkeep_access::{
+    Identity, Policy,
+    policy::{self, Belonging},
+};
+use watchkeep_admission::{Expect, Put};
+use watchkeep_base::clock::now;
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    maintenance::{DeclaredMaintenance, Schedule, Window},
+    monitor::{self, Monitor},
+    resource::Declared,
+    spec::{Maintenance, RoleName},
+};
+use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_web::{
+    change::{self, Author},
+    deps::Deps,
+    error::Problem,
+    extract::{Json, Path, Query, ScopedDeps, parse_name},
+    router::GuardedRouter,
+    routes,
+};
+
+/// Deployment scripts leave many.
+const MAX_FINISHED: usize = 50;
+const PREVIEW_WINDOWS: usize = 3;
+/// Longer than any report looks back.
+const EARLY_ENDS_KEPT_MS: u64 = 400 * 86_400_000;
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router
+        .add(Policy::Within(RoleName::Viewer), routes!(observed_maintenances))
+        .add(Policy::Within(RoleName::Viewer), routes!(preview_maintenance))
+        .add(Policy::Write(Kind::Maintenance), routes!(end_maintenance))
+}
+
+/// A monitor that an object names.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct NamedMonitor {
+    id: String,
+    name: String,
+}
+
+impl From<&Monitor> for NamedMonitor {
+    fn from(monitor: &Monitor) -> Self {
+        Self { id: monitor.id.clone(), name: monitor.name.clone() }
+    }
+}
+
+/// A span of time.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
+pub(crate) struct TimeWindow {
+    /// RFC 3339.
+    from: String,
+    /// RFC 3339.
+    until: String,
+}
+
+impl From<Window> for TimeWindow {
+    fn from(window: Window) -> Self {
+        Self { from: window.start.to_string(), until: window.end.to_string() }
+    }
+}
+
+/// The monitors that the caller may see.
+pub(super) fn visible_monitors(deps: &Deps) -> Vec<Monitor> {
+    let mut all = monitor::all(&deps.whole());
+    all.retain(|monitor| deps.seen.holds_labels(&monitor.labels));
+    all
+}
+
+#[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct MaintenanceQuery {
+    /// Only the one with this name.
+    name: Option<String>,
+    /// Only those that cover the monitor with this id.
+    monitor: Option<String>,
+    /// `true`: also the 50 finished ones that were changed last.
+    finished: Option<String>,
+}
+
+/// Maintenances and where they stand.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct MaintenanceStates {
+    /// Open ones first, then by their next start, then finished ones.
+    items: Vec<MaintenanceState>,
+}
+
+/// One maintenance.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct MaintenanceState {
+    /// Name of the object.
+    name: String,
+    /// Its title, or else its name.
+    title: String,
+    /// Empty = all projects.
+    project: String,
+    /// `active`, `scheduled` or `finished`.
+    state: &'static str,
+    /// The open window, or else the next one.
+    window: Option<TimeWindow>,
+    /// It has a `repeat`.
+    repeats: bool,
+    /// The monitors that it names.
+    monitors: Vec<NamedMonitor>,
+    /// Names that match no monitor.
+    unmatched: Vec<String>,
+    /// A window is open, and every Alertmanager that responds has its silences.
+    in_effect: bool,
+    /// Who changed it last.
+    by: String,
+}
+
+/// Which maintenances are open or to come, and whether their silences are in effect.
+#[utoipa::path(get, path = "/api/v1/observed/maintenances", tag = "silences", params(MaintenanceQuery),
+    responses((status = 200, description = "Declared maintenances", body = MaintenanceStates)))]
+async fn observed_maintenances(
+    ScopedDeps(deps): ScopedDeps,
+    Query(query): Query<MaintenanceQuery>,
+) -> Result<axum::Json<MaintenanceStates>, Problem> {
+    let has_any = deps.state().of(Kind::Maintenance).next().is_some();
+    let held = if has_any { silences::ask_all(&deps).await } else { HeldBy::new() };
+    let list = move || {
+        let (state, all, now) = (deps.state(), visible_monitors(&deps), now());
+        let covers = |maintenance: &DeclaredMaintenance<'_>| {
+            let wanted = query.monitor.as_ref();
+            wanted.is_none_or(|id| maintenance.covered(&all).iter().any(|it| it.id == *id))
+        };
+        let listed = listed(&state, &query, now).into_iter().filter(|(it, _)| covers(it));
+        listed.map(|(it, window)| describe(&it, window, &all, &held, now)).collect::<Vec<_>>()
+    };
+    let items = tokio::task::spawn_blocking(list).await;
+    let items = items.map_err(|error| Problem::internal(error.to_string()))?;
+    Ok(axum::Json(MaintenanceStates { items }))
+}
+
+/// Each with its open or next window.
+fn listed<'s>(
+    state: &'s DeclaredState,
+    query: &MaintenanceQuery,
+    now: UnixMs,
+) -> Vec<(DeclaredMaintenance<'s>, Option<Window>)> {
+    let named = DeclaredMaintenance::all(state)
+        .filter(|it| query.name.as_deref().is_none_or(|name| name == it.object.name.as_str()));
+    let (mut listed, mut finished): (Vec<_>, Vec<_>) = named
+        .map(|it| {
+            let window = it.schedule.next(now);
+            (it, window)
+        })
+        .partition(|(_, window)| window.is_some());
+    listed.sort_by_key(|(_, window)| *window);
+    if query.finished.as_deref() == Some("true") {
+        finished.sort_by_key(|(it, _)| std::cmp::Reverse(it.object.updated));
+        listed.extend(finished.into_iter().take(MAX_FINISHED));
+    }
+    listed
+}
+
+fn describe(
+    maintenance: &DeclaredMaintenance<'_>,
+    window: Option<Window>,
+    all: &[Monitor],
+    held: &HeldBy,
+    now: UnixMs,
+) -> MaintenanceState {
+    let spec = &maintenance.spec;
+    let (project, names) = (spec.project.as_deref(), &spec.monitors);
+    let open = maintenance.schedule.windows(now, UnixMs(now.0 + 1)).last();
+    let is_posted = |window: Window| {
+        let covered = maintenance.covered(all);
+        let wanted = watchkeep_silence::maintenance::of_windows(maintenance, &covered, &[window]);
+        !wanted.is_empty() && wanted.iter().all(|it| silences::missing(it, held, now).is_empty())
+    };
+    MaintenanceState {
+        name: maintenance.object.name.to_string(),
+        title: maintenance.title().to_owned(),
+        project: project.unwrap_or_default().to_owned(),
+        state: match (open, window) {
+            (Some(_), _) => "active",
+            (None, Some(_)) => "scheduled",
+            (None, None) => "finished",
+        },
+        window: open.or(window).map(TimeWindow::from),
+        repeats: spec.repeat.is_some(),
+        monitors: monitor::select(all, project, names).into_iter().map(Into::into).collect(),
+        unmatched: monitor::unmatched(all, project, names).into_iter().map(Into::into).collect(),
+        in_effect: !held.is_empty() && open.is_some_and(is_posted),
+        by: maintenance.object.by.clone(),
+    }
+}
+
+/// A maintenance that is being written.
+#[derive(Debug, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct MaintenanceDraft {
+    /// The spec of a `maintenance`.
+    #[schema(value_type = Object)]
+    spec: Maintenance,
+}
+
+/// What a maintenance would do.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct MaintenancePreview {
+    /// The open window and the next ones, up to three.
+    windows: Vec<TimeWindow>,
+    /// How many monitors it covers, with the exporters and probes of machines.
+    covered: usize,
+    /// Names that match no monitor.
+    unmatched: Vec<String>,
+    /// The project to save it with: the spec's, or else the one that its monitors are of. None = all projects.
+    project: Option<String>,
+}
+
+/// When would this maintenance be open, and what would it cover?
+#[utoipa::path(post, path = "/api/v1/maintenances/preview", tag = "silences",
+    request_body = MaintenanceDraft,
+    responses((status = 200, description = "Nothing was saved", body = MaintenancePreview)))]
+async fn preview_maintenance(
+    ScopedDeps(deps): ScopedDeps,
+    identity: Identity,
+    Json(MaintenanceDraft { spec }): Json<MaintenanceDraft>,
+) -> Result<axum::Json<MaintenancePreview>, Problem> {
+    let schedule = Schedule::parse(&spec).map_err(|errors| {
+        let item = |(path, message): (&str, String)| {
+            ProblemItem::new(format!("spec/{path}"), "WK-1005", message)
+        };
+        Problem::invalid(errors.into_iter().map(item).collect())
+    })?;
+    let (all, names) = (visible_monitors(&deps), &spec.monitors);
+    let may_cross =
+        policy::writable(&identity.access, Kind::Maintenance, Belonging::Shared).is_all();
+    // An operator's maintenance of a machine also covers other projects' probes of it.
+    let meant = if may_cross {
+        monitor::covered(&all, None, names)
+    } else {
+        monitor::select(&all, None, names)
+    };
+    let project = spec.project.as_deref().or_else(|| sole_project(&meant));
+    let windows = schedule.windows(now(), UnixMs(u64::MAX)).take(PREVIEW_WINDOWS);
+    Ok(axum::Json(MaintenancePreview {
+        windows: windows.map(TimeWindow::from).collect(),
+        covered: monitor::covered(&all, project, names).len(),
+        unmatched: monitor::unmatched(&all, project, names).into_iter().map(Into::into).collect(),
+        project: project.map(str::to_owned),
+    }))
+}
+
+fn sole_project<'m>(monitors: &[&'m Monitor]) -> Option<&'m str> {
+    let projects: BTreeSet<&str> = monitors.iter().map(|it| it.project()).collect();
+    projects.first().copied().filter(|project| projects.len() == 1 && !project.is_empty())
+}
+
+/// End the open window now, if there is one. The object stays for reports, and later windows open as planned.
+#[utoipa::path(post, path = "/api/v1/maintenances/{name}/end", tag = "silences",
+    params(("name" = String, Path, description = "Name of the maintenance")),
+    responses((status = 204, description = "No window is open any more")))]
+async fn end_maintenance(
+    ScopedDeps(deps): ScopedDeps,
+    identity: Identity,
+    Path(name): Path<String>,
+    request: Request,
+) -> Result<StatusCode, Problem> {
+    let (parts, _) = request.into_parts();
+    let author = Author::of(identity, &parts)?;
+    let (name, state, now) = (parse_name(Kind::Maintenance, &name)?, deps.state(), now());
+    let found = state.get(Kind::Maintenance, name.as_str()).and_then(DeclaredMaintenance::of);
+    let DeclaredMaintenance { object, mut spec, schedule } =
+        found.ok_or_else(|| Problem::missing(format!("maintenance {name}")))?;
+    if !schedule.next(now).is_some_and(|window| window.contains(now)) {
+        return Ok(StatusCode::NO_CONTENT);
+    }
+    spec.ended_early
+        .retain(|at| UnixMs::parse(at).is_ok_and(|at| now.since(at) < EARLY_ENDS_KEPT_MS));
+    spec.ended_early.push(now.to_string());
+    let spec = serde_json::to_value(spec).map_err(|error| Problem::internal(error.to_string()))?;
+    let declared = Declared { kind: Kind::Maintenance, name, labels: object.labels.clone(), spec };
+    let put = Put { expect: Expect::Revision(object.revision), ..Put::new(declared) };
+    let request = watchkeep_admission::Request { puts: vec![put], ..author.request("ended") };
+    change::submit(&deps, &author, request).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

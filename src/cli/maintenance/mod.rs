@@ -1,0 +1,239 @@
+//! `watchkeep maintenance`: start, schedule, list and end maintenance.
+
+mod repeat;
+#[cfg(test)]
+mod tests;
+
+use super::{
+    Common,
+    client::{self, Client, part},
+    exit::{Exit, Outcome, Stop},
+    output::{self, Format},
+};
+use anyhow::anyhow;
+use clap::{Args, Subcommand};
+use reqwest::Method;
+use serde_json::{Value, json};
+use std::time::{Duration, Instant};
+use watchkeep_base::clock::now;
+use watchkeep_model::{
+    spec::{Maintenance, Recurrence},
+    wall_clock,
+};
+
+const LIST: &str = "/api/v1/observed/maintenances";
+/// Longer than the leader waits for gossip before it posts to each Alertmanager.
+const EFFECT_TIMEOUT: Duration = Duration::from_secs(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+/// `watchkeep maintenance …`
+#[derive(Debug, Args)]
+pub(super) struct MaintenanceArgs {
+    #[command(subcommand)]
+    command: MaintenanceCommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum MaintenanceCommand {
+    /// Start maintenance now, and wait until it is in effect
+    Start(StartArgs),
+    /// Schedule maintenance: once, weekly or monthly
+    Add(Box<AddArgs>),
+    /// List open and scheduled maintenance
+    List(ListArgs),
+    /// End the open window of a maintenance
+    End(EndArgs),
+}
+
+#[derive(Debug, Args)]
+struct Scope {
+    /// Names, addresses or ids; a machine includes its exporters and probes
+    #[arg(value_name = "MONITOR", required = true)]
+    monitors: Vec<String>,
+    /// Length of the window: 30m, 1h30m, 1d
+    #[arg(long = "for", value_name = "DURATION")]
+    duration: String,
+    /// What is done, for people
+    #[arg(long, value_name = "TEXT")]
+    title: Option<String>,
+    /// Only monitors of this project [default: that of the monitors]
+    #[arg(long, value_name = "NAME")]
+    project: Option<String>,
+    /// Name of the maintenance [default: made from the time]
+    #[arg(long, value_name = "NAME")]
+    name: Option<String>,
+}
+
+#[derive(Debug, Args)]
+#[command(after_help = "Example:
+  name=$(watchkeep maintenance start web-1 web-2 --for 30m)
+  ./deploy
+  watchkeep maintenance end \"$name\"")]
+struct StartArgs {
+    #[command(flatten)]
+    scope: Scope,
+}
+
+#[derive(Debug, Args)]
+#[command(override_usage = "watchkeep maintenance add [OPTIONS] --for <DURATION> --at <TIME>
+           --zone <ZONE> <MONITOR>...")]
+#[command(after_help = "Examples:
+  watchkeep maintenance add db-1 --at 2027-03-06T22:00 --for 4h --zone UTC
+  watchkeep maintenance add web-1 web-2 --monthly \"second tuesday\" \\
+      --at 22:00 --for 2h --zone Europe/Berlin")]
+struct AddArgs {
+    #[command(flatten)]
+    scope: Scope,
+    /// Start: 2027-03-06T22:00, or 22:00 for today or every repetition
+    #[arg(long, value_name = "TIME")]
+    at: String,
+    /// Time zone of --at: Europe/Berlin, UTC
+    #[arg(long, value_name = "ZONE")]
+    zone: String,
+    /// Repeat on these weekdays: tuesday, sat,sun
+    #[arg(long, value_name = "DAYS", value_parser = repeat::weekly, group = "repeat")]
+    weekly: Option<Recurrence>,
+    /// Repeat on this day of the month: 15, last, "second tuesday"
+    #[arg(long, value_name = "DAY", value_parser = repeat::monthly, group = "repeat")]
+    monthly: Option<Recurrence>,
+    /// Last day of the repetition: 2027-12-31
+    #[arg(long, value_name = "DATE", requires = "repeat")]
+    until: Option<String>,
+}
+
+#[derive(Debug, Args)]
+#[command(after_help = "Example:
+  watchkeep maintenance list --finished")]
+struct ListArgs {
+    /// Also the latest finished ones
+    #[arg(long)]
+    finished: bool,
+}
+
+#[derive(Debug, Args)]
+#[command(after_help = "Example:
+  watchkeep maintenance end patch-night
+
+Later windows open as planned. To cancel them:
+  watchkeep delete maintenance patch-night")]
+struct EndArgs {
+    /// Name of the maintenance
+    name: String,
+}
+
+pub(super) fn run(common: &Common, args: &MaintenanceArgs) -> Outcome {
+    let client = Client::new(common)?;
+    let name = match &args.command {
+        MaintenanceCommand::Start(args) => client::run(start(&client, &args.scope))?,
+        MaintenanceCommand::Add(args) => client::run(create(&client, &args.scope, args.spec()?))?,
+        MaintenanceCommand::List(args) => return list(common, &client, args),
+        MaintenanceCommand::End(args) => {
+            let path = format!("/api/v1/maintenances/{}/end", part(&args.name));
+            client::run(client.change(Method::POST, &path, &json!({})))?;
+            output::talk(&format!("{} has no open window any more", args.name));
+            return Ok(Exit::Done);
+        }
+    };
+    match common.output {
+        Format::Json => output::json(&json!({ "name": name }))?,
+        Format::Table => output::line(&name)?,
+    }
+    Ok(Exit::Done)
+}
+
+impl Scope {
+    /// One window from `starts`, in UTC.
+    fn spec(&self, starts: String) -> Maintenance {
+        Maintenance {
+            title: self.title.clone().unwrap_or_default(),
+            project: self.project.clone(),
+            monitors: self.monitors.clone(),
+            starts,
+            duration: self.duration.clone(),
+            zone: String::new(),
+            repeat: None,
+            ended_early: Vec::new(),
+        }
+    }
+}
+
+impl AddArgs {
+    fn spec(&self) -> Result<Maintenance, Stop> {
+        let zone = wall_clock::zone(&self.zone).map_err(Stop::Usage)?;
+        let starts = match wall_clock::time(&self.at) {
+            Some(_) => format!("{}T{}", wall_clock::shown(&zone, now()).0, self.at),
+            None => self.at.clone(),
+        };
+        let repeat = self.weekly.clone().or_else(|| self.monthly.clone());
+        let repeat = repeat.map(|days| Recurrence { until: self.until.clone(), ..days });
+        Ok(Maintenance { zone: self.zone.clone(), repeat, ..self.scope.spec(starts) })
+    }
+}
+
+async fn start(client: &Client, scope: &Scope) -> Result<String, Stop> {
+    let starts = wall_clock::written(now(), None).trim_end_matches('Z').to_owned();
+    let name = create(client, scope, scope.spec(starts)).await?;
+    let deadline = Instant::now() + EFFECT_TIMEOUT;
+    while client.get(LIST, &[("name", name.as_str())]).await?["items"][0]["in_effect"] != true {
+        if Instant::now() >= deadline {
+            return Err(Stop::Failed(anyhow!(
+                "maintenance {name} is saved but not in effect; `watchkeep status` shows whether \
+                 Alertmanager runs, and this machine's clock must agree with the cluster's"
+            )));
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Ok(name)
+}
+
+/// Returns its name. A script must not go on after a typing error, so unknown monitors are refused here.
+async fn create(client: &Client, scope: &Scope, mut spec: Maintenance) -> Result<String, Stop> {
+    let draft = json!({ "spec": spec });
+    let preview = client.change(Method::POST, "/api/v1/maintenances/preview", &draft).await?;
+    if let Some(unknown) = preview["unmatched"][0].as_str() {
+        return Err(Stop::Failed(anyhow!(
+            "no monitor is called `{unknown}`; `watchkeep monitor list` has the names"
+        )));
+    }
+    let window = &preview["windows"][0];
+    let (Some(from), Some(until)) = (window["from"].as_str(), window["until"].as_str()) else {
+        return Err(Stop::Usage(
+            "all of its windows are in the past; give a later start".to_owned(),
+        ));
+    };
+    spec.project = preview["project"].as_str().map(str::to_owned);
+    let name = scope.name.clone().unwrap_or_else(|| format!("cli-{}", now().0));
+    let object = json!({"kind": "maintenance", "name": name, "spec": spec});
+    let fill =
+        |request: reqwest::RequestBuilder| request.header("if-none-match", "*").json(&object);
+    client.send(Method::PUT, &format!("/api/v1/maintenances/{}", part(&name)), fill).await?;
+    output::talk(&format!("from {from} until {until}; monitors covered: {}", preview["covered"]));
+    Ok(name)
+}
+
+fn list(common: &Common, client: &Client, args: &ListArgs) -> Outcome {
+    let finished = args.finished.to_string();
+    let response = client::run(client.get(LIST, &[("finished", finished.as_str())]))?;
+    if common.output == Format::Json {
+        output::json(&response)?;
+        return Ok(Exit::Done);
+    }
+    let rows: Vec<_> = response["items"].as_array().into_iter().flatten().map(row).collect();
+    output::line(&output::table(&["name", "state", "from", "until", "monitors", "title"], &rows))?;
+    Ok(Exit::Done)
+}
+
+fn row(item: &Value) -> Vec<String> {
+    const SHOWN: usize = 3;
+    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let monitors = item["monitors"].as_array().map_or(&[][..], Vec::as_slice);
+    let mut names: Vec<String> = monitors.iter().take(SHOWN).map(|it| text(&it["name"])).collect();
+    if monitors.len() > SHOWN {
+        names.push(format!("+{}", monitors.len() - SHOWN));
+    }
+    let window = &item["window"];
+    let mut row =
+        [&item["name"], &item["state"], &window["from"], &window["until"]].map(text).to_vec();
+    row.extend([names.join(" "), text(&item["title"])]);
+    row
+}

@@ -1,0 +1,42 @@
+//! What held an alert back because of its monitor: a maintenance, or a parent that was down.
+
+use super::{Evidence, Step, Verdict, latest};
+use watchkeep_model::{
+    Kind,
+    dependency::{ALERT, Graph, PARENT_LABEL, Parent},
+    maintenance::OpenWindows,
+    monitor,
+};
+use watchkeep_observe::rules::State;
+
+pub(super) fn maintenance(known: &Evidence<'_>) -> Option<Step> {
+    let open = OpenWindows::at(known.state, known.at);
+    let (maintenance, window) = open.covering(known.labels)?;
+    let is_visible =
+        known.visible.get(Kind::Maintenance, maintenance.object.name.as_str()).is_some();
+    let title = if is_visible { maintenance.title() } else { "?" };
+    Some(Step::new("maintenance", Verdict::Stopped).about(title, "").since(window.start))
+}
+
+/// Of several parents that were down, the topmost: its alert is the one that was notified. The history has only the
+/// alerts that the caller may see, so a parent of another project stays unnamed.
+pub(super) fn parent_down(known: &Evidence<'_>) -> Option<Step> {
+    known.state.of(Kind::Dependency).next()?;
+    let all = monitor::all(known.state);
+    let down_since = |parent: &Parent<'_>| {
+        let id = Some(&parent.monitor.id);
+        let is_inhibited = known.labels.get(PARENT_LABEL) != id
+            && parent.inhibited.iter().any(|it| it.owns(known.labels));
+        let alert = latest(known.history).take_while(|_| is_inhibited).find(|it| {
+            it.to == State::Firing
+                && it.labels.get("alertname").is_some_and(|name| name == ALERT)
+                && it.labels.get(PARENT_LABEL) == id
+                && parent.monitor.owns(&it.labels)
+        });
+        alert.map(|alert| alert.at)
+    };
+    let parents = Graph::new(known.state, &all).parents();
+    let down = parents.iter().filter_map(|parent| Some((parent, down_since(parent)?)));
+    let (parent, since) = down.max_by_key(|(parent, _)| parent.inhibited.len())?;
+    Some(Step::new("parent_down", Verdict::Stopped).about(&*parent.monitor.name, "").since(since))
+}
