@@ -61,10 +61,10 @@ test.describe("on a phone", () => {
     await expect(days).toHaveCount(7);
     await expect(days.filter({ hasText: ann })).toHaveCount(7);
 
-    await page.getByRole("button", { name: `Swap Thursday of ${ann}` }).click();
+    await page.getByRole("button", { name: `Swap Sunday of ${ann}` }).click();
     await page.getByRole("menuitem", { name: bo }).click();
-    await expect(page.getByText(`${bo} takes Thursday.`)).toBeVisible();
-    await expect(days.nth(3)).toContainText(`instead of ${ann}`);
+    await expect(page.getByText(`${bo} takes Sunday.`)).toBeVisible();
+    await expect(days.nth(6)).toContainText(`instead of ${ann}`);
     expect(await swaps()).toMatchObject([{ contact: `bo-${name}` }]);
     await expectNoSidewaysScroll(page);
     await expectAccessible(page);
@@ -72,7 +72,7 @@ test.describe("on a phone", () => {
 
     await page.getByRole("button", { name: "Undo" }).click();
     await expect(days.filter({ hasText: ann })).toHaveCount(7);
-    await expect(days.nth(3)).not.toContainText(bo);
+    await expect(days.nth(6)).not.toContainText(bo);
     expect(await swaps()).toEqual([]);
   });
 

@@ -6,6 +6,7 @@ import type { Labels } from "./types";
 /** A sentence that the portal has in each of its languages. */
 export type TraceFinding =
   | "rule"
+  | "rule_dependency"
   | "rule_disabled"
   | "rule_missing"
   | "rule_unnamed"
@@ -15,7 +16,9 @@ export type TraceFinding =
   | "quiet"
   | "forgotten"
   | "silenced"
+  | "maintenance"
   | "inhibited"
+  | "parent_down"
   | "route"
   | "nobody"
   | "muted"

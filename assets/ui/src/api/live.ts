@@ -22,6 +22,7 @@ const BURST_MS = 1_000;
 /** Topics whose events also change what other queries show. */
 const alsoAbout: Record<string, readonly string[]> = {
   receipts: ["alerts", "overview"],
+  maintenances: ["alerts", "monitors", "overview"],
   silences: ["alerts", "overview"],
   "rule-groups": ["rules", "overview", "packs"],
   alerts: ["rules", "overview"],

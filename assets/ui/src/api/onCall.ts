@@ -1,11 +1,12 @@
 /** Who is on call: people who take turns, their days, and when they are left in peace. */
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
+import type { Weekday } from "../parts/weekdays";
 import { get } from "./http";
 import type { Labels } from "./types";
 
 /** Somebody on call without a break. */
 export interface OnCallTurn {
-  /** Name of the contact. */
+  /** Name of the contact; empty = nobody. */
   contact: string;
   title: string;
   /** None = not within a year. */
@@ -22,6 +23,8 @@ export interface OnCallDay {
   title: string;
   /** Whose turn it would be, for people. */
   instead_of?: string | null;
+  /** From the handover on, one after the other. */
+  shifts: OnCallTurn[];
 }
 
 export interface OnCallRotation {
@@ -32,6 +35,8 @@ export interface OnCallRotation {
   next?: OnCallTurn | null;
   /** Whoever is on call has no channel that works. */
   unreachable: boolean;
+  /** Times in the next four weeks in which nobody is available. */
+  gaps: { from: string; until: string }[];
   days: OnCallDay[];
 }
 
@@ -45,6 +50,8 @@ export interface DaysOf {
   contact: string;
   from: string;
   to?: string | null;
+  from_time?: string | null;
+  to_time?: string | null;
 }
 
 export interface RotationSpec {
@@ -52,6 +59,8 @@ export interface RotationSpec {
   project?: string | null;
   contacts: string[];
   every?: "day" | "week";
+  length?: number | null;
+  weekdays?: Weekday[];
   starts: string;
   handover?: string;
   zone?: string;

@@ -15,6 +15,7 @@ import {
   IconPlayerPause,
   IconQuestionMark,
   IconTag,
+  IconTool,
   type TablerIcon,
 } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
@@ -70,8 +71,9 @@ const alertStates: Record<AlertPhase, [Tone, TablerIcon]> = {
   inactive: ["ok", IconCircleCheck],
 };
 
-export function AlertStateChip({ state }: { state: AlertPhase }) {
+export function AlertStateChip({ state, maintenance }: { state: AlertPhase; maintenance?: unknown }) {
   const { t } = useTranslation();
+  if (maintenance) return <Chip tone="muted" icon={IconTool} text={t("alerts.maintenance")} />;
   const [tone, icon] = alertStates[state];
   return <Chip tone={tone} icon={icon} text={t(`alerts.state.${state}`)} />;
 }

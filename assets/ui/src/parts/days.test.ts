@@ -31,6 +31,7 @@ describe("turns of a contact", () => {
     until: `${addDays(date, 1)}T09:00:00.000Z`,
     contact,
     title: contact,
+    shifts: [{ contact, title: contact }],
   });
   const rotation = (name: string, days: OnCallDay[]): OnCallRotation => ({
     name,
@@ -38,6 +39,7 @@ describe("turns of a contact", () => {
     project: "",
     now: { contact: "ann", title: "ann" },
     unreachable: false,
+    gaps: [],
     days,
   });
 

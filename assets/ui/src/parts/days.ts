@@ -1,5 +1,5 @@
 /** Days as texts (`2026-01-05`), counted without a time zone; and who is on call on them. */
-import type { OnCallList } from "../api/onCall";
+import type { OnCallDay, OnCallList } from "../api/onCall";
 
 const DAY_MS = 86_400_000;
 
@@ -33,11 +33,15 @@ export interface Span {
   until: string;
 }
 
+/** The shifts of a day, each with both of its ends. */
+export const shiftsOf = ({ from, until, shifts }: OnCallDay) =>
+  shifts.map((shift, at) => ({ ...shift, from: shifts[at - 1]?.until ?? from, until: shift.until ?? until }));
+
 /** When a contact is on call, the next time first; days that follow each other are joined. */
 export function spansOf({ items }: OnCallList, contact: string): Span[] {
   const spans = items.flatMap(({ name, title, days }) => {
     const own: Span[] = [];
-    for (const { from, until } of days.filter((day) => day.contact === contact)) {
+    for (const { from, until } of days.flatMap(shiftsOf).filter((shift) => shift.contact === contact)) {
       const last = own.at(-1);
       if (last?.until === from) last.until = until;
       else own.push({ name, title, from, until });

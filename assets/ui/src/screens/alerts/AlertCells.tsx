@@ -69,7 +69,7 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
       </td>
       {narrow ? null : (
         <td data-wide>
-          <AlertStateChip state={alert.state} />
+          <AlertStateChip state={alert.state} maintenance={alert.maintenance} />
           <Holder alert={alert} />
         </td>
       )}

@@ -26,6 +26,7 @@ import { AlertHandling } from "./AlertHandling";
 import style from "./Alerts.module.css";
 import { Comment } from "./Comment";
 import { Receipts } from "./Receipts";
+import { SilencedBy } from "./SilencedBy";
 
 const AlertGraph = lazy(async () => {
   const [module] = await Promise.all([import("./AlertGraph"), texts("graphs")]);
@@ -61,7 +62,7 @@ function Details({ alert: one }: { alert: Alert }) {
     <>
       <div className={style.chips}>
         <SeverityChip severity={one.severity} />
-        <AlertStateChip state={one.state} />
+        <AlertStateChip state={one.state} maintenance={one.maintenance} />
         <Text span size="sm" c="dimmed">
           {over ? t("alerts.over_since") : t("alerts.since")}{" "}
           <Ago at={over ? one.updated_at : one.starts_at} focusable />
@@ -127,7 +128,7 @@ function Details({ alert: one }: { alert: Alert }) {
             </span>,
           ],
           [t("alerts.receivers"), one.receivers.join(", ") || t("alerts.no_receiver")],
-          [t("alerts.silenced_by"), one.silenced_by.join(", ") || t("alerts.not_silenced")],
+          [t("alerts.silenced_by"), <SilencedBy key="silenced" alert={one} />],
         ]}
       />
     </>

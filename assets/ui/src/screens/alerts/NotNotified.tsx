@@ -4,7 +4,15 @@ import { useTranslation } from "react-i18next";
 import { type TraceFinding, why } from "../../api/deliveryTrace";
 import type { Alert } from "../../api/types";
 
-const obstacles: readonly TraceFinding[] = ["silenced", "inhibited", "nobody", "muted", "outside"];
+const obstacles: readonly TraceFinding[] = [
+  "silenced",
+  "maintenance",
+  "inhibited",
+  "parent_down",
+  "nobody",
+  "muted",
+  "outside",
+];
 
 export function NotNotified({ alert }: { alert: Alert }) {
   const { t } = useTranslation();

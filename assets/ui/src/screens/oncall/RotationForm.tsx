@@ -1,10 +1,11 @@
 /** A rotation: who takes turns, when they hand over, and on which days it is otherwise. */
-import { Autocomplete, Select } from "@mantine/core";
+import { Autocomplete, Input, Select } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { RotationResource } from "../../api/onCall";
 import { useMayChangeShared } from "../../app/session";
 import { isDate, mondayOf, today } from "../../parts/days";
+import { Facets } from "../../parts/Facets";
 import { Editor } from "../../parts/form/Editor";
 import { ObjectsSelect } from "../../parts/form/inputs";
 import { OwnerField, useOwner } from "../../parts/form/OwnerField";
@@ -12,6 +13,7 @@ import { Row } from "../../parts/form/Row";
 import { first, isName, ownerFault } from "../../parts/form/rules";
 import { TextField } from "../../parts/form/TextField";
 import { type Faults, useFields } from "../../parts/form/useFields";
+import { type Weekday, weekdayChoices, weekdays } from "../../parts/weekdays";
 import { ownZone, zones } from "../../parts/zones";
 import { DaysFields } from "./DaysFields";
 import { areWhole, type DaysDraft, daysDraft, daysSpec } from "./draft";
@@ -23,6 +25,8 @@ interface Draft {
   project: string;
   contacts: string[];
   every: "day" | "week";
+  length: string;
+  staffed: Weekday[];
   starts: string;
   handover: string;
   zone: string;
@@ -32,9 +36,20 @@ interface Draft {
 
 const lengths = ["week", "day"] as const;
 
-const faultsOf = ({ name, contacts, starts, handover, swaps, away }: Draft): Faults<Draft> => ({
+const faultsOf = ({
+  name,
+  contacts,
+  length,
+  staffed,
+  starts,
+  handover,
+  swaps,
+  away,
+}: Draft): Faults<Draft> => ({
   name: first([name !== "", "required"], [isName(name), "name"]),
   contacts: first([contacts.length > 0, "required"]),
+  length: first([/^[1-9]\d*$/.test(length), "required"]),
+  staffed: first([staffed.length > 0, "required"]),
   starts: first([isDate(starts), "required"]),
   handover: first([handover !== "", "required"]),
   swaps: first([areWhole(swaps), "required"]),
@@ -47,7 +62,7 @@ interface RotationFormProps {
 }
 
 export function RotationForm({ existing, close }: RotationFormProps) {
-  const { t } = useTranslation();
+  const { t, i18n } = useTranslation();
   const [owner, shared] = [useOwner("rotation"), useMayChangeShared("rotation")];
   const spec = existing?.spec;
   const [start] = useState<Draft>(() => ({
@@ -56,6 +71,8 @@ export function RotationForm({ existing, close }: RotationFormProps) {
     project: spec ? (spec.project ?? "") : owner,
     contacts: spec?.contacts ?? [],
     every: spec?.every ?? "week",
+    length: String(spec?.length ?? 1),
+    staffed: spec?.weekdays?.length ? spec.weekdays : [...weekdays],
     starts: spec?.starts ?? mondayOf(today()),
     handover: spec?.handover ?? "09:00",
     zone: spec ? (spec.zone ?? "UTC") : ownZone(),
@@ -67,7 +84,7 @@ export function RotationForm({ existing, close }: RotationFormProps) {
     project: ownerFault(draft, shared),
   }));
   const { draft, set, field } = fields;
-  const { title, project, contacts, every, starts, handover, zone, swaps, away } = draft;
+  const { title, project, contacts, every, length, staffed, starts, handover, zone, swaps, away } = draft;
   return (
     <Editor
       kind="rotation"
@@ -82,6 +99,10 @@ export function RotationForm({ existing, close }: RotationFormProps) {
           ...(project === "" ? {} : { project }),
           contacts,
           every,
+          ...(length === "1" ? {} : { length: Number(length) }),
+          ...(staffed.length === weekdays.length
+            ? {}
+            : { weekdays: weekdays.filter((day) => staffed.includes(day)) }),
           starts,
           handover,
           zone,
@@ -102,6 +123,15 @@ export function RotationForm({ existing, close }: RotationFormProps) {
         required
       />
       <Row>
+        <TextField
+          fields={fields}
+          name="length"
+          type="number"
+          min={1}
+          max={365}
+          label={t("oncall.count")}
+          withAsterisk
+        />
         <Select
           label={t("oncall.every")}
           data={lengths.map((value) => ({ value, label: t(`oncall.length.${value}`) }))}
@@ -128,6 +158,20 @@ export function RotationForm({ existing, close }: RotationFormProps) {
           onChange={(zone) => set({ zone })}
         />
       </Row>
+      <Input.Wrapper
+        label={t("oncall.weekdays")}
+        labelElement="div"
+        descriptionProps={{ mb: 6 }}
+        description={t("oncall.weekdays_help")}
+        error={field("staffed").error}
+      >
+        <Facets
+          label={t("oncall.weekdays")}
+          values={weekdayChoices(i18n.language, "short")}
+          chosen={staffed}
+          choose={(staffed) => set({ staffed })}
+        />
+      </Input.Wrapper>
       <DaysFields what="swaps" days={swaps} change={(swaps) => set({ swaps })} error={field("swaps").error} />
       <DaysFields what="away" days={away} change={(away) => set({ away })} error={field("away").error} />
     </Editor>

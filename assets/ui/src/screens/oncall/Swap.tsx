@@ -9,6 +9,7 @@ import type { OnCallDay, RotationResource } from "../../api/onCall";
 import { useMayChangeThis } from "../../app/session";
 import { midnight } from "../../parts/days";
 import { useUndo } from "../../parts/useUndo";
+import { SwapHours } from "./SwapHours";
 import { taken } from "./swap";
 
 interface SwapProps {
@@ -24,6 +25,7 @@ export function Swap({ object, day, failed }: SwapProps) {
   const contacts = useQuery(objects("contact")).data?.items ?? [];
   const undo = useUndo();
   const [busy, setBusy] = useState(false);
+  const [byHour, setByHour] = useState(false);
   if (object === undefined || !may) return null;
   const called = (name: string) => {
     const contact = contacts.find((each) => each.name === name);
@@ -46,25 +48,30 @@ export function Swap({ object, day, failed }: SwapProps) {
   };
   const others = [...new Set(object.spec.contacts)].filter((name) => name !== day.contact);
   return (
-    <Menu position="bottom-end" withinPortal>
-      <Menu.Target>
-        <Button
-          size="compact-sm"
-          variant="default"
-          loading={busy}
-          aria-label={t("oncall.swap_of", { day: weekday, name: day.title })}
-        >
-          {t("oncall.swap")}
-        </Button>
-      </Menu.Target>
-      <Menu.Dropdown>
-        {others.length === 0 ? <Menu.Item disabled>{t("oncall.nobody_else")}</Menu.Item> : null}
-        {others.map((name) => (
-          <Menu.Item key={name} onClick={() => void give(name)}>
-            {called(name)}
-          </Menu.Item>
-        ))}
-      </Menu.Dropdown>
-    </Menu>
+    <>
+      <Menu position="bottom-end" withinPortal>
+        <Menu.Target>
+          <Button
+            size="compact-sm"
+            variant="default"
+            loading={busy}
+            aria-label={t("oncall.swap_of", { day: weekday, name: day.title || t("oncall.nobody") })}
+          >
+            {t("oncall.swap")}
+          </Button>
+        </Menu.Target>
+        <Menu.Dropdown>
+          {others.map((name) => (
+            <Menu.Item key={name} onClick={() => void give(name)}>
+              {called(name)}
+            </Menu.Item>
+          ))}
+          <Menu.Item onClick={() => setByHour(true)}>{t("oncall.hours")}</Menu.Item>
+        </Menu.Dropdown>
+      </Menu>
+      {byHour ? (
+        <SwapHours object={object} day={day} weekday={weekday} close={() => setByHour(false)} />
+      ) : null}
+    </>
   );
 }

@@ -1,18 +1,21 @@
 /** A rotation's week: who is on call on which day, until when, and the way to take a day over. */
-import { Alert } from "@mantine/core";
+import { Alert, Text } from "@mantine/core";
 import { IconBellOff } from "@tabler/icons-react";
 import { Link } from "@tanstack/react-router";
 import { type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { OnCallDay, OnCallRotation, RotationResource } from "../../api/onCall";
 import { Card } from "../../parts/Card";
-import { midnight } from "../../parts/days";
+import { midnight, shiftsOf } from "../../parts/days";
 import { ProblemBox } from "../../parts/Problem";
 import { useNow } from "../../parts/time";
 import style from "./OnCall.module.css";
 import { Swap } from "./Swap";
 
 export const DAYS = 7;
+
+const clock = (time: string, language: string) =>
+  new Date(time).toLocaleTimeString(language, { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
 
 interface WeekProps {
   /** With one more day, which says whether the last one ends a turn. */
@@ -24,7 +27,7 @@ interface WeekProps {
 export function Week({ rotation, object }: WeekProps) {
   const { t, i18n } = useTranslation();
   const [error, setError] = useState<unknown>(null);
-  const { name, title, now, next, days, unreachable } = rotation;
+  const { name, title, now, next, days, gaps, unreachable } = rotation;
   const hour = new Intl.DateTimeFormat(i18n.language, {
     weekday: "short",
     hour: "2-digit",
@@ -32,6 +35,10 @@ export function Week({ rotation, object }: WeekProps) {
     hour12: false,
   });
   const when = (time: string) => hour.format(Date.parse(time));
+  const [gap] = gaps;
+  const handover = days[0] && clock(days[0].from, i18n.language);
+  const dated = (time: string) =>
+    new Date(time).toLocaleString(i18n.language, { dateStyle: "medium", timeStyle: "short", hour12: false });
   return (
     <Card
       title={title}
@@ -42,8 +49,13 @@ export function Week({ rotation, object }: WeekProps) {
       }
     >
       <p className={style.now}>
-        <b>{t("oncall.now", { name: now.title })}</b>{" "}
-        {now.until ? t("oncall.then", { until: when(now.until), name: next?.title ?? "" }) : null}
+        <b>{now.contact ? t("oncall.now", { name: now.title }) : t("oncall.now_nobody")}</b>{" "}
+        {now.until
+          ? t(next?.contact ? "oncall.then" : "oncall.then_nobody", {
+              until: when(now.until),
+              name: next?.title ?? "",
+            })
+          : null}
       </p>
       {unreachable ? (
         <Alert color="yellow" variant="outline" icon={<IconBellOff aria-hidden />} my="sm" py="xs">
@@ -53,18 +65,27 @@ export function Week({ rotation, object }: WeekProps) {
           </Link>
         </Alert>
       ) : null}
+      {gap ? (
+        <Alert color="yellow" variant="outline" icon={<IconBellOff aria-hidden />} my="sm" py="xs">
+          {t("oncall.gap", { from: dated(gap.from), until: dated(gap.until) })}{" "}
+          {gaps.length > 1 ? t("oncall.more_gaps", { count: gaps.length - 1 }) : null}
+        </Alert>
+      ) : null}
       {error ? <ProblemBox error={error} title={t("oncall.failed")} /> : null}
       <ol className={style.week} aria-label={t("oncall.week_of", { title })}>
         {days.slice(0, DAYS).map((day, at) => (
           <Day
             key={day.date}
             day={day}
-            until={days[at + 1]?.contact === day.contact ? undefined : when(day.until)}
+            until={days[at + 1]?.contact === day.shifts.at(-1)?.contact ? undefined : when(day.until)}
           >
             <Swap object={object} day={day} failed={setError} />
           </Day>
         ))}
       </ol>
+      <Text size="xs" c="dimmed" mt="xs">
+        {t("oncall.handover_note", { time: handover })}
+      </Text>
     </Card>
   );
 }
@@ -90,13 +111,23 @@ function Day({ day, until, children }: DayProps) {
     <li className={style.day} aria-current={isNow ? "date" : undefined}>
       <span className={style.date}>{date.format(midnight(day.date))}</span>
       <span className={style.who}>
-        {day.title}
+        {day.title || t("oncall.nobody")}
         {day.instead_of ? (
           <span className={style.quiet}>{t("oncall.instead_of", { name: day.instead_of })}</span>
         ) : null}
+        {shiftsOf(day)
+          .slice(1)
+          .map(({ title, from }) => (
+            <span key={from} className={style.quiet}>
+              {t("oncall.shift_from", {
+                name: title || t("oncall.nobody"),
+                from: clock(from, i18n.language),
+              })}
+            </span>
+          ))}
         {until ? <span className={style.quiet}>{t("oncall.until", { until })}</span> : null}
       </span>
-      {children}
+      {Date.parse(day.until) > now ? children : null}
     </li>
   );
 }

@@ -71,7 +71,7 @@ function Row({ alert }: { alert: Alert }) {
         <span className={cells.sub}>{alert.annotations.summary ?? alert.labels.instance}</span>
       </td>
       <td>
-        <AlertStateChip state={alert.state} />
+        <AlertStateChip state={alert.state} maintenance={alert.maintenance} />
       </td>
       <td data-wide data-quiet>
         <Ago at={alert.starts_at} />

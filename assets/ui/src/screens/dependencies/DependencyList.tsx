@@ -1,0 +1,76 @@
+/** What is behind what: all dependencies, or those of one monitor. */
+import { Button, Group, Stack, Text } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { useTranslation } from "react-i18next";
+import { dependencies, type ObservedDependency } from "../../api/maintenance";
+import { useMayChangeThis } from "../../app/session";
+import { ApplyDialog } from "../../parts/ApplyDialog";
+import { Card } from "../../parts/Card";
+import { Loading } from "../../parts/Loading";
+import { nameList } from "../../parts/nameList";
+import { Stale } from "../../parts/Stale";
+
+export function DependencyList({ monitor }: { monitor?: { id: string } }) {
+  const { t } = useTranslation();
+  const query = useQuery(dependencies(monitor?.id));
+  const items = query.data?.items;
+  return (
+    <Card title={t("dependencies.title")}>
+      <Stack gap="sm">
+        <Stale query={query} title={t("list.failed")} />
+        {query.isPending ? <Loading /> : null}
+        {items?.length === 0 ? (
+          <Text size="sm" c="dimmed">
+            {t(monitor ? "dependencies.none_here" : "dependencies.none")}
+          </Text>
+        ) : null}
+        {items?.map((item) => (
+          <Item key={item.name} dependency={item} />
+        ))}
+      </Stack>
+    </Card>
+  );
+}
+
+function Item({
+  dependency: { name, project, parent, monitors, unmatched },
+}: {
+  dependency: ObservedDependency;
+}) {
+  const { t, i18n } = useTranslation();
+  const may = useMayChangeThis("dependency", { project });
+  const [deleting, setDeleting] = useState(false);
+  const title = parent ? t("dependencies.behind", { parent: parent.name }) : t("dependencies.no_parent");
+  const names = nameList(monitors, i18n.language);
+  return (
+    <Group justify="space-between" align="flex-start" gap="xs" role="group" aria-label={title}>
+      <Stack gap={2} miw={0} flex="1 1 220px">
+        <Text fw={600} size="sm">
+          {title}
+        </Text>
+        <Text size="sm">{names}</Text>
+        {unmatched.length > 0 ? (
+          <Text size="xs" c="dimmed">
+            {t("dependencies.unmatched", { names: unmatched.join(", ") })}
+          </Text>
+        ) : null}
+      </Stack>
+      {may ? (
+        <Button size="compact-sm" variant="default" onClick={() => setDeleting(true)}>
+          {t("action.delete")}
+        </Button>
+      ) : null}
+      {deleting ? (
+        <ApplyDialog
+          title={t("dependencies.delete")}
+          words={[t("dependencies.delete_words", { names })]}
+          documents={[{ kind: "dependency", name, delete: true }]}
+          said={t("dependencies.deleted")}
+          close={() => setDeleting(false)}
+          done={() => setDeleting(false)}
+        />
+      ) : null}
+    </Group>
+  );
+}
