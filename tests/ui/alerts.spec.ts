@@ -1,6 +1,6 @@
 /** Alerts in the hands of whoever is called: what is over, what can be done, also on a phone. */
 import type { APIRequestContext } from "@playwright/test";
-import { cleanUp, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, save, test } from "./portal";
+import { cleanUp, entry, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, save, test } from "./portal";
 
 /** What a test declared; gone after it, the last first. */
 const declared: [string, string][] = [];
@@ -61,8 +61,8 @@ test("an error of one screen leaves the rest of the portal standing", async ({ p
   const broken = page.getByRole("alert").filter({ hasText: "This page could not be shown" });
   await expect(broken).toBeVisible();
   await picture(page, "screen-broken");
-  await page.getByRole("navigation").getByRole("link", { name: "Silences" }).click();
-  await expect(page.getByRole("heading", { name: "Silences", level: 1 })).toBeVisible();
+  await entry(page, "Rules").click();
+  await expect(page.getByRole("heading", { name: "Rules", level: 1 })).toBeVisible();
   await expect(broken).toBeHidden();
 });
 
@@ -117,7 +117,6 @@ test.describe("on a phone", () => {
     await picture(page, "silences-phone");
     await expect(row.getByRole("button", { name: "End now" })).toBeInViewport();
     await row.getByRole("button", { name: "End now" }).click();
-    await page.getByRole("dialog").getByRole("button", { name: "Apply" }).click();
     await expect(row).toBeHidden();
   });
 });

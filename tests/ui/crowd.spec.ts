@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import type { Page } from "@playwright/test";
-import { expect, expectAccessible, LONG, picture, readyFile, test } from "./portal";
+import { entry, expect, expectAccessible, LONG, picture, readyFile, test } from "./portal";
 import { median, timed } from "./timed";
 
 const MANY = 10_000;
@@ -108,7 +108,7 @@ test("ten thousand firing alerts: the first rows, the server's part, a key in th
     await expect(page.getByRole("heading", { name: "Needs attention" })).toBeVisible();
     await atRest(page);
     await mark();
-    await page.getByRole("navigation").getByRole("link", { name: "Alerts" }).click();
+    await entry(page, "Alerts").click();
     await arrived();
     click.push(await took());
     server.push(

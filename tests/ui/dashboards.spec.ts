@@ -1,7 +1,7 @@
 /** Dashboards: read, copied, changed, imported, on a wall. */
 import type { APIRequestContext, Page } from "@playwright/test";
 import { lookAt } from "./looks";
-import { cleanUp, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
+import { cleanUp, entry, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 lookAt([
   { name: "dashboards", path: "/dashboards", en: "Dashboards", zh: "仪表盘" },
@@ -43,7 +43,7 @@ async function machines(api: APIRequestContext): Promise<number> {
 test("the list leads to a dashboard with the numbers of the real Prometheus", async ({ page, api }) => {
   const count = await machines(api);
   await page.goto("/");
-  await page.getByRole("navigation").getByRole("link", { name: "Dashboards" }).click();
+  await entry(page, "Dashboards").click();
   await expect(page.getByRole("heading", { name: "Dashboards", level: 1 })).toBeVisible();
   await page.getByRole("textbox", { name: "Search dashboards" }).fill("node_exporter");
   await expect(page).toHaveURL(/q=node_exporter/);

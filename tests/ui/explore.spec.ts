@@ -1,7 +1,7 @@
 /** Asking Prometheus anything, and the links and pages that lead to a graph. */
 import type { APIRequestContext, Page } from "@playwright/test";
 import { lookAt } from "./looks";
-import { expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
+import { entry, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 const busy = encodeURIComponent('rate(node_cpu_seconds_total{mode!="idle"}[1m])');
 lookAt([
@@ -27,7 +27,7 @@ test("a query is completed, drawn, listed and kept, and the address says all of 
   tolerated.push(/status of 400/);
   await scraped(api, "rate(node_cpu_seconds_total[1m])");
   await page.goto("/");
-  await page.getByRole("navigation").getByRole("link", { name: "Explore" }).click();
+  await entry(page, "Explore").click();
   await expect(page.getByRole("heading", { name: "Explore", level: 1 })).toBeVisible();
   await expectAccessible(page);
 

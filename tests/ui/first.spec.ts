@@ -137,8 +137,6 @@ test("what is left of the first steps takes a click each, and the list goes with
   await expect(page.getByRole("textbox", { name: "Name of the site" })).toBeFocused();
   await page.keyboard.type(String(site));
   await page.keyboard.press("Enter");
-  await expect(page.getByRole("button", { name: "Apply" })).toBeFocused();
-  await page.keyboard.press("Enter");
   await isDone("Name this site");
 
   await page.getByRole("button", { name: /^Send a test through / }).click();
@@ -195,8 +193,7 @@ test("managers are sent a summary every morning, where somebody says so", LONG, 
     await page.getByRole("option", { name: "Team Retail" }).click();
     await expectAccessible(page);
     await picture(page, "first-daily-summary");
-    await form.getByRole("button", { name: "Review the change" }).click();
-    await page.getByRole("button", { name: "Apply" }).click();
+    await form.getByRole("button", { name: "Save", exact: true }).click();
     await expect(page.getByText("The daily summary was changed.")).toBeVisible();
     const { spec } = await (await api.get("/api/v1/settings/default")).json();
     expect(spec.daily_summary).toMatchObject({ receiver: "team-retail", time: "08:00", location: "UTC" });

@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { APIRequestContext, Page } from "@playwright/test";
 import { counting } from "./hand";
-import { expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
+import { entry, expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
 
 interface Seen {
   name: string;
@@ -37,8 +37,8 @@ test.describe("from sign-in", () => {
     await page.keyboard.press("Enter");
     await expect(page.getByRole("heading", { name: "Overview", level: 1 })).toBeVisible();
     const before = (await counts()).pointer;
-    await page.getByRole("navigation").getByRole("link", { name: "Targets" }).click();
-    await page.getByRole("link", { name: address, exact: true }).click();
+    await entry(page, "Monitors").click();
+    await page.getByRole("link").and(page.getByTitle(address, { exact: true })).click();
     await expect(figure(page, "CPU usage").getByRole("button", { name: /^All cores [\d.]+ %$/ })).toBeVisible();
     expect((await counts()).pointer - before).toBe(2);
   });

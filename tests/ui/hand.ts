@@ -2,7 +2,7 @@
 import { expect, type Locator, type Page } from "@playwright/test";
 
 export interface Hand {
-  /** To a screen: by its entry in the navigation, or by `g` and its letter. */
+  /** To a screen: by its entry in the navigation or its tab, or by `g` and its letter. */
   visit(screen: string, letter: string): Promise<void>;
   /** A button, link or tab. */
   press(what: Locator): Promise<void>;
@@ -36,7 +36,7 @@ export function pointer(page: Page): Hand {
     if (!(await hasFocus(field))) await field.click();
   };
   return {
-    visit: async (screen) => page.getByRole("navigation").getByRole("link", { name: screen }).click(),
+    visit: async (screen) => page.getByRole("navigation").getByRole("link", { name: screen }).last().click(),
     press: (what) => what.click(),
     fill: async (field, text) => {
       await aim(field);

@@ -10,7 +10,7 @@ lookAt([
 
 test("from the menu to a topic, by a link to a heading, and by search", async ({ page }) => {
   await page.goto("/targets");
-  await page.getByRole("navigation", { name: "Main navigation" }).getByRole("link", { name: "Help" }).click();
+  await page.getByRole("banner").getByRole("link", { name: "Help" }).click();
   const topics = page.getByRole("navigation", { name: "Topics" });
   await topics.getByRole("link", { name: "Install" }).click();
   await expect(page.getByRole("heading", { name: "Install", level: 1 })).toBeFocused();

@@ -104,16 +104,16 @@ test("a new project says what is left to do, and tells in a sentence when its ta
     await expect(page.getByRole("status").filter({ hasText: "Nothing is monitored yet" })).toBeVisible();
     const steps = page.getByRole("listitem").filter({ has: page.getByRole("img", { name: /^(Done|To do)$/ }) });
     await expect(steps).toHaveCount(3);
-    const targets = steps.filter({ hasText: "Targets" });
+    const targets = steps.filter({ hasText: "Monitors" });
     await expect(targets.getByRole("img", { name: "To do" })).toBeVisible();
-    await expect(targets.getByRole("link", { name: "Add a target" })).toHaveAttribute("href", new RegExp(`project=${name}`));
+    await expect(targets.getByRole("link", { name: "Add a monitor" })).toHaveAttribute("href", new RegExp(`project=${name}`));
     await expectAccessible(page);
     await picture(page, "project-empty");
 
     // Nobody answers there; the page learns of it by itself.
     await put(`targets/${name}`, { job: "node", project: name, targets: [`${hostAt(place, 11)}:9`] });
     await expect(targets.getByRole("img", { name: "Done" })).toBeVisible();
-    await expect(page.getByRole("status").filter({ hasText: "Its only target is down." })).toBeVisible();
+    await expect(page.getByRole("status").filter({ hasText: "Its only monitor is down." })).toBeVisible();
     await expectAccessible(page);
     await picture(page, "project-down");
     // Managers read the same judgement.

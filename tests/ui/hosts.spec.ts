@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { APIRequestContext, Locator, Page } from "@playwright/test";
 import { ended } from "./ownNode";
-import { expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, test } from "./portal";
+import { expect, expectAccessible, expectNoSidewaysScroll, LONG, picture, save, test } from "./portal";
 
 const program = process.env.WATCHKEEP_TEST_BIN;
 /** No node and no sample host of the demo is here. */
@@ -95,12 +95,7 @@ test("what runs on a host is monitored, and an exporter is installed there", LON
     await form.getByRole("textbox", { name: "Name", exact: true }).fill(probes);
     await expectAccessible(page);
     await picture(page, "exporter-new");
-    const save = async (drawer: Locator) => {
-      await drawer.getByRole("button", { name: "Review the change" }).click();
-      const review = page.getByRole("dialog", { name: new RegExp(probes) }).last();
-      await review.getByRole("button", { name: "Apply" }).click();
-    };
-    await save(form);
+    await save(page);
     const one = page.getByRole("dialog", { name: probes });
     const here = one.getByRole("row").filter({ hasText: name });
     await expect(here).toContainText("Failing");
@@ -145,8 +140,7 @@ async function monitored(page: Page, api: APIRequestContext) {
   await expect(form.getByRole("textbox", { name: "Address of the server" })).toHaveValue(/^redis:\/\/127\./);
   await expectAccessible(page);
   await picture(page, "pack-found");
-  await form.getByRole("button", { name: "Review the change" }).click();
-  await apply("Monitor Redis and Valkey?");
+  await save(page);
   await expect(page.getByRole("dialog", { name }).getByRole("link", { name: service })).toBeVisible();
 
   await page.goto("/packs/redis");

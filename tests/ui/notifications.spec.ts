@@ -1,5 +1,5 @@
 /** Routes, people, channels, silences, notifications: every page as it is, and the ways through them. */
-import type { APIRequestContext, Page } from "@playwright/test";
+import type { APIRequestContext } from "@playwright/test";
 import { lookAt } from "./looks";
 import { cleanUp, expect, expectAccessible, LONG, picture, save, test } from "./portal";
 
@@ -84,7 +84,7 @@ test("the review of a policy says from whom it takes alerts, and who gets them",
   await page.getByRole("option", { name: receiver, exact: true }).click();
   await page.getByRole("button", { name: "Other conditions and order" }).click();
   await page.getByRole("textbox", { name: "Order" }).fill("-1");
-  await page.getByRole("button", { name: "Review the change" }).click();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
   const review = page.getByRole("dialog").filter({ has: page.getByRole("button", { name: "Apply" }) });
   await expect(review.getByText("Changes to who is notified")).toBeVisible();
   // In the sample others get what is critical: then there is a line for each severity.
@@ -180,7 +180,7 @@ test("a mail channel trusts a private CA, speaks a language, and keeps both", LO
   await page.getByRole("option", { name: "中文" }).click();
   await form.getByRole("button", { name: "A private certificate authority" }).click();
   await form.getByLabel("Certificates").fill("not a certificate");
-  await form.getByRole("button", { name: "Review the change" }).click();
+  await form.getByRole("button", { name: "Save", exact: true }).click();
   const review = page.getByRole("dialog", { name: `Save channel ${name}?` });
   await expect(review.getByText("This cannot be saved")).toBeVisible();
   await expect(review.getByText(/\bca$/).first()).toBeVisible();
@@ -218,21 +218,12 @@ test("a silence: what it hides, longer, over, from matchers in the address", asy
   await expect(row.getByText("Active", { exact: true })).toBeVisible();
   const first = await ends(api, name);
   await row.getByRole("button", { name: "Extend by one hour" }).click();
-  await apply(page);
   await expect.poll(async () => (await ends(api, name)) - first).toBe(3_600_000);
   await picture(page, "silence-extended");
   await row.getByRole("button", { name: "End now" }).click();
-  await apply(page);
   await expect(row).toBeHidden();
   await expect.poll(async () => (await ends(api, name)) <= Date.now() + 5_000).toBe(true);
 });
-
-async function apply(page: Page) {
-  const button = page.getByRole("dialog").getByRole("button", { name: "Apply" });
-  await expect(button).toBeEnabled();
-  await button.click();
-  await expect(page.getByRole("dialog")).toBeHidden();
-}
 
 async function names(api: APIRequestContext): Promise<string[]> {
   const { items } = await (await api.get("/api/v1/silences?limit=1000")).json();

@@ -173,8 +173,9 @@ test("an admin declares the provider in the form, tries it, and somebody of the 
   const offer = page.getByLabel("People can sign in through an OpenID provider");
   await expect(offer).toBeChecked();
   const review = async (said: string) => {
-    await page.getByRole("button", { name: "Review the change" }).click();
+    await page.getByRole("button", { name: "Save", exact: true }).click();
     const dialog = page.getByRole("dialog", { name: "Change how people sign in" });
+    await dialog.getByRole("button", { name: /^Configuration: / }).click();
     await expect(dialog.getByText(said)).toBeVisible();
     await expectAccessible(page);
     await dialog.getByRole("button", { name: "Apply" }).click();

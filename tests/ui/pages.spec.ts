@@ -1,7 +1,7 @@
 /** The pages that belong to no other spec, in every look; and what holds on every page. */
 import type { APIRequestContext, Response } from "@playwright/test";
 import { lookAt } from "./looks";
-import { expect, test } from "./portal";
+import { entry, expect, test } from "./portal";
 
 async function ask(api: APIRequestContext, path: string) {
   return (await api.get(`/api/v1/${path}`)).json();
@@ -72,9 +72,9 @@ test("navigation moves the focus to the new page's heading and keeps the scope",
   const { items } = await (await api.get("/api/v1/projects?limit=1")).json();
   const project: string = items[0].name;
   await page.goto(`/?project=${project}`);
-  await page.getByRole("navigation").getByRole("link", { name: "Targets" }).click();
-  await expect(page.getByRole("heading", { name: "Targets", level: 1 })).toBeFocused();
-  await expect(page).toHaveURL(new RegExp(`/targets\\?project=${project}$`));
+  await entry(page, "Monitors").click();
+  await expect(page.getByRole("heading", { name: "Monitors", level: 1 })).toBeFocused();
+  await expect(page).toHaveURL(new RegExp(`/monitors\\?project=${project}$`));
 });
 
 test("every file of the portal is compressed, and the hashed ones may be kept for ever", async ({ page, place }) => {

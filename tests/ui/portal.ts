@@ -7,7 +7,7 @@
  * policy or a request to another origin fails the test that caused it.
  */
 import { readFileSync } from "node:fs";
-import { type APIRequestContext, test as base, expect, type Page } from "@playwright/test";
+import { type APIRequestContext, test as base, expect, type Locator, type Page } from "@playwright/test";
 import type axe from "axe-core";
 
 export { expect };
@@ -190,13 +190,32 @@ export async function expectNoSidewaysScroll(page: Page) {
   expect(content).toBeLessThanOrEqual(window ?? 0);
 }
 
-/** From a form through the dry run to the store. */
-export async function save(page: Page) {
-  await page.getByRole("button", { name: "Review the change" }).click();
-  const dialog = page.getByRole("dialog").filter({ has: page.getByRole("button", { name: "Apply" }) });
-  await expect(dialog.getByRole("button", { name: "Apply" })).toBeEnabled();
+/**
+ * Runs `submit` and waits until the change is written, pressing *Apply* if a review appears. Whether one does
+ * depends on who the demo notifies; the tests of that rule do not use this.
+ */
+export async function saveBy(page: Page, submit: () => Promise<void>, press = (button: Locator) => button.click()) {
+  const toasts = () => page.locator("[id^=undo-]").evaluateAll((all) => all.map(({ id }) => id));
+  const before = await toasts();
+  const isWritten = async () => (await toasts()).some((id) => !before.includes(id));
+  const apply = page.getByRole("dialog").getByRole("button", { name: "Apply", exact: true });
+  await submit();
+  await expect.poll(async () => (await isWritten()) || (await apply.isVisible()), { intervals: [100] }).toBe(true);
+  if (await isWritten()) return;
+  await expect(apply).toBeFocused();
   await expectAccessible(page);
-  await dialog.getByRole("button", { name: "Apply" }).click();
+  await press(apply);
+  await expect.poll(isWritten, { intervals: [100] }).toBe(true);
+}
+
+/** Saves the form that lies on top. */
+export function save(page: Page) {
+  return saveBy(page, () => page.getByRole("button", { name: "Save", exact: true }).last().click());
+}
+
+/** The entry of a section in the left bar. */
+export function entry(page: Page, name: string) {
+  return page.getByRole("navigation", { name: "Main navigation" }).getByRole("link", { name });
 }
 
 /** A screenshot for people to look at, unless WATCHKEEP_PICTURES is `none`; nothing is compared. */

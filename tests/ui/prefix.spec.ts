@@ -68,7 +68,7 @@ test("below a path of another product the portal asks for nothing outside of it"
   await expect(page.getByText("Live", { exact: true })).toBeVisible();
 
   // Both what the page loads later and what an address leads to.
-  await page.getByRole("navigation").getByRole("link", { name: "Cluster" }).click();
+  await page.getByRole("navigation").getByRole("link", { name: "Settings" }).click();
   const cluster = page.getByRole("heading", { name: "Cluster", level: 1 });
   await expect(cluster).toBeVisible();
   expect(page.url()).toContain(`${portal}system/cluster`);

@@ -1,6 +1,6 @@
 /** Declared roles: made in the form, given to an account, and what its holder may do from then on. */
 import { lookAt } from "./looks";
-import { expect, expectAccessible, expectNoSidewaysScroll, picture, test } from "./portal";
+import { expect, expectAccessible, expectNoSidewaysScroll, picture, save, test } from "./portal";
 
 const stem = `role-${Date.now().toString(36)}`;
 const person = stem.replace("role", "holder");
@@ -67,7 +67,7 @@ test("a role is made, given to somebody, counts at once, and cannot go while it 
   const name = drawer.getByRole("textbox", { name: "Name", exact: true });
   await drawer.getByRole("textbox", { name: "Title" }).fill(stem);
   await name.fill("admin");
-  await drawer.getByRole("button", { name: "Review the change" }).click();
+  await drawer.getByRole("button", { name: "Save", exact: true }).click();
   await expect(drawer.getByText("This is the name of a built-in role.")).toBeVisible();
   await name.fill(stem);
   const kinds = drawer.getByRole("combobox", { name: "May also change" });
@@ -76,10 +76,7 @@ test("a role is made, given to somebody, counts at once, and cannot go while it 
   await drawer.getByRole("option", { name: "Department" }).click();
   await page.keyboard.press("Escape");
   await expectAccessible(page);
-  await drawer.getByRole("button", { name: "Review the change" }).click();
-  const review = page.getByRole("dialog", { name: /role-/ }).last();
-  await expect(review.getByText("+  - department")).toBeVisible();
-  await review.getByRole("button", { name: "Apply" }).click();
+  await save(page);
   const row = page.getByRole("row").filter({ hasText: stem });
   await expect(row).toContainText("Can also change: department.");
   await expect(row).toContainText("nobody");
@@ -107,8 +104,7 @@ test("a role is made, given to somebody, counts at once, and cannot go while it 
   await refused.getByRole("button", { name: "Cancel" }).click();
   const chip = held.getByText("Department", { exact: true }).locator("..").getByRole("button", { includeHidden: true });
   await chip.click();
-  await held.getByRole("button", { name: "Review the change" }).click();
-  await page.getByRole("button", { name: "Apply" }).click();
+  await held.getByRole("button", { name: "Save", exact: true }).click();
   await expect.poll(write).toBe(403);
   await holder.dispose();
 });

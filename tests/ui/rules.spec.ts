@@ -1,6 +1,6 @@
 import type { APIRequestContext, Page } from "@playwright/test";
 import { lookAt } from "./looks";
-import { cleanUp, expect, expectAccessible, LONG, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, LONG, picture, save, saveBy, test } from "./portal";
 
 lookAt([
   { name: "rules", path: "/rules", en: "Rules", zh: "告警规则", isDefault: true },
@@ -88,14 +88,7 @@ test("a rule from a metric: preview, dry run, firing, history, and back, countin
   await expectAccessible(page);
   await picture(page, "rule-new-filled");
 
-  await page.keyboard.press("Control+s");
-  const dialog = page.getByRole("dialog", { name: "Add rule NodeLoad1" });
-  await expect(dialog.getByText(/NodeLoad1 will be added to group/)).toBeVisible();
-  await expect(dialog.getByText(/prometheus will be reloaded/)).toBeVisible();
-  await expectAccessible(page);
-  await picture(page, "rule-dry-run");
-  await expect(dialog.getByRole("button", { name: "Apply" })).toBeFocused();
-  await page.keyboard.press("Enter");
+  await saveBy(page, () => page.keyboard.press("Control+s"), () => page.keyboard.press("Enter"));
   await expect(page.getByText("Rule NodeLoad1 was added.")).toBeVisible();
   console.log(`clicks: rule from a metric ${before - 1} + save by keyboard`);
   expect(before - 1).toBeLessThanOrEqual(8);
@@ -153,10 +146,7 @@ test("the same by keyboard alone, in PromQL", async ({ page, api }) => {
   await press(/^Rule group/);
   await page.keyboard.press("Control+a");
   await page.keyboard.type(group);
-  await page.keyboard.press("Control+Enter");
-  const dialog = page.getByRole("dialog", { name: "Add rule ByKeyboard" });
-  await expect(dialog.getByRole("button", { name: "Apply" })).toBeFocused();
-  await page.keyboard.press("Enter");
+  await saveBy(page, () => page.keyboard.press("Control+Enter"), () => page.keyboard.press("Enter"));
   await expect(page.getByRole("heading", { name: "ByKeyboard", level: 1 })).toBeVisible();
   await expect(page.getByText("Rule ByKeyboard was added.")).toBeVisible();
 });
@@ -181,22 +171,19 @@ test("what the server finds wrong stands at the field, with its place", LONG, as
   tolerated.push(/status of 4\d\d/);
   await page.goto(`/rules/new?expr=${encodeURIComponent("rate(node_load1 > 5")}`);
   await expect(page.getByText(/^Line 1, column \d+:/)).toBeVisible();
-  await page.getByRole("button", { name: "Review and save" }).click();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
   await expect(page.locator("[data-promql]")).toBeFocused();
   await expectAccessible(page);
   await picture(page, "rule-wrong");
 });
 
-test("a rule is changed in words, and undone from the toast", async ({ page, api }) => {
+test("a rule is saved with one click, and undone from the toast", async ({ page, api }) => {
   const group = fresh("change");
   const rules = [{ alert: "Changed", expr: "up == 0", for: "5m", labels: { severity: "warning" } }];
   await put(api, group, { project: await someProject(api), rules });
   await page.goto(`/rules/${group}/Changed?tab=edit`);
   await page.getByText("Critical", { exact: true }).click();
-  await page.getByRole("button", { name: "Review and save" }).click();
-  const dialog = page.getByRole("dialog", { name: "Change rule Changed" });
-  await expect(dialog.getByText("Severity of Changed: warning → critical")).toBeVisible();
-  await dialog.getByRole("button", { name: "Apply" }).click();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
   const toast = page.getByRole("alert").filter({ hasText: "was changed" });
   await toast.getByRole("button", { name: "Undo" }).click();
   const severity = async () => {
@@ -257,8 +244,7 @@ test("a test of a rule is run, kept, and refuses what breaks it", LONG, async ({
   await text.fill((await text.inputValue()).replace("0x30", "1x30"));
   await page.getByRole("button", { name: "Run" }).click();
   await expect(page.getByText("Passed", { exact: true })).toBeVisible();
-  await page.getByRole("button", { name: "Review and save" }).click();
-  await page.getByRole("dialog").getByRole("button", { name: "Apply" }).click();
+  await save(page);
   await expect(page.getByText(`Test ${group}-test was saved.`)).toBeVisible();
   await expect(page.getByRole("button", { name: `${group}-test` })).toBeVisible();
 
@@ -279,11 +265,6 @@ test("many rules at once: disabled in one change, undone in one", LONG, async ({
   }
   await expect(page.getByText("2 rules are selected")).toBeVisible();
   await page.getByRole("button", { name: "Disable", exact: true }).click();
-  const dialog = page.getByRole("dialog", { name: "Disable rules" });
-  await expect(dialog.getByText("FirstOfMany will be kept, but no longer run.")).toBeVisible();
-  await expectAccessible(page);
-  await picture(page, "rules-many");
-  await dialog.getByRole("button", { name: "Apply" }).click();
   await expect(page.getByText("2 rules were disabled: FirstOfMany, ThirdOfMany")).toBeVisible();
   const off = async () => {
     const { spec } = await (await api.get(`/api/v1/rule-groups/${group}`)).json();
@@ -316,12 +297,11 @@ test("a rule that somebody else saves meanwhile shows both versions, and nothing
 
   await page.reload();
   await expect(summary).toHaveValue("It has gone");
-  await page.getByRole("button", { name: "Review and save" }).click();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
   await expect(notice).toBeFocused();
   await notice.getByRole("button", { name: "Keep my changes" }).click();
   await expect(notice).toBeHidden();
-  await page.getByRole("button", { name: "Review and save" }).click();
-  await page.getByRole("dialog", { name: "Change rule Twice" }).getByRole("button", { name: "Apply" }).click();
+  await save(page);
   await expect(page.getByText("Rule Twice was changed.")).toBeVisible();
   const { spec } = await (await api.get(`/api/v1/rule-groups/${group}`)).json();
   expect(spec.rules[0]).toMatchObject({ for: "10m", annotations: { summary: "It has gone" } });

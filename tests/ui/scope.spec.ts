@@ -1,6 +1,6 @@
 /** A developer of one project signs in and sees, on every page, only that project. */
 import type { APIRequestContext, Page } from "@playwright/test";
-import { cleanUp, expect, expectAccessible, expectLoaded, hostAt, LONG, picture, test } from "./portal";
+import { cleanUp, entry, expect, expectAccessible, expectLoaded, hostAt, LONG, picture, save, test } from "./portal";
 
 const OWN = "Web shop";
 /** Names and addresses of the other projects of the demo. */
@@ -21,6 +21,7 @@ const pages = [
   ["/routes", "Routes & policies"],
   ["/channels", "Channels"],
   ["/people", "Receivers & teams"],
+  ["/monitors", "Monitors"],
   ["/targets", "Targets"],
   ["/explore?e=up&view=table", "Explore"],
   ["/dashboards", "Dashboards"],
@@ -103,8 +104,8 @@ test.describe("somebody with a scope", () => {
     await expect(offered.filter({ hasText: OTHERS })).toHaveCount(0);
     await page.goto("/projects/payments");
     await expect(page.getByText("Project not found")).toBeVisible();
-    const entries = page.getByRole("navigation");
-    await expect(entries.getByRole("link", { name: "Cluster", exact: true })).toHaveCount(0);
+    await entry(page, "Settings").click();
+    await expect(page.getByRole("navigation", { name: "Pages of this section" }).getByRole("link")).toHaveText(["History", "Audit"]);
     await page.getByRole("button", { name: /^Account of/ }).click();
     await expect(page.getByText("Developer · web-shop")).toBeVisible();
     await page.keyboard.press("Escape");
@@ -118,8 +119,7 @@ test.describe("somebody with a scope", () => {
     await page.getByRole("textbox", { name: "Address" }).fill("https://127.0.0.25/hook");
     await expectAccessible(page);
     await picture(page, "scope-channel-new");
-    await page.getByRole("button", { name: "Review the change" }).click();
-    await page.getByRole("dialog").getByRole("button", { name: "Apply" }).click();
+    await save(page);
     await expect(page.getByRole("link", { name: `Chat ${user}` })).toBeVisible();
     const channel = await api.get(`/api/v1/channels/chat-${user}`);
     expect((await channel.json()).spec.project).toBe("web-shop");
@@ -139,8 +139,7 @@ test.describe("somebody with a scope", () => {
     expect(declared.ok(), await declared.text()).toBe(true);
     await page.goto(`/rules/${user}/Touched?tab=edit`);
     await page.getByText("Critical", { exact: true }).click();
-    await page.getByRole("button", { name: "Review and save" }).click();
-    await page.getByRole("dialog", { name: "Change rule Touched" }).getByRole("button", { name: "Apply" }).click();
+    await save(page);
     await expect(page.getByText("Rule Touched was changed.")).toBeVisible();
     const { spec: changed } = await (await api.get(group)).json();
     expect(changed.rules.map(({ expr }: { expr: string }) => expr)).toEqual([kept, watched]);

@@ -17,7 +17,7 @@ test("a source that cannot be asked says why", async ({ page, api }) => {
     await page.goto("/sources");
     await page.getByRole("link", { name: "Add source" }).click();
     const form = page.getByRole("dialog", { name: "Add source" });
-    await form.getByRole("button", { name: "Review the change" }).click();
+    await form.getByRole("button", { name: "Save", exact: true }).click();
     await expect(form.getByText("This field is required.").first()).toBeVisible();
     await form.getByRole("textbox", { name: "Title" }).fill(name);
     await form.getByRole("textbox", { name: "Address", exact: true }).fill(`http://127.0.0.1:${port}/hosts.csv`);

@@ -1,5 +1,5 @@
 import type { APIRequestContext, Page } from "@playwright/test";
-import { cleanUp, expect, expectAccessible, LONG, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, LONG, picture, saveBy, test } from "./portal";
 
 interface Seen {
   name: string;
@@ -53,8 +53,7 @@ async function fill(page: Page, target: Omit<Seen, "labels">, name: string, labe
   await form.getByLabel("Name").fill(name);
   await form.getByRole("combobox", { name: "Labels" }).fill(label);
   await form.getByRole("combobox", { name: "Labels" }).press("Enter");
-  await form.getByRole("button", { name: "Review the change" }).click();
-  return form;
+  await form.getByRole("button", { name: "Save", exact: true }).click();
 }
 
 test("a target is added, seen scraped, deleted, and brought back", async ({ page, api }) => {
@@ -64,12 +63,7 @@ test("a target is added, seen scraped, deleted, and brought back", async ({ page
 
   await page.goto("/targets");
   await page.getByRole("link", { name: "Add target" }).click();
-  const form = await fill(page, like, name, `via=${name}`);
-  await expect(form.getByText(`Target ${name} will be created.`)).toBeVisible();
-  await expect(form.getByRole("group", { name: `Changes to target ${name}` })).toContainText(like.address);
-  await expectAccessible(page);
-  await picture(page, "target-review");
-  await form.getByRole("button", { name: "Apply" }).click();
+  await saveBy(page, () => fill(page, like, name, `via=${name}`));
   await expect(page.getByText(`Target ${name} was added.`)).toBeVisible();
   await expect(page.getByRole("dialog", { name })).toBeVisible();
   await page.keyboard.press("Escape");
@@ -78,7 +72,7 @@ test("a target is added, seen scraped, deleted, and brought back", async ({ page
   await page.getByLabel("Search targets").fill(name);
   const row = page.getByRole("row").filter({ hasText: name });
   await expect(row).toBeVisible();
-  await expect(row.getByText("Up", { exact: true })).toBeVisible();
+  await expect(row.getByText("Scraped", { exact: true })).toBeVisible();
   await expect(row).toContainText(like.project);
   await picture(page, "target-scraped");
 
@@ -122,7 +116,7 @@ test("what somebody else changes shows up by itself", async ({ page, api }) => {
 test("a form says what is wrong beside the field before it asks the server", LONG, async ({ page }) => {
   await page.goto("/targets/new");
   const form = page.getByRole("dialog", { name: "Add target" });
-  await form.getByRole("button", { name: "Review the change" }).click();
+  await form.getByRole("button", { name: "Save", exact: true }).click();
   await expect(form.getByText("Enter at least one address.")).toBeVisible();
   await expect(form.getByRole("combobox", { name: "Addresses" })).toBeFocused();
   await form.getByRole("combobox", { name: "Addresses" }).fill("http://10.0.0.5/metrics");
@@ -137,8 +131,8 @@ test("what the server refuses is shown with its place, and nothing is written", 
   const name = fresh("refused");
   await page.goto("/targets/new");
   // The project's own dimension must not be overridden.
-  const form = await fill(page, like, name, "project=somebody-else");
-  await expect(form.getByRole("alert")).toContainText(/labels/);
+  await fill(page, like, name, "project=somebody-else");
+  await expect(page.getByRole("dialog").getByRole("alert")).toContainText(/labels/);
   await picture(page, "target-refused");
   expect((await api.get(`/api/v1/targets/${name}`)).status()).toBe(404);
 });

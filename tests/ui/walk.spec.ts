@@ -3,18 +3,18 @@
  * to tell, the alert, its receipt, a silence, and back. Once with a mouse, every click counted;
  * once with keys alone.
  */
-import type { APIRequestContext, Page } from "@playwright/test";
+import type { APIRequestContext, Locator, Page } from "@playwright/test";
 import { counting, type Hand, keyboard, pointer } from "./hand";
-import { cleanUp, expect, expectAccessible, hostAt, LONG, picture, test } from "./portal";
+import { cleanUp, expect, expectAccessible, hostAt, LONG, picture, saveBy, test } from "./portal";
 
 /** What a hand may spend at most, by leg. */
 const most = {
-  target: 5,
-  rule: 8,
-  "route, receiver and channel": 11,
+  target: 6,
+  rule: 9,
+  "route, receiver and channel": 9,
   "alert and receipt": 2,
-  silence: 3,
-  revert: 4,
+  silence: 2,
+  revert: 5,
 } as const;
 type Leg = keyof typeof most;
 
@@ -94,31 +94,35 @@ async function stop({ page, isLookedAt }: Walk, name: string) {
   await picture(page, `walk-${name}`);
 }
 
+/** Presses the form's *Save*, and *Apply* if the change is reviewed. */
+function submit({ page, hand }: Walk, form: Locator) {
+  return saveBy(page, () => hand.press(form.getByRole("button", { name: "Save", exact: true })), hand.press);
+}
+
 async function addTarget(walk: Walk) {
   const { page, hand, stem, address, leg } = walk;
   await leg("target", async () => {
-    await hand.visit("Targets", "t");
-    await hand.press(page.getByRole("link", { name: "Add target" }).first());
+    await hand.visit("Monitors", "m");
+    await hand.press(page.getByRole("link", { name: "Add monitor" }));
+    await hand.press(page.getByRole("link", { name: /^Metrics endpoint/ }));
     const form = page.getByRole("dialog", { name: "Add target" });
     await expect(form.getByRole("combobox", { name: "Addresses" })).toBeFocused();
     await hand.fill(form.getByRole("combobox", { name: "Addresses" }), address);
     await page.keyboard.press("Enter");
     await expect(form.getByRole("combobox", { name: "Scrape job" })).toHaveValue("node");
     await hand.fill(form.getByRole("combobox", { name: "Project" }), stem);
-    await hand.press(form.getByRole("button", { name: "Review the change" }));
-    await expect(form.getByText(`Project ${stem} will be created.`)).toBeVisible();
-    await stop(walk, "target-review");
-    await hand.press(form.getByRole("button", { name: "Apply" }));
+    await submit(walk, form);
   });
-  const drawer = page.getByRole("dialog", { name: address.replace(/\W+/g, "-").replace(/^-|-$/g, "") });
-  await expect(drawer.getByText("Up", { exact: true })).toBeVisible();
+  const row = page.getByRole("row").filter({ hasText: address });
+  await expect(row.getByText("Up", { exact: true })).toBeVisible();
   await stop(walk, "target-up");
 }
 
 async function writeRule(walk: Walk) {
   const { page, hand, stem, leg } = walk;
   await leg("rule", async () => {
-    await hand.press(page.getByRole("dialog").getByRole("link", { name: "New rule" }));
+    await hand.press(page.getByRole("link", { name: walk.address }));
+    await hand.press(page.getByRole("link", { name: "New rule" }));
     await expect(page.getByRole("heading", { name: "New rule", level: 1 })).toBeFocused();
     const metric = page.getByRole("combobox", { name: "Metric" });
     await hand.choose(metric, "node_load1", page.getByRole("option", { name: /^node_load1 / }));
@@ -129,10 +133,7 @@ async function writeRule(walk: Walk) {
     await expect(page.getByRole("figure")).toBeVisible();
     await expect(page.getByText(/It would have fired \d+ time/)).toBeVisible();
     await stop(walk, "rule");
-    await hand.press(page.getByRole("button", { name: "Review and save" }));
-    const dialog = page.getByRole("dialog", { name: "Add rule NodeLoad1" });
-    await expect(dialog.getByText(/NodeLoad1 will be added to group/)).toBeVisible();
-    await hand.press(dialog.getByRole("button", { name: "Apply" }));
+    await submit(walk, page.getByRole("main"));
   });
   await expect(page.getByRole("heading", { name: "NodeLoad1", level: 1 })).toBeVisible();
   await expect(page.getByText("Nobody would be notified")).toBeVisible();
@@ -142,12 +143,6 @@ async function writeRule(walk: Walk) {
 async function chooseWhoIsTold(walk: Walk) {
   const { page, hand, stem, hook, leg } = walk;
   const named = (name: string) => page.getByRole("dialog", { name });
-  const apply = async () => {
-    const dialog = page.getByRole("dialog").filter({ has: page.getByRole("button", { name: "Apply" }) });
-    await expect(dialog.getByRole("button", { name: "Apply" })).toBeFocused();
-    await hand.press(dialog.getByRole("button", { name: "Apply" }));
-    await expect(dialog).toBeHidden();
-  };
   await leg("route, receiver and channel", async () => {
     await hand.press(page.getByRole("link", { name: "Add policy" }));
     const policy = named("Add policy");
@@ -164,16 +159,13 @@ async function chooseWhoIsTold(walk: Walk) {
     await hand.fill(channel.getByLabel("Title"), stem);
     await hand.fill(channel.getByLabel("Address"), hook);
     await stop(walk, "channel");
-    await hand.press(channel.getByRole("button", { name: "Review the change" }));
-    await apply();
+    await submit(walk, channel);
     await expect(channel).toBeHidden();
-    await hand.press(receiver.getByRole("button", { name: "Review the change" }));
-    await apply();
+    await submit(walk, receiver);
     await expect(receiver).toBeHidden();
     await expect(policy.getByText(`${stem} would be notified`)).toBeVisible();
     await stop(walk, "policy");
-    await hand.press(policy.getByRole("button", { name: "Review the change" }));
-    await apply();
+    await submit(walk, policy);
   });
   await expect(page.getByText(`${stem} was saved.`).last()).toBeVisible();
 }
@@ -201,10 +193,7 @@ async function silence(walk: Walk) {
     await page.keyboard.type("the walk");
     await expect(form.getByText("Hides 1 alert right now")).toBeVisible();
     await stop(walk, "silence");
-    await hand.press(form.getByRole("button", { name: "Review the change" }));
-    const dialog = page.getByRole("dialog").filter({ has: page.getByRole("button", { name: "Apply" }) });
-    await expect(dialog.getByRole("button", { name: "Apply" })).toBeFocused();
-    await hand.press(dialog.getByRole("button", { name: "Apply" }));
+    await submit(walk, form);
   });
   await expect(page.getByText(/The silence for .* is active\./)).toBeVisible();
   const state = async () => (await (await api.get(`/api/v1/alerts?project=${stem}`)).json()).items[0]?.state;
@@ -214,6 +203,7 @@ async function silence(walk: Walk) {
 async function revert(walk: Walk) {
   const { page, api, hand, stem, leg } = walk;
   await leg("revert", async () => {
+    await hand.visit("Settings", "y");
     await hand.visit("History", "y");
     const row = page.getByRole("row").filter({ hasText: "Rule group" }).filter({ hasText: stem }).first();
     await hand.press(row.getByRole("link").first());

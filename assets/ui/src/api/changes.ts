@@ -24,6 +24,8 @@ export interface Declared<Spec = unknown> {
 /** What a write did; `revision` leads to its undo. */
 export interface Done {
   revision: string | undefined;
+  /** The lines of its plan, where `ApplyDialog` wrote it. */
+  changes?: Plan["changes"];
 }
 
 /** What a batch would do, and what speaks against it. Nothing is written. */

@@ -25,9 +25,10 @@ const alsoAbout: Record<string, readonly string[]> = {
   maintenances: ["alerts", "monitors", "overview"],
   silences: ["alerts", "overview"],
   "rule-groups": ["rules", "overview", "packs"],
-  alerts: ["rules", "overview"],
-  targets: ["overview", "packs"],
-  exporters: ["packs"],
+  alerts: ["rules", "overview", "monitors"],
+  targets: ["overview", "packs", "monitors"],
+  hosts: ["monitors"],
+  exporters: ["packs", "monitors"],
   projects: ["overview"],
   departments: ["overview"],
 };

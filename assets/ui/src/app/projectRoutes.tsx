@@ -39,7 +39,7 @@ const projectOne = createRoute({
     "projects",
     "routes",
     "rules",
-    "targets",
+    "monitors",
   ),
 });
 

@@ -8,6 +8,7 @@ import { dashboardRoutes } from "./dashboardRoutes";
 import { exploreRoutes } from "./exploreRoutes";
 import { helpRoutes } from "./helpRoutes";
 import { hostRoutes } from "./hostRoutes";
+import { monitorRoutes } from "./monitorRoutes";
 import { notificationRoutes } from "./notificationRoutes";
 import { projectRoutes } from "./projectRoutes";
 import { queryClient } from "./queryClient";
@@ -162,6 +163,7 @@ export const router = createRouter({
     ...exploreRoutes,
     ...helpRoutes,
     ...hostRoutes,
+    ...monitorRoutes,
     ...projectRoutes,
     ...ruleRoutes,
     ...systemRoutes,

@@ -10,13 +10,15 @@ interface AgoProps {
   focusable?: boolean;
 }
 
+const JUST_NOW_MS = 2_500;
+
 export function Ago({ at, focusable = false }: AgoProps) {
   const { t, i18n } = useTranslation();
   const now = useNow();
   const instant = at ? Date.parse(at) : Number.NaN;
   if (!(instant > 0)) return <span>{t("time.never")}</span>;
   const exact = absolute(instant, i18n.language);
-  const words = relative(Math.min(instant, now), now, i18n.language);
+  const words = now - instant < JUST_NOW_MS ? t("time.just_now") : relative(instant, now, i18n.language);
   // Rows are many, and a tooltip is the dearest part of one: there the browser's own does.
   if (!focusable) {
     return (

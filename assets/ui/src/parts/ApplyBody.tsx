@@ -1,29 +1,87 @@
-/** The content of `ApplyDialog`, loaded when it is first opened. */
-import { Button, Group, Stack, Text, TextInput } from "@mantine/core";
+/** The content of `ApplyDialog`, loaded when it is first needed. */
+import { Button, Group, Loader, Portal, Stack, Text, TextInput } from "@mantine/core";
 import { IconCheck } from "@tabler/icons-react";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
-import { useState } from "react";
+import { useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { apply, plan } from "../api/changes";
 import { Problem } from "../api/http";
+import style from "./ApplyBody.module.css";
 import type { ApplyDialogProps } from "./ApplyDialog";
 import { Dialog } from "./Dialog";
 import { Loading } from "./Loading";
+import { needsReview } from "./needsReview";
 import { PlanView } from "./PlanView";
 import { ProblemBox } from "./Problem";
 import { useUndo } from "./useUndo";
 
-export default function ApplyBody({ title, close, ...rest }: ApplyDialogProps) {
+export default function ApplyBody(props: ApplyDialogProps) {
+  const { t } = useTranslation();
+  const [reviewing, setReviewing] = useState(props.confirm ?? false);
+  // The form stays editable until a review covers it. What is saved is what it held when Save was pressed.
+  const [submitted] = useState(props);
+  const change = reviewing ? props : submitted;
+  const { query, busy, error, save } = useSave(change, () => setReviewing(true));
+  const [why, setWhy] = useState("");
+
+  const decided = useRef(reviewing);
+  useEffect(() => {
+    if (decided.current || query.isPending) return;
+    decided.current = true;
+    if (query.data && !needsReview(query.data)) void save("");
+    else setReviewing(true);
+  });
+
+  if (!reviewing) {
+    return (
+      <Portal>
+        <div className={style.saving} role="status">
+          <Loader size={16} />
+          {t("review.saving")}
+        </div>
+      </Portal>
+    );
+  }
+  const ready =
+    query.data?.errors.length === 0 && query.data.changes.some(({ action }) => action !== "unchanged");
   return (
-    <Dialog opened title={title} close={close} size={760}>
-      <Body {...rest} close={close} />
+    <Dialog opened title={props.title} close={props.close} size={680}>
+      <Stack gap="md">
+        {error === null ? null : <ProblemBox error={error} title={t("review.failed")} />}
+        {query.error ? (
+          <ProblemBox error={query.error} title={t("review.refused")} retry={() => void query.refetch()} />
+        ) : query.data === undefined ? (
+          <Loading rows={4} />
+        ) : (
+          <PlanView plan={query.data} {...(props.words ? { words: props.words } : {})} />
+        )}
+        {ready ? (
+          <TextInput
+            label={t("review.why")}
+            placeholder={t("review.why_example")}
+            value={why}
+            maxLength={500}
+            onChange={(event) => setWhy(event.currentTarget.value)}
+          />
+        ) : null}
+        <Group justify="flex-end">
+          <Button variant="default" onClick={props.close}>
+            {t("action.cancel")}
+          </Button>
+          <ApplyButton ready={ready} busy={busy} act={() => void save(why.trim())} />
+        </Group>
+        {busy ? (
+          <Text size="sm" c="dimmed" role="status">
+            {t("review.saving")}
+          </Text>
+        ) : null}
+      </Stack>
     </Dialog>
   );
 }
 
-function Body({ documents, words, said, foresee, write, close, done }: Omit<ApplyDialogProps, "title">) {
-  const { t } = useTranslation();
-  const [why, setWhy] = useState("");
+/** The dry run of a change, and the function that writes it. */
+function useSave({ documents, said, foresee, write, done }: ApplyDialogProps, onFailure: () => void) {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
   const undo = useUndo();
@@ -31,72 +89,40 @@ function Body({ documents, words, said, foresee, write, close, done }: Omit<Appl
   const query = useQuery({
     queryKey: ["apply", "plan", documents],
     queryFn: foresee ?? (() => plan(documents)),
-    // Once it is written, what was foreseen must not be asked about again.
+    // A change that has been written must not be planned again.
     enabled: !busy,
-    // What it answers is true for this moment only.
+    // A plan is true for this moment only.
     gcTime: 0,
     staleTime: Number.POSITIVE_INFINITY,
   });
-  const ready = query.data !== undefined && query.data.errors.length === 0 && changes(query.data.changes) > 0;
-
-  const act = async () => {
+  const save = async (why: string) => {
     setBusy(true);
     setError(null);
     try {
-      const written = await (write ? write(why.trim()) : apply(documents, why.trim()));
+      const written = await (write ? write(why) : apply(documents, why));
       undo(said, written);
-      done(written);
+      done({ ...written, changes: query.data?.changes ?? [] });
     } catch (problem) {
       setError(problem);
       setBusy(false);
+      onFailure();
       // Somebody else was faster: the form below learns what is saved by now.
       if (problem instanceof Problem && problem.status === 412) void queries.invalidateQueries();
     }
   };
-
-  return (
-    <Stack gap="md">
-      {error === null ? null : <ProblemBox error={error} title={t("review.failed")} />}
-      {query.error ? (
-        <ProblemBox error={query.error} title={t("review.refused")} retry={() => void query.refetch()} />
-      ) : query.data === undefined ? (
-        <Loading rows={4} />
-      ) : (
-        <PlanView plan={query.data} {...(words ? { words } : {})} />
-      )}
-      {ready ? (
-        <TextInput
-          label={t("review.why")}
-          placeholder={t("review.why_example")}
-          value={why}
-          maxLength={500}
-          onChange={(event) => setWhy(event.currentTarget.value)}
-        />
-      ) : null}
-      <Group justify="flex-end">
-        <Button variant="default" onClick={close}>
-          {t("action.cancel")}
-        </Button>
-        <ApplyButton ready={ready} busy={busy} act={() => void act()} />
-      </Group>
-      {busy ? (
-        <Text size="sm" c="dimmed" role="status">
-          {t("review.saving")}
-        </Text>
-      ) : null}
-    </Stack>
-  );
+  return { query, busy, error, save };
 }
 
 /** Takes the focus as soon as it can be pressed: Enter applies. */
 function ApplyButton({ ready, busy, act }: { ready: boolean; busy: boolean; act: () => void }) {
   const { t } = useTranslation();
+  const button = useRef<HTMLButtonElement>(null);
+  useEffect(() => {
+    if (ready) button.current?.focus();
+  }, [ready]);
   return (
     <Button
-      key={ready ? "ready" : "waiting"}
-      ref={(button: HTMLButtonElement | null) => {
-        if (ready) button?.focus();
-      }}
+      ref={button}
       data-autofocus
       leftSection={<IconCheck size={16} aria-hidden />}
       loading={busy}
@@ -106,8 +132,4 @@ function ApplyButton({ ready, busy, act }: { ready: boolean; busy: boolean; act:
       {t("review.apply")}
     </Button>
   );
-}
-
-function changes(lines: { action: string }[]): number {
-  return lines.filter((line) => line.action !== "unchanged").length;
 }

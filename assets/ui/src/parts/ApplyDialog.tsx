@@ -1,7 +1,7 @@
 /**
- * The one way to change configuration: what would happen, in words, then as diffs; a reason if
- * wanted; and the button that does it. Nothing is written before that button, and what was
- * refused stays on screen.
+ * The one way to change configuration. The change is planned, then written at once and offered for undo, unless
+ * `needsReview` says otherwise: then a dialog says in sentences what would happen and writes only on *Apply*.
+ * A refusal opens the same dialog.
  */
 import { lazy, Suspense } from "react";
 import type { Declared, Done, Removed } from "../api/changes";
@@ -11,6 +11,8 @@ const ApplyBody = lazy(() => import("./ApplyBody"));
 
 export interface ApplyDialogProps {
   title: string;
+  /** Always reviewed: it removes something, or can lock people out, in a way that its plan does not show. */
+  confirm?: boolean;
   /** Declared objects, and those that go. */
   documents: (Declared | Removed)[];
   /** What changes, in the user's words; without them the objects are named. */

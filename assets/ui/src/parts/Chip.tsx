@@ -16,9 +16,11 @@ import {
   IconQuestionMark,
   IconTag,
   IconTool,
+  IconTransfer,
   type TablerIcon,
 } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
+import type { MonitorState } from "../api/monitors";
 import type { AlertState, Health, ProcessState } from "../api/types";
 import style from "./Chip.module.css";
 import { type Severity, severityOf } from "./severity";
@@ -88,6 +90,25 @@ export function HealthChip({ state }: { state: Health }) {
   const { t } = useTranslation();
   const [tone, icon] = healths[state];
   return <Chip tone={tone} icon={icon} text={t(`health.${state}`)} />;
+}
+
+/** Whether Prometheus could scrape an address. Never green: a prober also answers for a website that is down. */
+export function ScrapeChip({ state }: { state: Health }) {
+  const { t } = useTranslation();
+  const [tone, icon] = state === "up" ? (["muted", IconTransfer] as const) : healths[state];
+  return <Chip tone={tone} icon={icon} text={t(`scrape.${state}`)} />;
+}
+
+const monitorStates: Record<MonitorState, [Tone, TablerIcon]> = {
+  ...healths,
+  degraded: ["warning", IconAlertTriangleFilled],
+  maintenance: ["info", IconTool],
+};
+
+export function MonitorChip({ state }: { state: MonitorState }) {
+  const { t } = useTranslation();
+  const [tone, icon] = monitorStates[state];
+  return <Chip tone={tone} icon={icon} text={t(`monitor.state.${state}`)} />;
 }
 
 const processes: Record<ProcessState, [Tone, TablerIcon]> = {

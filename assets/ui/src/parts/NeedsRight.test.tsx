@@ -55,7 +55,11 @@ describe("the form of something new", () => {
       shown.getByText(`Ask someone with the role ${role}. You can change these yourself:`),
     ).toBeInTheDocument();
     expect(shown.queryByRole("textbox")).toBeNull();
-    const links = shown.getAllByRole("link").map((link) => link.textContent);
+    // Without the tabs of the section.
+    const links = shown
+      .getAllByRole("link")
+      .filter((link) => !link.closest("nav"))
+      .map((link) => link.textContent);
     expect(links).toEqual(["Rules", "Dashboards", "Silences"]);
   });
 

@@ -19,7 +19,7 @@ const byAdmins: readonly Kind[] = ["region", "role", "settings", "token", "user"
 const places = [
   { kind: "rule-group", to: "/rules", text: "nav.rules" },
   { kind: "dashboard", to: "/dashboards", text: "nav.dashboards" },
-  { kind: "target", to: "/targets", text: "nav.targets" },
+  { kind: "target", to: "/monitors", text: "nav.monitors" },
   { kind: "channel", to: "/channels", text: "nav.channels" },
   { kind: "policy", to: "/routes", text: "nav.routes" },
   { kind: "silence", to: "/silences", text: "nav.silences" },

@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import { type ObjectKind, type Objects, objects, titleOf } from "../api/objects";
+import { useMayEverywhere } from "../app/session";
 import { Card } from "./Card";
 import { Empty } from "./Empty";
 import { Loading } from "./Loading";
@@ -28,6 +29,7 @@ export function ObjectList<Kind extends ObjectKind>(props: ObjectListProps<Kind>
   const { kind, label, head, row, empty, order } = props;
   const { t } = useTranslation();
   const query = useQuery(objects(kind));
+  const seesAll = useMayEverywhere("viewer");
   const items = query.data?.items ?? [];
   const sorted = order ? [...items].sort(order) : items;
   return (
@@ -38,7 +40,7 @@ export function ObjectList<Kind extends ObjectKind>(props: ObjectListProps<Kind>
           {query.data === undefined ? (
             <Loading />
           ) : items.length === 0 ? (
-            <Empty title={empty.title} text={empty.text} />
+            <Empty title={seesAll ? empty.title : t("list.none_visible")} text={empty.text} />
           ) : (
             <Table label={label} head={head}>
               {sorted.map((object) => row(object))}

@@ -1,6 +1,6 @@
 /**
- * What a batch would do: in words, who is notified before and after it, how the programs take it,
- * then the diffs folded away.
+ * What a batch would do: in sentences, with warnings and who is notified before and after it. The diffs
+ * are folded away.
  */
 import { Alert, List, Stack, Text } from "@mantine/core";
 import { useTranslation } from "react-i18next";
@@ -13,8 +13,6 @@ import { notifiedWords } from "./notifiedWords";
 import { byEffect } from "./planWords";
 import { Unrouted } from "./Unrouted";
 
-/** So many objects are shown with their diff open. */
-const OPEN = 3;
 /** So many are named; the rest is counted. */
 const NAMED = 12;
 
@@ -46,7 +44,7 @@ export function PlanView({ plan, words }: { plan: Plan; words?: readonly string[
       <Notified plan={plan} />
       <Effects plan={plan} />
       {changes.length > 0 ? (
-        <Fold title={t("review.objects", { count: changes.length })} open={changes.length <= OPEN}>
+        <Fold title={t("review.objects", { count: changes.length })}>
           {changes.slice(0, 100).map((change) => (
             <Diff
               key={`${change.kind}/${change.name}`}

@@ -1,7 +1,8 @@
 /** Around every screen: skip link, navigation, header, and word of a lost connection. */
 import { Burger } from "@mantine/core";
 import { useDisclosure, useHotkeys } from "@mantine/hooks";
-import { Outlet, useNavigate, useRouterState, useSearch } from "@tanstack/react-router";
+import { IconHelp } from "@tabler/icons-react";
+import { Link, Outlet, useNavigate, useRouterState, useSearch } from "@tanstack/react-router";
 import { lazy, Suspense, useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import { Connection } from "./Connection";
@@ -11,6 +12,8 @@ import { LiveDot } from "./LiveDot";
 import { LiveProvider } from "./live";
 import { Navigation } from "./Navigation";
 import { ScopePicker } from "./ScopePicker";
+import { SearchButton } from "./SearchButton";
+import { SectionTabs } from "./SectionTabs";
 import style from "./Shell.module.css";
 import { SilencedCount } from "./SilencedCount";
 import { ThemeToggle } from "./ThemeToggle";
@@ -55,10 +58,14 @@ export function Shell() {
               </span>
               <ScopePicker />
               <div className={style.tools}>
+                <SearchButton />
                 <SilencedCount />
                 <LiveDot />
                 <LanguageMenu />
                 <ThemeToggle />
+                <Link to="/help" className={style.help} aria-label={t("nav.help")} title={t("nav.help")}>
+                  <IconHelp size={19} stroke={1.75} aria-hidden />
+                </Link>
                 <UserMenu />
               </div>
             </header>
@@ -70,6 +77,7 @@ export function Shell() {
               {t("shell.leave_wall")}
             </button>
           ) : null}
+          {wall ? null : <SectionTabs />}
           <Connection />
           <Outlet />
         </main>

@@ -1,6 +1,5 @@
 /**
- * The form of one declared object: title and name, its own fields, then what saving would change,
- * then saving. Deleting goes the same way.
+ * The form of one declared object: title and name, its own fields, and the buttons that save and delete it.
  */
 import { Button, Group, Stack, Text, TextInput } from "@mantine/core";
 import { IconTrash } from "@tabler/icons-react";
@@ -83,7 +82,7 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
           <Button variant="default" onClick={() => close()}>
             {t("action.cancel")}
           </Button>
-          {may ? <Button type="submit">{t("form.review")}</Button> : null}
+          {may ? <Button type="submit">{t("action.save")}</Button> : null}
         </Group>
       </Stack>
       {asked === "save" ? (

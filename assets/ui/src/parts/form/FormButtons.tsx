@@ -1,11 +1,11 @@
-/** The end of a form: away from it, or on to what it would do. */
+/** The end of a form: cancel or save. */
 import { Button, type ButtonProps, Group } from "@mantine/core";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 
 interface FormButtonsProps extends Pick<ButtonProps, "disabled" | "leftSection" | "loading"> {
   cancel: () => void;
-  /** What the form does; else the changes are reviewed first. */
+  /** What the form does; by default it saves. */
   children?: ReactNode;
 }
 
@@ -17,7 +17,7 @@ export function FormButtons({ cancel, children, ...submit }: FormButtonsProps) {
         {t("action.cancel")}
       </Button>
       <Button type="submit" {...submit}>
-        {children ?? t("form.review")}
+        {children ?? t("action.save")}
       </Button>
     </Group>
   );

@@ -28,6 +28,8 @@ export interface GraphSearch extends TimeSearch {
 interface AddressGraphsProps {
   /** Of its series. */
   labels: Labels;
+  /** Selects its series; by default made of the labels. */
+  matchers?: string;
   search: GraphSearch;
   change: (search: GraphSearch) => void;
 }
@@ -35,13 +37,15 @@ interface AddressGraphsProps {
 /** What tells the series of one address from all others. */
 const identity = ["instance", "job", "project"];
 
-export function AddressGraphs({ labels, search, change }: AddressGraphsProps) {
+export function AddressGraphs({ labels, matchers: given, search, change }: AddressGraphsProps) {
   const { t } = useTranslation();
   const { from, to, metric } = search;
   const time = useMemo(() => ({ from, to }), [from, to]);
-  const matchers = identity
-    .flatMap((name) => (labels[name] ? [writeMatcher({ name, op: "=", value: labels[name] })] : []))
-    .join(",");
+  const matchers =
+    given ??
+    identity
+      .flatMap((name) => (labels[name] ? [writeMatcher({ name, op: "=", value: labels[name] })] : []))
+      .join(",");
   const names = useQuery(metricNames(matchers, time));
   const interval = useQuery(scrapeInterval(matchers, time));
   const { offers, machine } = useMemo(() => offersOf(names.data ?? []), [names.data]);
@@ -102,7 +106,7 @@ export function AddressGraphs({ labels, search, change }: AddressGraphsProps) {
               <Graph key={JSON.stringify(offer.title)} offer={offer} {...graph} />
             ))}
           </div>
-          {machine ? null : (
+          {machine || (names.data?.length && given) || names.data?.includes("probe_success") ? null : (
             <p className={style.hint}>{t(names.data?.length ? "graphs.no_machine" : "graphs.no_data")}</p>
           )}
         </>

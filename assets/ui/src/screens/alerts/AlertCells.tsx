@@ -84,9 +84,14 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
         >
           {alert.name}
         </Link>
-        {alert.annotations.summary ? <span className={cells.sub}>{alert.annotations.summary}</span> : null}
+        {alert.annotations.summary ? (
+          <span className={cells.sub} data-wrap={narrow || undefined}>
+            {alert.annotations.summary}
+          </span>
+        ) : null}
         {narrow ? (
-          <span className={cells.sub}>
+          <span className={cells.sub} data-wrap>
+            {alert.state === "firing" ? null : <AlertStateChip state={alert.state} />}{" "}
             <Ago at={alert.starts_at} />
             <Holder alert={alert} />
           </span>

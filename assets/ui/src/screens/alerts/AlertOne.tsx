@@ -1,4 +1,4 @@
-/** The drawer of one alert: who was told first, then what it says about itself. */
+/** The drawer of one alert: what it says, who handles it, its graph, and who was notified. */
 
 import { Anchor, Text, Tooltip, UnstyledButton } from "@mantine/core";
 import { IconBellOff } from "@tabler/icons-react";
@@ -101,12 +101,12 @@ function Details({ alert: one }: { alert: Alert }) {
           {t("alerts.of_alert")}
         </TextLink>
       </p>
-      <h3 className={panel.section}>{t("alerts.receipts")}</h3>
-      <Receipts alert={one} />
-      {may ? <Comment fingerprint={one.fingerprint} /> : null}
       <Suspense fallback={<Loading rows={6} />}>
         <AlertGraph alert={one} over={over} />
       </Suspense>
+      <h3 className={panel.section}>{t("alerts.receipts")}</h3>
+      <Receipts alert={one} />
+      {may ? <Comment fingerprint={one.fingerprint} /> : null}
       <h3 className={panel.section}>{t("alerts.labels")}</h3>
       <LabelFilters labels={one.labels} />
       {Object.keys(rest).length > 0 ? (

@@ -1,24 +1,25 @@
 /** What is wrong now, and who has been told. */
 import { Button, Group, Alert as Notice, SegmentedControl } from "@mantine/core";
-import { IconBellOff, IconFilterOff, IconHistory, IconUserCheck, IconX } from "@tabler/icons-react";
+import { IconBellOff, IconFilterOff, IconUserCheck, IconX } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Outlet } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import { alerts, firstAlerts, isScoped } from "../../api/queries";
-import type { AlertState } from "../../api/types";
+import type { Alerts as AlertPage, AlertState } from "../../api/types";
 import { list } from "../../app/search";
 import { useMayChange } from "../../app/session";
 import { useScope } from "../../app/useScope";
 import { Card } from "../../parts/Card";
 import { Empty } from "../../parts/Empty";
 import { Facets } from "../../parts/Facets";
+import { FilterBar } from "../../parts/FilterBar";
 import { Loading } from "../../parts/Loading";
-import { ButtonLink, TextLink } from "../../parts/links";
+import { TextLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { ProblemBox } from "../../parts/Problem";
 import { SearchBox } from "../../parts/SearchBox";
 import { Stale } from "../../parts/Stale";
-import { severityRank } from "../../parts/severity";
+import { severityOf, severityRank } from "../../parts/severity";
 import { AlertList } from "./AlertList";
 import { AllQuiet } from "./AllQuiet";
 import type { Grouping } from "./group";
@@ -41,23 +42,22 @@ export function Alerts() {
       replace: true,
     });
   const facets = query.data?.facets ?? {};
+  const severityText = (value: string) => {
+    const known = severityOf(value);
+    return value === "" ? t("severity.none") : known === value ? t(`severity.${known}`) : value;
+  };
   const filtered = [q, state, severity, acknowledged].some((each) => each !== undefined);
   const severities = [...new Set([...Object.keys(facets.severity ?? {}), ...list(severity)])].sort(
     (a, b) => severityRank(a) - severityRank(b) || a.localeCompare(b),
   );
 
   return (
-    <Page
-      title={t("alerts.title")}
-      lead={query.data ? t("alerts.lead", { count: query.data.total }) : t("alerts.about")}
-      actions={
-        <ButtonLink to="/alerts/past" variant="default" leftSection={<IconHistory size={16} aria-hidden />}>
-          {t("alerts.past.title")}
-        </ButtonLink>
-      }
-    >
-      <Group gap="sm">
-        <SearchBox label={t("alerts.search")} value={q ?? ""} search={(text) => filter({ q: text })} />
+    <Page title={t("alerts.title")} lead={query.data ? <Lead alerts={query.data} /> : t("alerts.about")}>
+      <FilterBar
+        search={
+          <SearchBox label={t("alerts.search")} value={q ?? ""} search={(text) => filter({ q: text })} />
+        }
+      >
         <Facets
           label={t("alerts.filter_care")}
           chosen={list(acknowledged)}
@@ -84,7 +84,7 @@ export function Alerts() {
           choose={(values) => filter({ severity: values.join(",") })}
           values={severities.map((value) => ({
             value,
-            text: value === "" ? t("severity.none") : value,
+            text: severityText(value),
             count: facets.severity?.[value] ?? 0,
           }))}
         />
@@ -107,7 +107,7 @@ export function Alerts() {
             label: t(`alerts.group.${value}`),
           }))}
         />
-      </Group>
+      </FilterBar>
       <Stale query={query} title={t("alerts.failed")} />
       {query.data?.missing && query.data.missing.length > 0 ? (
         <Notice color="yellow" variant="outline" role="status">
@@ -152,6 +152,16 @@ export function Alerts() {
       <Outlet />
     </Page>
   );
+}
+
+/** Says how many of them fire, which is the number in the navigation. */
+function Lead({ alerts: { total, facets } }: { alerts: AlertPage }) {
+  const { t } = useTranslation();
+  const { state } = route.useSearch();
+  const firing = facets?.state?.firing ?? 0;
+  return state !== undefined || firing === total
+    ? t("alerts.lead", { count: total })
+    : t("alerts.lead_firing", { count: total, firing });
 }
 
 /** What can be done with the selected ones. */

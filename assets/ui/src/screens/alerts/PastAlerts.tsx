@@ -15,7 +15,6 @@ import { distinguishingLabels } from "../../parts/distinguishingLabels";
 import { Empty } from "../../parts/Empty";
 import { LabelChips } from "../../parts/Labels";
 import { Loading } from "../../parts/Loading";
-import { ButtonLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { SearchBox } from "../../parts/SearchBox";
 import { Stale } from "../../parts/Stale";
@@ -39,15 +38,7 @@ export function PastAlerts() {
   const items = query.data?.items ?? [];
   const apart = distinguishingLabels(items.map(({ labels }) => labels));
   return (
-    <Page
-      title={t("alerts.past.title")}
-      lead={t("alerts.past.lead")}
-      actions={
-        <ButtonLink to="/alerts" variant="default">
-          {t("alerts.past.now")}
-        </ButtonLink>
-      }
-    >
+    <Page title={t("alerts.past.title")} lead={t("alerts.past.lead")}>
       <Group>
         <SearchBox
           label={t("alerts.search")}

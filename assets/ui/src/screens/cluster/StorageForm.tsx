@@ -131,6 +131,7 @@ function Form({ existing, nNodes, close }: FormProps) {
       </Stack>
       {asked ? (
         <ApplyDialog
+          confirm
           title={t("cluster.storage.save_title")}
           // Without the revision, the plan would keep the storage that this form removes.
           documents={[existing ? { ...document, if_match: existing.revision } : document]}

@@ -1,35 +1,12 @@
-/** The drawer of an exporter: how it does on each host, and its settings. */
+/** An exporter over the list of exporters. */
+
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
-import { useTranslation } from "react-i18next";
-import { ObjectPanel } from "../../parts/form/ObjectPanel";
-import panel from "../../parts/Panel.module.css";
-import { Deployment } from "./Deployment";
-import { ExporterForm } from "./ExporterForm";
-import { Installed } from "./Installed";
-import { OnHosts } from "./OnHosts";
-import { VersionRollout } from "./VersionRollout";
+import { ExporterPanel } from "./ExporterPanel";
 
 const route = getRouteApi("/exporters/$name");
 
 export function ExporterOne() {
-  const { t } = useTranslation();
   const { name } = route.useParams();
   const navigate = useNavigate();
-  const close = () => void navigate({ to: "/exporters" });
-  return (
-    <ObjectPanel key={name} kind="exporter" name={name} title={name} close={close}>
-      {(existing) =>
-        existing === undefined ? null : (
-          <>
-            <Installed exporter={existing} />
-            <Deployment name={name} />
-            <VersionRollout name={name} />
-            <OnHosts name={name} />
-            <h3 className={panel.section}>{t("exporters.settings")}</h3>
-            <ExporterForm existing={existing} close={close} />
-          </>
-        )
-      }
-    </ObjectPanel>
-  );
+  return <ExporterPanel name={name} close={() => void navigate({ to: "/exporters" })} />;
 }

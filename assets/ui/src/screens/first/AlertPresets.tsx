@@ -173,6 +173,7 @@ export function AlertPresets({ place, close }: WishesProps) {
       )}
       {chosen?.outcome.is === "change" ? (
         <ApplyDialog
+          confirm
           title={t(`first.of.${chosen.wish}`)}
           documents={chosen.outcome.documents}
           words={[

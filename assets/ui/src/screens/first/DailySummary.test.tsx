@@ -33,7 +33,7 @@ it("a summary that somebody else saved meanwhile is not overwritten unseen", asy
   await act(async () => queries?.invalidateQueries());
   const notice = await screen.findByRole("alert");
   expect(within(notice).getByRole("row", { name: /daily_summary.*07:00.*09:00/s })).toBeVisible();
-  fireEvent.click(screen.getByRole("button", { name: "Review the change" }));
+  fireEvent.click(screen.getByRole("button", { name: "Save" }));
   expect(notice).toHaveFocus();
   expect(screen.getAllByRole("dialog")).toHaveLength(1);
 });

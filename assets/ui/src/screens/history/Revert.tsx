@@ -51,6 +51,7 @@ export function Revert({ what, label, done, ...button }: RevertProps) {
       </Button>
       {asked ? (
         <ApplyDialog
+          confirm
           title={
             subject === undefined
               ? t("history.revert_title", { revision: what.revision })

@@ -1,13 +1,15 @@
-/** What somebody should look at: alerts, targets that do not answer, faults of the cluster. */
+/** What somebody should look at: monitors that are down, alerts, faults of the cluster. */
 import { IconAlertTriangleFilled, IconCircleCheck } from "@tabler/icons-react";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
-import type { Alerts, Fault, ObservedTarget } from "../../api/types";
+import type { Monitor } from "../../api/monitors";
+import type { Alerts, Fault } from "../../api/types";
 import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
-import { Chip, HealthChip, SeverityChip } from "../../parts/Chip";
+import { Chip, MonitorChip, SeverityChip } from "../../parts/Chip";
 import { Coded } from "../../parts/Coded";
 import { Empty } from "../../parts/Empty";
+import { TextLink } from "../../parts/links";
 import { severityOf } from "../../parts/severity";
 import style from "./Home.module.css";
 import type { Mood } from "./summary";
@@ -16,24 +18,36 @@ interface AttentionProps {
   /** What is said above it: both must say the same. */
   mood: Mood;
   alerts: Alerts;
-  targets: ObservedTarget[];
+  monitors: Monitor[];
   faults: Fault[];
 }
 
-export function Attention({ mood, alerts, targets, faults }: AttentionProps) {
+export function Attention({ mood, alerts, monitors, faults }: AttentionProps) {
   const { t } = useTranslation();
-  const urgent = alerts.items.filter(({ severity }) => severityOf(severity) !== "info");
-  if (urgent.length + targets.length + faults.length === 0) {
+  const down = monitors.filter(({ state }) => state === "down");
+  const unknown = monitors.filter(({ state }) => state === "unknown");
+  // The row of a monitor that is down stands for its alerts.
+  const covered = new Set(down.flatMap((monitor) => monitor.alerts.map(({ fingerprint }) => fingerprint)));
+  const urgent = alerts.items.filter(
+    ({ severity, fingerprint }) => severityOf(severity) !== "info" && !covered.has(fingerprint),
+  );
+  const past = (
+    <TextLink to="/alerts/past" size="sm">
+      {t("nav.past_alerts")}
+    </TextLink>
+  );
+  if (urgent.length + down.length + unknown.length + faults.length === 0) {
     // What is wrong is said above, and has no row of its own.
     return mood === "blind" ? null : (
-      <Card title={t("home.attention.title")} flush>
+      <Card title={t("home.attention.title")} action={past} flush>
         <Empty icon={IconCircleCheck} tone="green" title={t("home.attention.none")} />
       </Card>
     );
   }
   return (
-    <Card title={t("home.attention.title")} flush>
+    <Card title={t("home.attention.title")} action={past} flush>
       <ul className={style.rows}>
+        {down.map(monitorRow)}
         {urgent.map((alert) => (
           <li key={alert.fingerprint}>
             <Link to="/alerts/$fingerprint" params={{ fingerprint: alert.fingerprint }} className={style.row}>
@@ -48,18 +62,7 @@ export function Attention({ mood, alerts, targets, faults }: AttentionProps) {
             </Link>
           </li>
         ))}
-        {targets.map((target) => (
-          <li key={`${target.job} ${target.address}`}>
-            <Link to="/targets/$name" params={{ name: target.name }} className={style.row}>
-              <HealthChip state={target.state} />
-              <span className={style.what}>{target.address}</span>
-              <span className={style.when}>
-                <Ago at={target.last_scrape} />
-              </span>
-              <span className={style.why}>{target.error}</span>
-            </Link>
-          </li>
-        ))}
+        {unknown.map(monitorRow)}
         {faults.map((fault) => (
           <li key={`${fault.code} ${fault.object}`}>
             <Link to="/system/cluster" className={style.row}>
@@ -76,5 +79,18 @@ export function Attention({ mood, alerts, targets, faults }: AttentionProps) {
         ))}
       </ul>
     </Card>
+  );
+}
+
+function monitorRow({ id, name, state, project, reason }: Monitor) {
+  return (
+    <li key={id}>
+      <Link to="/monitors/$id" params={{ id }} className={style.row}>
+        <MonitorChip state={state} />
+        <span className={style.what}>{name}</span>
+        <span className={style.when}>{project}</span>
+        <span className={style.why}>{reason}</span>
+      </Link>
+    </li>
   );
 }

@@ -1,8 +1,10 @@
 /** The first page, as the account's role has it or as the account chose. */
 import { Anchor } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
 import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { call } from "../../api/http";
+import { alerts } from "../../api/queries";
 import type { HomeView } from "../../api/types";
 import { useMaySomewhere, useSession } from "../../app/session";
 import { useScope } from "../../app/useScope";
@@ -13,8 +15,10 @@ import { TextLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { PrintHeader } from "../../parts/PrintHeader";
 import { ProblemBox } from "../../parts/Problem";
+import { bySeverity } from "../../parts/severity";
 import { NotifyMe } from "../first/NotifyMe";
 import { RemainingSteps } from "../first/RemainingSteps";
+import { AddMonitorLink } from "../monitors/AddMonitorLink";
 import { LazyShowOnWall } from "../wall/LazyShowOnWall";
 import { homeViews, viewOf } from "./view";
 
@@ -33,6 +37,21 @@ export function Home() {
   const [hanging, setHanging] = useState(false);
   const view = viewOf(session);
   const View = views[view];
+  const firing = useQuery(alerts(scope, { state: "firing", limit: 1 }));
+  const isCritical = bySeverity(firing.data?.facets?.severity ?? {}).critical > 0;
+  const checklist = firing.isPending ? null : <RemainingSteps key="checklist" />;
+  const content = (
+    <Suspense
+      key="content"
+      fallback={
+        <Card>
+          <Loading rows={8} />
+        </Card>
+      }
+    >
+      <View />
+    </Suspense>
+  );
   const choose = (home: HomeView) => {
     // A preference: shown at once, and kept for the account's other browsers.
     change({ home });
@@ -65,6 +84,7 @@ export function Home() {
               {t("shell.wall")}
             </TextLink>
           )}
+          <AddMonitorLink size="xs" />
         </>
       }
     >
@@ -75,16 +95,8 @@ export function Home() {
         </Suspense>
       ) : null}
       {problem ? <ProblemBox error={problem} title={t("projects.home.not_kept")} /> : null}
-      <RemainingSteps />
-      <Suspense
-        fallback={
-          <Card>
-            <Loading rows={8} />
-          </Card>
-        }
-      >
-        <View />
-      </Suspense>
+      {/* The checklist is below the view while a critical alert fires. Keys keep its open forms when it moves. */}
+      {isCritical ? [content, checklist] : [checklist, content]}
     </Page>
   );
 }

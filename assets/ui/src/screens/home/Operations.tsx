@@ -1,8 +1,10 @@
 /** For who keeps it running: one sentence, the counts behind it, what fires, what is broken. */
 import { useQuery } from "@tanstack/react-query";
+import { lazy, Suspense } from "react";
 import { useTranslation } from "react-i18next";
+import { monitors } from "../../api/monitors";
 import { overview } from "../../api/overview";
-import { alerts, observedTargets, receipts, status } from "../../api/queries";
+import { alerts, receipts, status } from "../../api/queries";
 import { useScope } from "../../app/useScope";
 import { Card } from "../../parts/Card";
 import { Loading } from "../../parts/Loading";
@@ -10,13 +12,14 @@ import { Stale } from "../../parts/Stale";
 import { Attention } from "./Attention";
 import { FailedChannels } from "./FailedChannels";
 import style from "./Home.module.css";
-import { Machines } from "./Machines";
 import { NoFallbackChannel } from "./NoFallbackChannel";
 import { ProjectsCard } from "./ProjectsCard";
 import { Sentence } from "./Sentence";
-import { AlertsStat, ClusterStat, NotificationsStat, TargetsStat } from "./Stats";
+import { AlertsStat, ClusterStat, MonitorsStat, NotificationsStat } from "./Stats";
 import { Storage } from "./Storage";
 import { canAlert, summarise } from "./summary";
+
+const Trends = lazy(() => import("./Trends"));
 
 /** The worst; all of them have a page of their own. */
 const PROJECTS = 20;
@@ -24,18 +27,17 @@ const PROJECTS = 20;
 export function Operations() {
   const { t } = useTranslation();
   const scope = useScope();
-  const targets = useQuery(observedTargets(scope, { limit: 1 }));
-  const unwell = useQuery(observedTargets(scope, { state: "down,unknown", sort: "state", limit: 8 }));
+  const worst = useQuery(monitors(scope, { limit: 8 }));
   const firing = useQuery(alerts(scope, { state: "firing", limit: 8 }));
   const cluster = useQuery(status());
   const all = useQuery(overview(scope, { limit: PROJECTS }));
   const told = useQuery(receipts(50));
-  const ready = targets.data && firing.data && cluster.data;
-  const summary = ready && summarise(targets.data, firing.data, cluster.data);
+  const ready = worst.data && firing.data && cluster.data;
+  const summary = ready && summarise(worst.data, firing.data, cluster.data);
 
   return (
     <>
-      <Stale query={targets} title={t("health.failed")} />
+      <Stale query={worst} title={t("monitor.failed")} />
       <Stale query={firing} title={t("alerts.failed")} />
       <Stale query={cluster} title={t("home.cluster_failed")} />
       {summary ? (
@@ -43,7 +45,7 @@ export function Operations() {
           <Sentence summary={summary} />
           <div className={style.stats}>
             <AlertsStat alerts={firing.data} trusted={canAlert(cluster.data)} />
-            <TargetsStat targets={targets.data} />
+            <MonitorsStat page={worst.data} />
             <ClusterStat status={cluster.data} />
             <NotificationsStat receipts={told.data} />
           </div>
@@ -53,7 +55,7 @@ export function Operations() {
               <Attention
                 mood={summary.mood}
                 alerts={firing.data}
-                targets={unwell.data?.items ?? []}
+                monitors={worst.data.items}
                 faults={cluster.data.faults}
               />
               {all.data?.lacking ? <NoFallbackChannel lacking={all.data.lacking} /> : null}
@@ -61,9 +63,11 @@ export function Operations() {
               <Storage />
             </div>
           </div>
-          <Machines />
+          <Suspense>
+            <Trends />
+          </Suspense>
         </>
-      ) : targets.error || firing.error || cluster.error ? null : (
+      ) : worst.error || firing.error || cluster.error ? null : (
         <Card>
           <Loading rows={8} />
         </Card>

@@ -31,7 +31,8 @@ export function Sentence({ summary }: { summary: Summary }) {
     summary.unknown > 0 ? t("home.sentence.unknown", { count: summary.unknown }) : "",
     summary.faults > 0 ? t("home.sentence.faults", { count: summary.faults }) : "",
   ].filter(Boolean);
-  const joined = new Intl.ListFormat(i18n.language, { type: "conjunction" }).format(parts);
+  // Each part is a whole clause, which Chinese joins with commas and not like a list of nouns.
+  const joined = i18n.language === "zh" ? parts.join("，") : new Intl.ListFormat(i18n.language).format(parts);
   const list = joined.charAt(0).toLocaleUpperCase(i18n.language) + joined.slice(1);
   const named = summary.mood === "bad" || summary.mood === "attention";
   return (

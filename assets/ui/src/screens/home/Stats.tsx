@@ -1,9 +1,10 @@
 /** The counts of the overview; each leads to its list. */
-import { IconBell, IconSend, IconServer2, IconTargetArrow, type TablerIcon } from "@tabler/icons-react";
+import { IconActivityHeartbeat, IconBell, IconSend, IconServer2, type TablerIcon } from "@tabler/icons-react";
 import { Link, type LinkProps } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
-import type { Alerts, ObservedTargets, Receipt, Receipts, Status } from "../../api/types";
+import type { MonitorPage } from "../../api/monitors";
+import type { Alerts, Receipt, Receipts, Status } from "../../api/types";
 import { bySeverity } from "../../parts/severity";
 import style from "./Home.module.css";
 import { countsOf, isUp } from "./summary";
@@ -69,25 +70,28 @@ export function AlertsStat({ alerts, trusted }: { alerts: Alerts; trusted: boole
   );
 }
 
-export function TargetsStat({ targets }: { targets: ObservedTargets }) {
+export function MonitorsStat({ page }: { page: MonitorPage }) {
   const { t } = useTranslation();
-  const { up, down, unknown } = countsOf(targets);
+  const { up, degraded, down, maintenance, unknown } = countsOf(page);
   return (
     <Stat
-      to="/targets"
-      icon={IconTargetArrow}
-      name={t("home.stat.targets")}
-      number={up}
-      of={t("home.stat.of", { total: up + down + unknown })}
+      to="/monitors"
+      icon={IconActivityHeartbeat}
+      name={t("home.stat.monitors")}
+      number={up + degraded}
+      of={t("home.stat.of", { total: page.total })}
       bar={[
         ["good", up],
+        ["warning", degraded],
         ["bad", down],
+        ["info", maintenance],
         ["none", unknown],
       ]}
     >
-      <Part count={up} text={t("health.up")} />
-      <Part count={down} text={t("health.down")} />
-      <Part count={unknown} text={t("health.unknown")} />
+      <Part count={down} text={t("monitor.state.down")} />
+      <Part count={degraded} text={t("monitor.state.degraded")} />
+      {maintenance > 0 ? <Part count={maintenance} text={t("monitor.state.maintenance")} /> : null}
+      {unknown > 0 ? <Part count={unknown} text={t("monitor.state.unknown")} /> : null}
     </Stat>
   );
 }
@@ -123,7 +127,7 @@ export function NotificationsStat({ receipts }: { receipts: Receipts | undefined
   const waiting = count("pending");
   return (
     <Stat
-      to="/alerts"
+      to="/notifications"
       icon={IconSend}
       name={t("home.stat.told")}
       number={receipts === undefined ? t("home.stat.unknown") : told}

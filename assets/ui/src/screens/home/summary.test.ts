@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { Alerts, ObservedTargets, Status } from "../../api/types";
+import type { MonitorPage } from "../../api/monitors";
+import type { Alerts, Status } from "../../api/types";
 import { summarise } from "./summary";
 
-const targets = (state: Record<string, number>) => ({ facets: { state } }) as unknown as ObservedTargets;
+const monitors = (state: Record<string, number>) => ({ facets: { state } }) as unknown as MonitorPage;
 const firing = (severity: Record<string, number>) => ({ facets: { severity } }) as unknown as Alerts;
 function status(change: { quorum?: boolean; prometheus?: string; faults?: number } = {}): Status {
   return {
@@ -17,7 +18,7 @@ function status(change: { quorum?: boolean; prometheus?: string; faults?: number
   } as unknown as Status;
 }
 const mood = (up: Record<string, number>, alerts: Record<string, number>, of = status()) =>
-  summarise(targets(up), firing(alerts), of).mood;
+  summarise(monitors(up), firing(alerts), of).mood;
 
 describe("the sentence of the overview", () => {
   it("never says that all is well while nobody could know", () => {
@@ -42,5 +43,6 @@ describe("the sentence of the overview", () => {
 
   it("leads to the first target where there is none", () => {
     expect(mood({}, {})).toBe("empty");
+    expect(mood({ maintenance: 1 }, {})).toBe("good");
   });
 });

@@ -1,5 +1,6 @@
 /** The state of everything in one sentence: what is worst, said first. */
-import type { Alerts, ClusterNode, Health, ObservedTargets, Status } from "../../api/types";
+import type { MonitorPage, MonitorState } from "../../api/monitors";
+import type { Alerts, ClusterNode, Status } from "../../api/types";
 import { bySeverity } from "../../parts/severity";
 
 export type Mood = "good" | "informed" | "attention" | "bad" | "blind" | "empty";
@@ -16,17 +17,16 @@ export interface Summary {
   faults: number;
 }
 
-export function countsOf(targets: ObservedTargets): Record<Health, number> {
-  const states = targets.facets?.state ?? {};
-  return { up: states.up ?? 0, down: states.down ?? 0, unknown: states.unknown ?? 0 };
+export function countsOf(page: MonitorPage): Record<MonitorState, number> {
+  return { up: 0, degraded: 0, down: 0, maintenance: 0, unknown: 0, ...page.facets?.state };
 }
 
 /**
  * `blind` comes before everything: an empty list of alerts says nothing while nobody evaluates
  * rules or takes alerts.
  */
-export function summarise(targets: ObservedTargets, firing: Alerts, status: Status): Summary {
-  const health = countsOf(targets);
+export function summarise(monitors: MonitorPage, firing: Alerts, status: Status): Summary {
+  const health = countsOf(monitors);
   const { critical, warning, info, other } = bySeverity(firing.facets?.severity ?? {});
   const counts = {
     critical,
@@ -35,10 +35,12 @@ export function summarise(targets: ObservedTargets, firing: Alerts, status: Stat
     info,
     down: health.down,
     unknown: health.unknown,
-    up: health.up,
+    // A degraded monitor answers; its alerts are counted above.
+    up: health.up + health.degraded,
     faults: status.faults.length,
   };
-  return { mood: moodOf(counts, status.cluster.quorum && canAlert(status)), ...counts };
+  const mood = moodOf(counts, status.cluster.quorum && canAlert(status));
+  return { mood: mood === "empty" && health.maintenance > 0 ? "good" : mood, ...counts };
 }
 
 /** `isTold`: an alert would be heard of. */

@@ -111,6 +111,7 @@ function Leave({ exporter, host, close }: { exporter: ExporterResource; host: st
   const words = { exporter: titleOf(exporter), host };
   return (
     <ApplyDialog
+      confirm
       title={t("exporters.leave", words)}
       documents={[document ?? { kind: "exporter", name, delete: true }]}
       said={t("exporters.left", words)}

@@ -1,134 +1,18 @@
-/** The drawer of a pack: what it monitors, its form, and what to prepare. */
-import { Button } from "@mantine/core";
-import { IconTrash } from "@tabler/icons-react";
-import { useQuery } from "@tanstack/react-query";
-import { getRouteApi, Link, useNavigate } from "@tanstack/react-router";
-import { lazy, Suspense, useState } from "react";
-import { useTranslation } from "react-i18next";
-import { foreseeStop, type Pack, packs, stopMonitoring } from "../../api/packs";
-import { known } from "../../app/i18n";
-import { useMayChange } from "../../app/session";
-import { ApplyDialog } from "../../parts/ApplyDialog";
-import { Empty } from "../../parts/Empty";
-import { Fold } from "../../parts/Fold";
-import { Loading } from "../../parts/Loading";
-import { Panel } from "../../parts/Panel";
-import panel from "../../parts/Panel.module.css";
-import { Stale } from "../../parts/Stale";
-import cells from "../../parts/Table.module.css";
-import { type Given, kindOf } from "./draft";
-import { PackForm } from "./PackForm";
-import style from "./Packs.module.css";
+/** A pack over the list of packs. */
 
-const PackManual = lazy(() => import("./PackManual"));
+import { getRouteApi, useNavigate } from "@tanstack/react-router";
+import { PackPanel } from "./PackPanel";
+
 const route = getRouteApi("/packs/$name");
 
 export function PackOne() {
-  const { t, i18n } = useTranslation();
   const { name } = route.useParams();
   const given = route.useSearch();
   const { host } = given;
   const navigate = useNavigate();
-  const all = useQuery(packs(known(i18n.language)));
-  const pack = all.data?.find((each) => each.name === name);
   const close = () => {
     if (host === undefined) void navigate({ to: "/packs" });
     else void navigate({ to: "/hosts/$name", params: { name: host }, search: {} });
   };
-  return (
-    <Panel title={pack?.title ?? name} close={close}>
-      <Stale query={all} title={t("packs.failed")} />
-      {pack ? (
-        <Content key={name} pack={pack} given={given} close={close} />
-      ) : all.data ? (
-        <Empty title={t("packs.unknown")} />
-      ) : all.error ? null : (
-        <Loading rows={6} />
-      )}
-    </Panel>
-  );
-}
-
-interface ContentProps {
-  pack: Pack;
-  given: Given;
-  close: () => void;
-}
-
-function Content({ pack, given, close }: ContentProps) {
-  const { t } = useTranslation();
-  const may = useMayChange(kindOf(pack));
-  return (
-    <>
-      <p>{pack.about}</p>
-      {pack.services.length > 0 ? (
-        <>
-          <h3 className={panel.section}>{t("packs.services")}</h3>
-          <Services pack={pack} may={may} />
-          <p>
-            <Link
-              to={pack.dashboard ? "/dashboards/built-in/$name" : "/dashboards/$name"}
-              params={{ name: pack.dashboard ?? pack.name }}
-              className={cells.link}
-            >
-              {t("packs.dashboard")}
-            </Link>
-          </p>
-        </>
-      ) : null}
-      <Fold title={t("packs.manual")} open={!may}>
-        <Suspense fallback={<Loading rows={4} />}>
-          <PackManual text={pack.manual} />
-        </Suspense>
-      </Fold>
-      {may ? (
-        <>
-          <h3 className={panel.section}>{t("packs.new")}</h3>
-          <PackForm pack={pack} given={given} close={close} />
-        </>
-      ) : null}
-    </>
-  );
-}
-
-function Services({ pack, may }: { pack: Pack; may: boolean }) {
-  const { t } = useTranslation();
-  const [leaving, setLeaving] = useState<string | null>(null);
-  return (
-    <>
-      <ul className={style.services}>
-        {pack.services.map(({ name, objects }) => (
-          <li key={name}>
-            <div>
-              {name}
-              <div className={style.quiet}>{objects.join(", ")}</div>
-            </div>
-            {may ? (
-              <Button
-                variant="subtle"
-                size="compact-sm"
-                leftSection={<IconTrash size={15} aria-hidden />}
-                aria-label={t("packs.stop_of", { service: name })}
-                onClick={() => setLeaving(name)}
-              >
-                {t("packs.stop")}
-              </Button>
-            ) : null}
-          </li>
-        ))}
-      </ul>
-      {leaving === null ? null : (
-        <ApplyDialog
-          title={t("packs.stop_title", { service: leaving })}
-          // Only names what is asked about: the plan comes from the server.
-          documents={[{ kind: "pack", name: `${pack.name} ${leaving}`, delete: true }]}
-          foresee={() => foreseeStop(pack.name, leaving)}
-          write={(why) => stopMonitoring(pack.name, leaving, why)}
-          said={t("packs.stopped", { service: leaving })}
-          close={() => setLeaving(null)}
-          done={() => setLeaving(null)}
-        />
-      )}
-    </>
-  );
+  return <PackPanel name={name} given={given} close={close} />;
 }

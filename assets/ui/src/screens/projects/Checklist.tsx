@@ -30,7 +30,7 @@ export function Checklist({ project }: { project: ProjectHealth }) {
       <ol className={style.steps}>
         <Step done={n.targets > 0} head={t("projects.steps.targets")} text={t("projects.steps.targets_text")}>
           {declares ? (
-            <ButtonLink to="/targets/new" search={search} size="xs" variant="light">
+            <ButtonLink to="/monitors/add" search={search} size="xs" variant="light">
               {t("projects.steps.targets_add")}
             </ButtonLink>
           ) : null}

@@ -1,4 +1,4 @@
-/** One project: how it is in a sentence, and behind it its targets, alerts, rules and people. */
+/** One project: how it is in a sentence, and behind it its monitors, alerts, rules and people. */
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Link } from "@tanstack/react-router";
 import { type ComponentType, lazy, Suspense } from "react";
@@ -18,7 +18,7 @@ import { type ProjectTab, projectTabs } from "./tabs";
 
 const route = getRouteApi("/projects/$id");
 const views: Record<ProjectTab, ComponentType<{ project: ProjectHealth }>> = {
-  targets: lazy(async () => ({ default: (await import("./TargetsTab")).TargetsTab })),
+  targets: lazy(async () => ({ default: (await import("./MonitorsTab")).MonitorsTab })),
   alerts: lazy(async () => ({ default: (await import("./AlertsTab")).AlertsTab })),
   rules: lazy(async () => ({ default: (await import("./RulesTab")).RulesTab })),
   people: lazy(async () => ({ default: (await import("./PeopleTab")).PeopleTab })),

@@ -28,7 +28,7 @@ describe("the sentence about a project", () => {
         ],
       }),
     );
-    expect(words).toMatch(/^1 critical alert since \d\d:\d\d, 2 of 14 targets are down\.$/);
+    expect(words).toMatch(/^1 critical alert since \d\d:\d\d, 2 of 14 monitors are down\.$/);
   });
 
   it("says that all is well only where nothing is wrong", () => {

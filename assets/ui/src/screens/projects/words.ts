@@ -16,11 +16,11 @@ function reasons(t: TFunction, language: string, project: Told): string[] {
   });
 }
 
-/** `2 of 14 targets are down, 1 critical alert since 14:02.` */
+/** `2 of 14 monitors are down, 1 critical alert since 14:02.` */
 export function sentence(t: TFunction, language: string, project: Told): string {
   const all = reasons(t, language, project);
   if (all.length === 0) return wellWords(t, project);
-  const list = new Intl.ListFormat(language, { style: "narrow", type: "conjunction" }).format(all);
+  const list = all.join(language === "zh" ? "；" : ", ");
   const begun = list.charAt(0).toLocaleUpperCase(language) + list.slice(1);
   return t("projects.sentence", { list: begun });
 }

@@ -8,6 +8,7 @@ import type { Declared, Removed } from "../../api/changes";
 import { ruleGroups } from "../../api/rules";
 import type { RuleGroup } from "../../api/types";
 import { ApplyDialog } from "../../parts/ApplyDialog";
+import { MANY } from "../../parts/needsReview";
 import { ProblemBox } from "../../parts/Problem";
 import { type BulkAct, bulkChange, type Picked } from "./bulk";
 
@@ -117,6 +118,7 @@ function Ask({ asked, picked, close, done }: AskProps) {
   if (picked.length > names.length) names.push("…");
   return (
     <ApplyDialog
+      confirm={act === "delete" || picked.length > MANY}
       title={t(`rules.bulk.title.${act}`)}
       documents={documents}
       words={rest > 0 ? [...words, t("rules.bulk.more", { count: rest })] : words}

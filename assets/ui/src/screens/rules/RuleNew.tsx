@@ -2,6 +2,7 @@
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
+import { useSession } from "../../app/session";
 import { useScope } from "../../app/useScope";
 import { NeedsRight } from "../../parts/NeedsRight";
 import { Page } from "../../parts/Page";
@@ -15,7 +16,9 @@ const route = getRouteApi("/rules/new");
 export function RuleNew() {
   const { t } = useTranslation();
   const { expr = "", metric = "", template } = route.useSearch();
-  const { project = "" } = useScope();
+  const { session } = useSession();
+  const only = !session?.everywhere && session?.projects.length === 1 ? session.projects[0] : undefined;
+  const project = useScope().project ?? only ?? "";
   const navigate = useNavigate();
   const [start] = useState<RuleDraft>(() => ({
     ...emptyDraft,

@@ -143,6 +143,7 @@ function DeleteRule({ group, index, name }: DeleteProps) {
       </Button>
       {asked ? (
         <ApplyDialog
+          confirm
           title={t("rules.delete_title", { name })}
           documents={[left ?? { kind: "rule-group", name: group.name, delete: true }]}
           words={[t(left ? "rules.words.removed" : "rules.words.group_removed", { name, group: group.name })]}

@@ -1,4 +1,4 @@
-/** The fields of a target, then what saving would change, then saving. */
+/** The fields of a target. */
 import { Alert, Autocomplete, Select, Stack, TagsInput, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { type FormEvent, useRef, useState } from "react";
@@ -9,10 +9,10 @@ import { objects } from "../../api/objects";
 import { projects, scrapeJobs } from "../../api/queries";
 import type { Plan } from "../../api/types";
 import { useMayEverywhere } from "../../app/session";
+import { ApplyDialog } from "../../parts/ApplyDialog";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ProblemBox } from "../../parts/Problem";
 import { type Draft, documentsOf, type Field, faultsOf, nameFor, usualOf } from "./draft";
-import { Review } from "./Review";
 
 /** An error takes the place of the help: a click on a button must not miss because a line appeared. */
 const ORDER: ("label" | "description" | "error" | "input")[] = ["label", "description", "error", "input"];
@@ -26,7 +26,10 @@ interface TargetFormProps {
   start: Draft;
   /** Editing: the name stays. */
   fixedName?: boolean;
-  save: (documents: Declared[]) => Promise<Done>;
+  /** The target is the last of the documents. */
+  write: (documents: Declared[], why: string) => Promise<Done>;
+  said: (name: string) => string;
+  done: (name: string) => void;
   cancel: () => void;
 }
 
@@ -75,13 +78,14 @@ function useTarget(start: Draft, fixedName: boolean) {
   };
 }
 
-export function TargetForm({ start, fixedName = false, save, cancel }: TargetFormProps) {
+export function TargetForm({ start, fixedName = false, write, said, done, cancel }: TargetFormProps) {
   const { t } = useTranslation();
   const target = useTarget(start, fixedName);
   const { draft, faults, known, set, choose, leave, words } = target;
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
-  const [review, setReview] = useState<{ plan: Plan; documents: Declared[] } | null>(null);
+  const [taken, setTaken] = useState(false);
+  const [change, setChange] = useState<{ plan: Plan; documents: Declared[]; name: string } | null>(null);
   const form = useRef<HTMLFormElement>(null);
 
   const check = async (event: FormEvent) => {
@@ -99,7 +103,12 @@ export function TargetForm({ start, fixedName = false, save, cancel }: TargetFor
     setError(null);
     try {
       const documents = documentsOf(draft, known);
-      setReview({ plan: await plan(documents), documents });
+      const planned = await plan(documents);
+      // A new target must not overwrite an existing one of its name.
+      const exists =
+        !fixedName && planned.changes.some(({ kind, action }) => kind === "target" && action !== "create");
+      setTaken(exists);
+      if (!exists) setChange({ plan: planned, documents, name: draft.name });
     } catch (problem) {
       setError(problem);
     } finally {
@@ -107,24 +116,22 @@ export function TargetForm({ start, fixedName = false, save, cancel }: TargetFor
     }
   };
 
-  if (review !== null) {
-    return (
-      <Review
-        {...review}
-        fresh={!fixedName}
-        save={() => save(review.documents)}
-        back={() => setReview(null)}
-      />
-    );
-  }
   return (
     <form ref={form} onSubmit={(event) => void check(event)} noValidate>
       <Stack gap="md">
         {error === null ? null : <ProblemBox error={error} title={t("targets.check_failed")} />}
+        {taken ? (
+          <Alert color="red" variant="outline" role="alert">
+            {t("targets.taken")}
+          </Alert>
+        ) : null}
         <TagsInput
           id="target-addresses"
           label={t("targets.form.addresses")}
-          {...words("addresses", t("targets.form.addresses_help"))}
+          {...words(
+            "addresses",
+            t(draft.isProbed ? "targets.form.probed_help" : "targets.form.addresses_help"),
+          )}
           inputWrapperOrder={ORDER}
           placeholder={draft.addresses.length === 0 ? t("targets.form.addresses_example") : ""}
           splitChars={[",", " ", "\n", "\t", ";"]}
@@ -179,10 +186,19 @@ export function TargetForm({ start, fixedName = false, save, cancel }: TargetFor
           acceptValueOnBlur
         />
         <ShardChoice value={draft.shard} change={(shard) => set({ shard })} />
-        <FormButtons cancel={cancel} loading={busy}>
-          {t("targets.form.review")}
-        </FormButtons>
+        <FormButtons cancel={cancel} loading={busy} />
       </Stack>
+      {change ? (
+        <ApplyDialog
+          title={t("form.save_title", { object: change.name })}
+          documents={change.documents}
+          foresee={async () => change.plan}
+          write={(why) => write(change.documents, why)}
+          said={said(change.name)}
+          close={() => setChange(null)}
+          done={() => done(change.name)}
+        />
+      ) : null}
     </form>
   );
 }

@@ -105,7 +105,7 @@ function Many() {
   };
   const done = () => {
     setAsking(false);
-    if (bad.length === 0 || file) return void navigate({ to: "/targets" });
+    if (bad.length === 0 || file) return void navigate({ to: "/monitors" });
     setText(bad.map((row) => row.raw).join("\n"));
   };
 
@@ -155,7 +155,7 @@ function Many() {
         </Card>
       )}
       <Group justify="flex-end">
-        <Button variant="default" onClick={() => void navigate({ to: "/targets" })}>
+        <Button variant="default" onClick={() => void navigate({ to: "/monitors" })}>
           {t("action.cancel")}
         </Button>
         <Button disabled={good === 0 || reading.isFetching} onClick={() => setAsking(true)}>
@@ -164,6 +164,7 @@ function Many() {
       </Group>
       {asking ? (
         <ApplyDialog
+          confirm
           title={t("targets.many.applying", { count: good })}
           documents={documents}
           words={wordsOf(t, documents, bad.length)}

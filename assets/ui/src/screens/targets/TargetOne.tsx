@@ -6,12 +6,11 @@ import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { lazy, type ReactNode, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { type Declared, replace } from "../../api/changes";
 import { observedTargets, target } from "../../api/queries";
 import type { ObservedTarget, Target } from "../../api/types";
 import { useMayChange } from "../../app/session";
 import { Ago } from "../../parts/Ago";
-import { HealthChip } from "../../parts/Chip";
+import { ScrapeChip } from "../../parts/Chip";
 import { Facts } from "../../parts/Facts";
 import { LazyGraphs } from "../../parts/graphs/LazyGraphs";
 import { LabelChips } from "../../parts/Labels";
@@ -20,13 +19,12 @@ import { ButtonLink, TextLink } from "../../parts/links";
 import { Panel } from "../../parts/Panel";
 import panel from "../../parts/Panel.module.css";
 import { Stale } from "../../parts/Stale";
-import { useUndo } from "../../parts/useUndo";
 import { NotifyMe } from "../first/NotifyMe";
 import { DeleteTarget } from "./DeleteTarget";
 import { draftOf } from "./draft";
 import style from "./Targets.module.css";
 
-const TargetForm = lazy(async () => ({ default: (await import("./TargetForm")).TargetForm }));
+const EditTarget = lazy(async () => ({ default: (await import("./EditTarget")).EditTarget }));
 
 const route = getRouteApi("/targets/$name");
 /** Room for two graphs beside each other. */
@@ -38,19 +36,8 @@ export function TargetOne() {
   const navigate = useNavigate();
   const [removing, setRemoving] = useState(false);
   const declared = useQuery({ ...target(name), enabled: !removing });
-  // As it was when the form was opened: what somebody else saves since is not overwritten.
-  const [edited, setEdited] = useState<Target | null>(null);
-  const undo = useUndo();
+  const [editing, setEditing] = useState(false);
   const close = () => void navigate({ to: "/targets", search: true });
-
-  const save = (object: Target) => async (documents: Declared[]) => {
-    const document = documents.at(-1);
-    if (document === undefined) return { revision: undefined };
-    const done = await replace("targets", { ...document, labels: object.labels }, object.revision);
-    undo(t("targets.changed", { name }), done);
-    setEdited(null);
-    return done;
-  };
 
   return (
     <Panel title={name} close={close} size={WIDTH}>
@@ -59,22 +46,12 @@ export function TargetOne() {
         declared.error ? null : (
           <Loading />
         )
-      ) : edited ? (
+      ) : editing ? (
         <Suspense fallback={<Loading />}>
-          <TargetForm
-            start={draftOf(name, edited.spec)}
-            fixedName
-            save={save(edited)}
-            cancel={() => setEdited(null)}
-          />
+          <EditTarget target={declared.data} close={() => setEditing(false)} />
         </Suspense>
       ) : (
-        <Details
-          object={declared.data}
-          edit={() => setEdited(declared.data)}
-          removing={setRemoving}
-          gone={close}
-        />
+        <Details object={declared.data} edit={() => setEditing(true)} removing={setRemoving} gone={close} />
       )}
     </Panel>
   );
@@ -124,6 +101,9 @@ function Details({ object, edit, removing, gone }: DetailsProps) {
         ) : null}
       </Group>
       <h3 className={panel.section}>{t("targets.health")}</h3>
+      <TextLink size="sm" to="/monitors" search={{ q: object.name }}>
+        {t("targets.to_monitors")}
+      </TextLink>
       <Stale query={observed} title={t("health.failed")} />
       <div className={style.addresses}>
         {addresses.map((item) => (
@@ -211,7 +191,7 @@ function Address({ item }: { item: ObservedTarget }) {
   return (
     <div className={style.one}>
       <div className={style.head}>
-        <HealthChip state={item.state} />
+        <ScrapeChip state={item.state} />
         {item.address}
         <span className={style.quiet}>
           {t("targets.scraped")} <Ago at={item.last_scrape} focusable />

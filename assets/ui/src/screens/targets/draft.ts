@@ -12,6 +12,10 @@ export interface Draft {
   labels: string[];
   /** Number of the shard that scrapes it; none = the one that its addresses give. */
   shard?: string | undefined;
+  /** Its addresses are URLs or names for a prober, which only the server can check. */
+  isProbed?: boolean;
+  /** Fields of the spec that the form does not show, such as a website's check. */
+  rest?: object;
 }
 
 export const emptyDraft: Draft = { name: "", job: "", project: "", addresses: [], labels: [] };
@@ -43,7 +47,7 @@ export function isAddress(text: string): boolean {
 export function faultsOf(draft: Draft): Partial<Record<Field, Fault>> {
   const faults: Partial<Record<Field, Fault>> = {};
   if (draft.addresses.length === 0) faults.addresses = "addresses";
-  else if (!draft.addresses.every(isAddress)) faults.addresses = "address";
+  else if (!draft.isProbed && !draft.addresses.every(isAddress)) faults.addresses = "address";
   for (const field of ["name", "job", "project"] as const) {
     if (draft[field] === "") faults[field] = "required";
     else if (!NAME.test(draft[field])) faults[field] = "name";
@@ -71,6 +75,7 @@ export function specOf(draft: Draft): PinnedSpec {
     draft.labels.map((label) => [label.slice(0, label.indexOf("=")), label.slice(label.indexOf("=") + 1)]),
   );
   return {
+    ...draft.rest,
     job: draft.job,
     project: draft.project,
     targets: draft.addresses,
@@ -80,9 +85,17 @@ export function specOf(draft: Draft): PinnedSpec {
 }
 
 export function draftOf(name: string, spec: PinnedSpec): Draft {
-  const labels = Object.entries(spec.labels ?? {}).map(([label, value]) => `${label}=${value}`);
-  const shard = spec.shard == null ? undefined : String(spec.shard);
-  return { name, job: spec.job, project: spec.project, addresses: spec.targets, labels, shard };
+  const { job, project, targets, labels, shard, ...rest } = spec;
+  return {
+    name,
+    job,
+    project,
+    addresses: targets,
+    labels: Object.entries(labels ?? {}).map(([label, value]) => `${label}=${value}`),
+    shard: shard == null ? undefined : String(shard),
+    ...(targets.every(isAddress) ? {} : { isProbed: true }),
+    ...(Object.keys(rest).length > 0 ? { rest } : {}),
+  };
 }
 
 /** The target, preceded by the project and the scrape job where these are new. */

@@ -91,6 +91,7 @@ function Stage({ stage, here }: { stage: TopologyStage; here: boolean }) {
       ) : null}
       {asked && change ? (
         <ApplyDialog
+          confirm
           title={t("topology.go", { name })}
           documents={[change]}
           said={t("topology.gone", { name })}

@@ -129,11 +129,12 @@ function SignInForm({ existing, read }: SignInFormProps) {
           </Alert>
         ) : null}
         <Group justify="flex-end">
-          <Button type="submit">{t("form.review")}</Button>
+          <Button type="submit">{t("action.save")}</Button>
         </Group>
       </Stack>
       {asked ? (
         <ApplyDialog
+          confirm
           title={t("users.sign_in.save_title")}
           documents={[document]}
           said={t("users.sign_in.saved")}

@@ -1,0 +1,99 @@
+/** The cards of a monitor's page that state facts: its availability, who is notified, and where it is declared. */
+import { Link } from "@tanstack/react-router";
+import type { ReactNode } from "react";
+import { useTranslation } from "react-i18next";
+import type { Monitor } from "../../api/monitors";
+import { useMayChange, useMayEverywhere } from "../../app/session";
+import { Card } from "../../parts/Card";
+import { Facts } from "../../parts/Facts";
+import { useKindWords } from "../../parts/kindWords";
+import { LabelChips } from "../../parts/Labels";
+import { TextLink } from "../../parts/links";
+import { percent } from "../projects/words";
+import { DayBar } from "./DayBar";
+import style from "./Monitors.module.css";
+import { Notifies } from "./Notifies";
+import { Usage } from "./Usage";
+
+const sourcePages = { host: "/hosts/$name", target: "/targets/$name", exporter: "/exporters/$name" } as const;
+
+export function Availability({ monitor: { availability, day } }: { monitor: Monitor }) {
+  const { t, i18n } = useTranslation();
+  const note =
+    availability == null
+      ? t("monitor.state.unknown")
+      : t("monitors.availability_note", { share: percent(availability, i18n.language) });
+  return (
+    <Card title={t("monitors.availability")} note={note}>
+      <DayBar day={day} large />
+      <div className={style.axis} aria-hidden>
+        <span>{t("monitors.day_start")}</span>
+        <span>{t("monitors.day_end")}</span>
+      </div>
+    </Card>
+  );
+}
+
+export function MonitorDetails({ monitor }: { monitor: Monitor }) {
+  const { t } = useTranslation();
+  const { called } = useKindWords();
+  const { project, source, labels, usage, notifies } = monitor;
+  const seesAll = useMayEverywhere("viewer");
+  const mayRoute = useMayChange("policy");
+  const declared = called(source.kind, source.name);
+  const facts: [string, ReactNode][] = [
+    [
+      t("dimension.project"),
+      project ? (
+        <Link key="project" to="/projects/$id" params={{ id: project }} search={{}}>
+          {project}
+        </Link>
+      ) : (
+        t("form.none")
+      ),
+    ],
+    [
+      t("monitors.source"),
+      seesAll || source.kind === "target" ? (
+        <Link key="source" to={sourcePages[source.kind]} params={{ name: source.name }} search={{}}>
+          {declared}
+        </Link>
+      ) : (
+        declared
+      ),
+    ],
+    [
+      t("alerts.labels"),
+      <LabelChips key="labels" labels={labels} without={["project", "instance"]} most={20} />,
+    ],
+  ];
+  return (
+    <>
+      <Card
+        title={t("monitors.who")}
+        action={
+          mayRoute ? (
+            <TextLink to="/routes" size="sm">
+              {t("monitors.change_who")}
+            </TextLink>
+          ) : null
+        }
+      >
+        <p className={style.sentence}>
+          <Notifies monitor={monitor} />
+        </p>
+        <p className={style.quiet}>{t(notifies.length > 0 ? "monitors.who_note" : "monitors.nobody_note")}</p>
+      </Card>
+      {usage ? (
+        <Card title={t("monitors.usage_title")}>
+          <Usage usage={usage} />
+        </Card>
+      ) : null}
+      <Card title={t("monitors.details")}>
+        <div className={style.facts}>
+          <Facts facts={facts} />
+        </div>
+      </Card>
+    </>
+  );
+}

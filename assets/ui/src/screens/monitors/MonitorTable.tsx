@@ -1,0 +1,120 @@
+/** The rows of monitors, one line each; only those in sight exist. */
+import { useMediaQuery } from "@mantine/hooks";
+import { Link } from "@tanstack/react-router";
+import { useTranslation } from "react-i18next";
+import type { Monitor, monitors } from "../../api/monitors";
+import { MonitorChip } from "../../parts/Chip";
+import { LongTable } from "../../parts/LongTable";
+import cells from "../../parts/Table.module.css";
+import { percent } from "../projects/words";
+import { DayBar } from "./DayBar";
+import style from "./Monitors.module.css";
+import { Notifies } from "./Notifies";
+import { typeIcons } from "./typeIcons";
+import { Usage } from "./Usage";
+import type { MonitorSelection } from "./useMonitorSelection";
+
+interface MonitorTableProps {
+  page: (offset: number) => ReturnType<typeof monitors>;
+  size: number;
+  total: number;
+  busy: boolean;
+  selection?: MonitorSelection;
+}
+
+export function MonitorTable({ page, size, total, busy, selection }: MonitorTableProps) {
+  const { t } = useTranslation();
+  const isRoomy = useMediaQuery("(min-width: 90em)", false, { getInitialValueInEffect: false });
+  return (
+    <LongTable
+      label={t("nav.monitors")}
+      page={page}
+      size={size}
+      total={total}
+      busy={busy}
+      height={37}
+      keyOf={(monitor: Monitor) => monitor.id}
+      rowClass={() => style.row}
+      columns={[
+        ...(selection
+          ? [{ key: "select", head: <SelectAll selection={selection} total={total} />, width: "44px" }]
+          : []),
+        { key: "state", head: t("alerts.column.state"), width: "122px" },
+        { key: "name", head: t("form.name"), width: "auto" },
+        { key: "project", head: t("dimension.project"), width: "10%", wide: true },
+        { key: "notifies", head: t("monitors.notifies"), width: "13%", wide: true },
+        { key: "day", head: t("monitors.activity"), width: isRoomy ? "330px" : "270px", wide: true },
+        { key: "availability", head: t("monitors.day_short"), width: "70px", wide: true, number: true },
+      ]}
+      row={(monitor) => <Cells monitor={monitor} selection={selection} />}
+    />
+  );
+}
+
+function SelectAll({ selection, total }: { selection: MonitorSelection; total: number }) {
+  const { t } = useTranslation();
+  const count = selection.monitors.length;
+  return (
+    <label>
+      <span className={cells.unseen}>{t("monitors.select_all")}</span>
+      <input
+        type="checkbox"
+        className={cells.check}
+        checked={count >= total}
+        ref={(input) => {
+          if (input) input.indeterminate = count > 0 && count < total;
+        }}
+        onChange={count >= total ? selection.clear : selection.selectAll}
+      />
+    </label>
+  );
+}
+
+function Cells({ monitor, selection }: { monitor: Monitor; selection: MonitorSelection | undefined }) {
+  const { t, i18n } = useTranslation();
+  const { id, name, state, reason, type, availability, usage } = monitor;
+  const Icon = typeIcons[type];
+  return (
+    <>
+      {selection ? (
+        <td>
+          <input
+            type="checkbox"
+            className={cells.check}
+            aria-label={t("alerts.select", { name })}
+            checked={selection.has(id)}
+            onChange={() => selection.toggle(monitor)}
+          />
+        </td>
+      ) : null}
+      <td>
+        <MonitorChip state={state} />
+      </td>
+      <td>
+        <div className={style.name}>
+          <Icon size={16} stroke={1.75} role="img" aria-label={t(`monitor.type.${type}`)} />
+          <Link to="/monitors/$id" params={{ id }} search={{}} className={cells.link} title={monitor.address}>
+            {name}
+          </Link>
+        </div>
+        {state === "up" ? null : (
+          <span className={style.reason} title={reason}>
+            {reason}
+          </span>
+        )}
+      </td>
+      <td data-wide data-quiet data-nowrap>
+        {monitor.project}
+      </td>
+      <td data-wide data-quiet data-nowrap>
+        <Notifies monitor={monitor} />
+      </td>
+      <td data-wide>
+        {usage?.memory != null || usage?.cpu != null ? <Usage usage={usage} /> : <DayBar day={monitor.day} />}
+      </td>
+      <td data-wide data-number data-nowrap>
+        {availability == null ? "–" : percent(availability, i18n.language)}
+      </td>
+    </>
+  );
+}

@@ -1,0 +1,80 @@
+/** Removes a monitor by changing or deleting what declares it. */
+import { Button } from "@mantine/core";
+import { IconTrash } from "@tabler/icons-react";
+import { useMutation, useQueryClient } from "@tanstack/react-query";
+import { useNavigate } from "@tanstack/react-router";
+import { useTranslation } from "react-i18next";
+import { apply, type Declared, type Removed } from "../../api/changes";
+import type { Monitor } from "../../api/monitors";
+import { foreseeStop, stopMonitoring } from "../../api/packs";
+import { target } from "../../api/queries";
+import { ApplyDialog } from "../../parts/ApplyDialog";
+import { Dialog } from "../../parts/Dialog";
+import { ProblemBox } from "../../parts/Problem";
+
+interface RemoveMonitorProps {
+  monitor: Monitor;
+  setRemoving: (removing: boolean) => void;
+}
+
+export function RemoveMonitor({ monitor, setRemoving }: RemoveMonitorProps) {
+  const { t } = useTranslation();
+  const queries = useQueryClient();
+  const navigate = useNavigate();
+  const { name, address, source, pack, service } = monitor;
+  const prepare = useMutation({
+    mutationFn: async (): Promise<Declared | Removed> => {
+      if (source.kind !== "target") return { ...source, delete: true };
+      const { spec, labels, revision } = await queries.fetchQuery({ ...target(source.name), staleTime: 0 });
+      // The other addresses of its target are monitors of their own, and stay.
+      const others = spec.targets.filter((each) => each !== address);
+      const change =
+        others.length > 0 ? { labels, spec: { ...spec, targets: others } } : { delete: true as const };
+      return { ...source, if_match: revision, ...change };
+    },
+    onSuccess: () => setRemoving(true),
+  });
+  const document = prepare.data;
+  const title = t("monitors.remove_title", { name });
+  const close = () => {
+    prepare.reset();
+    setRemoving(false);
+  };
+  // A pack also removes the rules and the dashboard that only this service needed.
+  const how =
+    document && "delete" in document && pack && service
+      ? {
+          foresee: () => foreseeStop(pack, service),
+          write: (why: string) => stopMonitoring(pack, service, why),
+        }
+      : { write: (why: string) => apply(document ? [document] : [], why) };
+  return (
+    <>
+      <Button
+        variant="default"
+        loading={prepare.isPending}
+        leftSection={<IconTrash size={16} aria-hidden />}
+        onClick={() => prepare.mutate()}
+      >
+        {t("monitors.remove")}
+      </Button>
+      {prepare.error ? (
+        <Dialog opened title={title} close={close}>
+          <ProblemBox error={prepare.error} title={t("review.failed")} />
+        </Dialog>
+      ) : null}
+      {document ? (
+        <ApplyDialog
+          confirm
+          title={title}
+          documents={[document]}
+          words={[t(`monitors.remove_words.${source.kind}`, { name, source: source.name })]}
+          said={t("monitors.removed", { name })}
+          {...how}
+          close={close}
+          done={() => void navigate({ to: "/monitors" })}
+        />
+      ) : null}
+    </>
+  );
+}

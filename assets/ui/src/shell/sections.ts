@@ -1,0 +1,121 @@
+/** The sections of the portal and their pages: the one list behind the navigation, the tabs, the keys and Ctrl-K. */
+import {
+  IconActivityHeartbeat,
+  IconBell,
+  IconChartLine,
+  IconDashboard,
+  IconLayoutDashboard,
+  IconMathFunction,
+  IconSend,
+  IconSettings,
+  type TablerIcon,
+} from "@tabler/icons-react";
+import { type LinkProps, useRouterState } from "@tanstack/react-router";
+import { useMayEverywhere, useSession } from "../app/session";
+import type core from "../locales/en/core.json";
+
+type Title = `nav.${Exclude<keyof typeof core.nav, `${string}_one` | `${string}_other`>}`;
+
+export interface SectionPage {
+  to: NonNullable<LinkProps["to"]>;
+  title: Title;
+  /** `g` and this letter lead there. */
+  key?: string;
+  /** A role in all projects that it takes. */
+  role?: "viewer" | "admin";
+  /** Whoever may change this kind sees it without that role. */
+  orChanges?: string;
+  /** It has a tab only while it is open. */
+  secondary?: boolean;
+}
+
+export interface Section {
+  title: Title;
+  icon: TablerIcon;
+  /** The section's entry leads to the first. */
+  pages: SectionPage[];
+}
+
+const all: Section[] = [
+  {
+    title: "nav.home",
+    icon: IconLayoutDashboard,
+    pages: [
+      { to: "/", title: "nav.home", key: "h" },
+      { to: "/projects", title: "nav.projects", key: "j" },
+    ],
+  },
+  {
+    title: "nav.alerts",
+    icon: IconBell,
+    pages: [
+      { to: "/alerts", title: "nav.alerts", key: "a" },
+      { to: "/alerts/past", title: "nav.past_alerts" },
+      { to: "/silences", title: "nav.silences", key: "s" },
+    ],
+  },
+  {
+    title: "nav.monitors",
+    icon: IconActivityHeartbeat,
+    pages: [
+      { to: "/monitors", title: "nav.monitors", key: "m" },
+      { to: "/packs", title: "nav.packs", role: "viewer", orChanges: "target", secondary: true },
+      { to: "/hosts", title: "nav.hosts", role: "viewer", secondary: true },
+      { to: "/exporters", title: "nav.exporters", role: "viewer", secondary: true },
+      { to: "/targets", title: "nav.targets", key: "t", secondary: true },
+      { to: "/sources", title: "nav.sources", role: "viewer", secondary: true },
+    ],
+  },
+  {
+    title: "nav.dashboards",
+    icon: IconDashboard,
+    pages: [{ to: "/dashboards", title: "nav.dashboards", key: "d" }],
+  },
+  { title: "nav.explore", icon: IconChartLine, pages: [{ to: "/explore", title: "nav.explore", key: "e" }] },
+  { title: "nav.rules", icon: IconMathFunction, pages: [{ to: "/rules", title: "nav.rules", key: "r" }] },
+  {
+    title: "nav.notifying",
+    icon: IconSend,
+    pages: [
+      { to: "/notifications", title: "nav.notifications", key: "n" },
+      { to: "/routes", title: "nav.routes", key: "w", role: "viewer", orChanges: "route" },
+      { to: "/people", title: "nav.people", key: "p" },
+      { to: "/channels", title: "nav.channels", key: "c", role: "viewer", orChanges: "channel" },
+      { to: "/on-call", title: "nav.on_call", key: "o" },
+    ],
+  },
+  {
+    title: "nav.settings",
+    icon: IconSettings,
+    pages: [
+      { to: "/system/cluster", title: "nav.cluster", role: "viewer" },
+      { to: "/system/users", title: "nav.users", role: "admin" },
+      { to: "/system/topology", title: "nav.topology", role: "viewer", secondary: true },
+      { to: "/system/storage", title: "nav.storage", role: "viewer", secondary: true },
+      { to: "/remote-storages", title: "nav.remote", role: "viewer" },
+      { to: "/system/regions", title: "nav.regions", role: "viewer" },
+      { to: "/system/history", title: "nav.history", key: "y" },
+      { to: "/system/audit", title: "nav.audit" },
+    ],
+  },
+];
+
+/** The page that a path belongs to: `/alerts/past` is not an alert. */
+function pageAt(path: string): SectionPage | undefined {
+  return all
+    .flatMap(({ pages }) => pages)
+    .filter(({ to }) => path === to || path.startsWith(`${to}/`))
+    .sort((a, b) => b.to.length - a.to.length)[0];
+}
+
+/** The sections with the pages that the account may see, and which of them is open. */
+export function useSections() {
+  const roles = { viewer: useMayEverywhere("viewer"), admin: useMayEverywhere("admin") };
+  const changes = useSession().session?.changes ?? [];
+  const page = pageAt(useRouterState({ select: ({ matches }) => matches.at(-1)?.pathname ?? "" }));
+  const isVisible = ({ role, orChanges = "" }: SectionPage) =>
+    role === undefined || roles[role] || changes.includes(orChanges);
+  const sections = all.map((section) => ({ ...section, pages: section.pages.filter(isVisible) }));
+  const current = sections[all.findIndex(({ pages }) => pages.some((each) => each === page))];
+  return { sections, current, page };
+}

@@ -1,0 +1,132 @@
+/** Monitors: a real website is added, stopped, found, changed and removed. Clicks are counted from the overview. */
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import type { APIRequestContext } from "@playwright/test";
+import { counting } from "./hand";
+import { lookAt } from "./looks";
+import { cleanUp, entry, expect, expectAccessible, hostAt, picture, test } from "./portal";
+
+async function firstMachine(api: APIRequestContext): Promise<{ id: string; name: string }> {
+  return (await (await api.get("/api/v1/monitors?type=machine&sort=name&limit=1")).json()).items[0];
+}
+
+lookAt([
+  { name: "monitors", path: "/monitors", en: "Monitors", zh: "监控项", isDefault: true },
+  { name: "monitor-add", path: "/monitors/add", en: "Monitors", zh: "监控项", drawer: true, isDefault: true },
+]);
+
+/** Addresses of the websites that were started. */
+const started: string[] = [];
+cleanUp(async (api) => {
+  for (const url of started.splice(0)) {
+    const { items } = await (await api.get("/api/v1/monitors", { params: { q: url } })).json();
+    for (const { service } of items) await api.delete(`/api/v1/packs/http/services/${service}`);
+  }
+});
+
+test("a website is watched, and every page says that it is down once it is stopped", async ({ page, place }) => {
+  const server = createServer((_, response) => response.end("open")).unref();
+  const host = hostAt(place, 60);
+  await new Promise<void>((listening) => server.listen(0, host, listening));
+  const url = `http://${host}:${(server.address() as AddressInfo).port}/`;
+  started.push(url);
+  const counts = await counting(page);
+  const row = page.getByRole("row").filter({ hasText: url });
+  const state = page.getByRole("region", { name: "State" });
+
+  await test.step("four clicks add it and show who is notified", async () => {
+    await page.goto("/");
+    await page.getByRole("link", { name: "Add monitor" }).click();
+    await page.getByRole("link", { name: /^Website/ }).click();
+    const form = page.getByRole("dialog", { name: "Websites" });
+    await expect(form.getByRole("combobox", { name: "Addresses" })).toBeFocused();
+    await page.keyboard.type(url);
+    await page.keyboard.press("Tab");
+    await page.keyboard.type("Web");
+    await page.getByRole("option", { name: "Web shop" }).click();
+    await form.getByRole("button", { name: "Save", exact: true }).click();
+    await expect(page.getByRole("button", { name: "Undo" })).toBeVisible();
+    await expect(row).toContainText(/On call|Team Retail/);
+    expect((await counts()).pointer).toBe(4);
+    await expect(row.getByText("Up", { exact: true })).toBeVisible();
+  });
+
+  await test.step("the list says why it is down", async () => {
+    server.close();
+    server.closeAllConnections();
+    await expect(row.getByText("Down", { exact: true })).toBeVisible();
+    await expect(row).toContainText(/connect/i);
+    await picture(page, "monitors-down");
+    // The prober still answers, which must not look like good news.
+    await page.goto(`/targets?q=${encodeURIComponent(url)}`);
+    await expect(row.getByText("Scraped", { exact: true })).toBeVisible();
+    await page.goto("/projects/web-shop?tab=targets");
+    await expect(row.getByText("Down", { exact: true })).toBeVisible();
+  });
+
+  await test.step("one click from the overview leads to the reason", async () => {
+    await page.goto("/");
+    await page.getByRole("link").filter({ hasText: "Down" }).filter({ hasText: url }).click();
+    await expect(page.getByRole("heading", { name: url, level: 1 })).toBeVisible();
+    await expect(state).toContainText("Down");
+    await expect(state).toContainText(/connect/i);
+    expect((await counts()).pointer).toBe(1);
+    await page.getByRole("button", { name: "Check now" }).click();
+    await expect(state.getByRole("status")).toContainText("The check failed");
+    await expectAccessible(page, { withLayout: true });
+    await picture(page, "monitor-down");
+  });
+
+  await test.step("an edit is saved at once, and a removal is reviewed in sentences", async () => {
+    await page.getByRole("button", { name: "Edit", exact: true }).click();
+    await page.getByRole("combobox", { name: "Labels" }).fill("tier=front");
+    await page.keyboard.press("Enter");
+    await page.getByRole("button", { name: "Save", exact: true }).click();
+    await expect(page.getByRole("dialog")).toHaveCount(0);
+    await expect(page.getByRole("main").getByText("tier=front")).toBeVisible();
+
+    await page.getByRole("button", { name: "Remove", exact: true }).click();
+    const review = page.getByRole("dialog", { name: `Stop monitoring ${url}?` });
+    await expect(review.getByText(`${url} will no longer be checked.`)).toBeVisible();
+    await expect(review).not.toContainText("spec:");
+    await picture(page, "monitor-remove");
+    await review.getByRole("button", { name: "Apply" }).click();
+    await expect(page.getByText(`${url} is no longer monitored.`)).toBeVisible();
+    await expect(page.getByRole("region", { name: "Monitors" })).toBeVisible();
+    await expect(row).toHaveCount(0);
+  });
+});
+
+test("eight entries and Ctrl-K lead everywhere, and many monitors are selected at once", async ({ page, api }) => {
+  const machine = await firstMachine(api);
+  const find = async (text: string, result: string) => {
+    await page.keyboard.press("Control+k");
+    await page.getByRole("combobox", { name: "Find a monitor, page or action" }).fill(text);
+    await expect(page.getByRole("option", { selected: true })).toContainText(result);
+  };
+  await page.goto("/monitors?type=machine");
+  await expect(page.getByRole("navigation", { name: "Main navigation" }).getByRole("link")).toHaveCount(8);
+  const { total } = await (await api.get("/api/v1/monitors?type=machine&limit=1")).json();
+  await page.getByRole("checkbox", { name: "Select all" }).click();
+  const bar = page.getByRole("region", { name: "Selected monitors" });
+  await expect(bar).toContainText(`${total} monitors are selected`);
+  await picture(page, "monitors-selected");
+  await page.getByRole("checkbox", { name: `Select ${machine.name}`, exact: true }).uncheck();
+  await expect(bar.getByRole("status")).toContainText(`${total - 1} monitor`);
+
+  await find(machine.name, machine.name);
+  await expectAccessible(page);
+  await picture(page, "palette");
+  await page.keyboard.press("Enter");
+  await expect(page.getByRole("heading", { name: machine.name, level: 1 })).toBeVisible();
+  await expect(entry(page, "Monitors")).toHaveAttribute("aria-current", "page");
+
+  await find("on call", "On call");
+  await page.keyboard.press("Enter");
+  await expect(page.getByRole("heading", { name: "On call", level: 1 })).toBeVisible();
+  await expect(entry(page, "Notifications")).toHaveAttribute("aria-current", "page");
+
+  await find("add silence", "Add a silence");
+  await page.keyboard.press("Enter");
+  await expect(page.getByRole("dialog", { name: "New silence" })).toBeVisible();
+});
