@@ -89,7 +89,8 @@ test("every file of the portal is compressed, and the hashed ones may be kept fo
     const { "content-encoding": encoding, "cache-control": cache } = response.headers();
     const { responseBodySize: bytes } = await response.request().sizes();
     expect(cache, response.url()).toContain("immutable");
-    if (bytes > 1024) expect(encoding, response.url()).toMatch(/^(br|gzip)$/);
+    // WOFF2 is compressed in itself.
+    if (bytes > 1024 && !response.url().endsWith(".woff2")) expect(encoding, response.url()).toMatch(/^(br|gzip)$/);
   }
   const missing = await page.request.get(`${place.url}/assets/gone-00000000.js`);
   expect(missing.status()).toBe(404);

@@ -4,7 +4,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 const permissive = "MIT Apache-2.0 BSD-2-Clause BSD-3-Clause ISC 0BSD BlueOak-1.0.0";
-const allowed = new Set(permissive.split(" "));
+// The Open Font License lets a font be bundled with software under any licence.
+const allowed = new Set([...permissive.split(" "), "OFL-1.1"]);
 const inPackage = /^(.*\/node_modules\/(?:@[^/]+\/)?[^/]+)\//;
 
 function describe(folder) {

@@ -1,4 +1,5 @@
 import "virtual:mantine.css";
+import "@fontsource-variable/inter/wght.css";
 import "./app/theme.css";
 import { MantineProvider } from "@mantine/core";
 import { QueryClientProvider } from "@tanstack/react-query";
