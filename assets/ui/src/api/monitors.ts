@@ -2,7 +2,7 @@
 import { keepPreviousData, queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
 import type { ListFilter, Scope } from "./queries";
-import type { Labels } from "./types";
+import type { AlertState, ListOf, Of, TargetSpec } from "./types";
 
 /** The worst first. */
 export const monitorStates = ["down", "degraded", "unknown", "maintenance", "up"] as const;
@@ -19,47 +19,17 @@ export const monitorTypes = [
 ] as const;
 export type MonitorType = (typeof monitorTypes)[number];
 
-export interface Monitor {
-  id: string;
-  name: string;
-  address: string;
-  project: string;
-  machine?: string | null;
-  type: MonitorType;
-  pack?: string | null;
-  service?: string | null;
-  source: { kind: "host" | "target" | "exporter"; name: string };
-  labels: Labels;
-  matchers: string[];
-  state: MonitorState;
-  reason: string;
-  error?: string | null;
-  last_scrape?: string | null;
-  alerts: {
-    fingerprint: string;
-    name: string;
-    severity: string;
-    state: string;
-    summary: string;
-    starts_at: string;
-  }[];
-  notifies: { receiver: string; title: string }[];
-  availability?: number | null;
-  day: { availability?: number | null; maintenance: boolean }[];
-  usage?: { cpu?: number | null; memory?: number | null; disk?: number | null } | null;
-  maintenance?: { name: string; until: string } | null;
-}
-export interface MonitorPage {
-  items: Monitor[];
-  total: number;
-  facets?: Record<string, Record<string, number>>;
-  as_of?: string | null;
-}
-export interface CheckResult {
-  up: boolean;
-  reason: string;
-  duration_ms: number;
-}
+export type Monitor = Of<
+  "Monitor",
+  {
+    type: MonitorType;
+    state: MonitorState;
+    source: Of<"MonitorSource", { kind: "host" | "target" | "exporter" }>;
+    alerts: Of<"MonitorAlert", { state: AlertState }>[];
+  }
+>;
+export type MonitorPage = ListOf<"Monitors", Monitor>;
+export type CheckResult = Of<"MonitorCheck">;
 
 export interface MonitorFilter extends Pick<ListFilter, "q" | "state" | "sort" | "limit" | "offset"> {
   type?: string | undefined;
@@ -83,6 +53,11 @@ export const monitor = (id: string) =>
     queryFn: ({ signal }) => get<Monitor>(pathOf(id), {}, signal),
     refetchInterval: REFRESH_MS / 2,
   });
+
+/** Words that find a target's monitors, which do not carry its name. With several addresses they find similar ones, too. */
+export function searchOfTarget({ targets, job, project }: TargetSpec): string {
+  return (targets.length === 1 ? targets : [job, project]).join(" ");
+}
 
 /** Scrapes or probes the monitor once, outside its schedule. */
 export function checkMonitor(id: string): Promise<CheckResult> {

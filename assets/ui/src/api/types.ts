@@ -11,9 +11,9 @@ export type Schemas = components["schemas"];
 /** `Base` with some fields known more closely. */
 type Narrow<Base, Known> = Omit<Base, keyof Known> & Known;
 /** A schema, with some fields known more closely. */
-type Of<Name extends keyof Schemas, Known = unknown> = Narrow<Schemas[Name], Known>;
+export type Of<Name extends keyof Schemas, Known = unknown> = Narrow<Schemas[Name], Known>;
 /** A schema that lists items which are known more closely. */
-type ListOf<Name extends keyof Schemas, Item> = Of<Name, { items: Item[] }>;
+export type ListOf<Name extends keyof Schemas, Item> = Of<Name, { items: Item[] }>;
 
 export type Labels = Record<string, string>;
 export type ProblemDocument = Schemas["Problem"];

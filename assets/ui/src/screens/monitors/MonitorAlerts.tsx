@@ -4,7 +4,6 @@ import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import type { Monitor } from "../../api/monitors";
 import { alertHistory } from "../../api/rules";
-import type { AlertState } from "../../api/types";
 import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
 import { AlertStateChip, SeverityChip } from "../../parts/Chip";
@@ -30,7 +29,7 @@ export function MonitorAlerts({ monitor: { alerts } }: { monitor: Monitor }) {
               <SeverityChip severity={severity} />
               <span className={rows.what}>{name}</span>
               <span className={rows.when}>
-                <AlertStateChip state={state as AlertState} /> <Ago at={starts_at} />
+                <AlertStateChip state={state} /> <Ago at={starts_at} />
               </span>
               <span className={rows.why}>{summary}</span>
             </Link>

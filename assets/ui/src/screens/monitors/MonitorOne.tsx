@@ -168,9 +168,8 @@ function Status({ monitor, check }: { monitor: Monitor; check: CheckResult | und
         {error && !reason.includes(error) ? <code className={style.error}>{error}</code> : null}
         <p role="status" className={style.check}>
           {check
-            ? t(check.up ? "monitors.check_up" : "monitors.check_down", {
+            ? t(`monitors.result.${check.fresh ? (check.up ? "up" : "down") : "last"}`, {
                 reason: check.reason,
-                millis: Math.round(check.duration_ms),
               })
             : null}
         </p>

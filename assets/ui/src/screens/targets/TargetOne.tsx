@@ -6,6 +6,7 @@ import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { lazy, type ReactNode, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { searchOfTarget } from "../../api/monitors";
 import { observedTargets, target } from "../../api/queries";
 import type { ObservedTarget, Target } from "../../api/types";
 import { useMayChange } from "../../app/session";
@@ -101,7 +102,7 @@ function Details({ object, edit, removing, gone }: DetailsProps) {
         ) : null}
       </Group>
       <h3 className={panel.section}>{t("targets.health")}</h3>
-      <TextLink size="sm" to="/monitors" search={{ q: object.name }}>
+      <TextLink size="sm" to="/monitors" search={{ q: searchOfTarget(object.spec) }}>
         {t("targets.to_monitors")}
       </TextLink>
       <Stale query={observed} title={t("health.failed")} />
