@@ -43,7 +43,7 @@ test("an account's first page is its choice, and stays it in another browser", L
 
 test("a report takes any period, groups by owner, and shows the load of machines", async ({ page, api }) => {
   await page.goto(await home("manager")(api));
-  await page.getByRole("link", { name: "Report for a period" }).click();
+  await page.getByRole("link", { name: "Report", exact: true }).click();
   const availability = page.getByRole("region", { name: "Availability" });
   const shop = availability.getByRole("row", { name: /Web shop/ }).getByRole("cell").nth(2);
   await expect(shop).toHaveText(/^\d+(\.\d)?%$/);

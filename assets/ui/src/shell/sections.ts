@@ -43,6 +43,7 @@ const all: Section[] = [
     pages: [
       { to: "/", title: "nav.home", key: "h" },
       { to: "/projects", title: "nav.projects", key: "j" },
+      { to: "/report", title: "nav.report" },
     ],
   },
   {
@@ -59,6 +60,7 @@ const all: Section[] = [
     icon: IconActivityHeartbeat,
     pages: [
       { to: "/monitors", title: "nav.monitors", key: "m" },
+      { to: "/maintenance", title: "nav.maintenance" },
       { to: "/packs", title: "nav.packs", role: "viewer", orChanges: "target", secondary: true },
       { to: "/hosts", title: "nav.hosts", role: "viewer", secondary: true },
       { to: "/exporters", title: "nav.exporters", role: "viewer", secondary: true },

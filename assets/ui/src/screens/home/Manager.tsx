@@ -11,7 +11,6 @@ import { useScope } from "../../app/useScope";
 import { Card } from "../../parts/Card";
 import { download } from "../../parts/download";
 import { Loading } from "../../parts/Loading";
-import { ButtonLink } from "../../parts/links";
 import { Stale } from "../../parts/Stale";
 import { Freshness } from "../projects/Freshness";
 import { Departments } from "./Departments";
@@ -55,9 +54,6 @@ export function Manager() {
           <Freshness data={data} />
         </span>
         <Group gap="xs" className={style.unprinted}>
-          <ButtonLink to="/report" search={true} variant="default" size="xs">
-            {t("projects.home.report")}
-          </ButtonLink>
           <Button
             variant="default"
             size="xs"

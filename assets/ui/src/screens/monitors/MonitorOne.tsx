@@ -18,7 +18,10 @@ import { ButtonLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { ProblemBox } from "../../parts/Problem";
 import { Stale } from "../../parts/Stale";
+import { DependencyList } from "../dependencies/DependencyList";
 import { NotifyMe } from "../first/NotifyMe";
+import { MaintenanceList } from "../maintenance/MaintenanceList";
+import { MonitorChecks } from "../thresholds/MonitorChecks";
 import { EditMonitor } from "./EditMonitor";
 import { MonitorActions } from "./MonitorActions";
 import { MonitorAlerts, MonitorHistory } from "./MonitorAlerts";
@@ -117,6 +120,7 @@ function MonitorPage({ monitor, setRemoving, children }: MonitorPageProps) {
         <div className={style.stack}>
           <MonitorAlerts monitor={monitor} />
           <Availability monitor={monitor} />
+          <MonitorChecks monitor={monitor} />
           <Card
             title={t("monitors.graphs")}
             action={
@@ -150,6 +154,8 @@ function MonitorPage({ monitor, setRemoving, children }: MonitorPageProps) {
         <div className={style.stack}>
           <MonitorDetails monitor={monitor} />
           <MonitorHistory monitor={monitor} />
+          <MaintenanceList monitor={monitor} />
+          <DependencyList monitor={monitor} />
         </div>
       </div>
       {editing ? <EditMonitor source={source} close={() => setEditing(false)} /> : null}

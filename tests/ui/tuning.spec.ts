@@ -1,0 +1,61 @@
+/** Thresholds, maintenance and dependencies, where the monitors are. Clicks are counted from the overview. */
+import { counting } from "./hand";
+import { lookAt } from "./looks";
+import { cleanUp, entry, expect, expectAccessible, hostAt, picture, test } from "./portal";
+
+lookAt([{ name: "maintenance", path: "/maintenance", en: "Maintenance and dependencies", zh: "维护与依赖" }]);
+
+cleanUp(async (api) => {
+  for (const kind of ["thresholds", "maintenances", "dependencies"]) {
+    const { items } = await (await api.get(`/api/v1/${kind}`)).json();
+    for (const { name } of items) await api.delete(`/api/v1/${kind}/${name}`);
+  }
+  await api.delete("/api/v1/targets/patched");
+});
+
+test("one host gets another disk threshold in four clicks", async ({ page, api }) => {
+  const counts = await counting(page);
+  await page.goto("/");
+  await entry(page, "Monitors").click();
+  await page.getByRole("link", { name: "sample-2" }).click();
+  await page.getByRole("button", { name: "DiskAlmostFull", exact: true }).click();
+  await expect(page.getByRole("textbox", { name: "Alert below" })).toBeFocused();
+  await page.keyboard.type("0.02");
+  await picture(page, "threshold");
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await expect(page.getByRole("row", { name: /DiskAlmostFull/ })).toContainText("< 0.02");
+  expect((await counts()).pointer).toBe(4);
+  await expectAccessible(page);
+  await picture(page, "monitor-machine");
+  await expect.poll(async () => (await api.get("/prometheus/api/v1/rules")).text()).toContain("0.02");
+});
+
+test("five hosts get a weekly maintenance in nine clicks, and a parent", async ({ page, api, place }) => {
+  const targets = [70, 71, 72, 73, 74].map((last) => `${hostAt(place, last)}:9100`);
+  const spec = { job: "node", project: "payments", targets };
+  expect((await api.put("/api/v1/targets/patched", { data: { spec } })).ok()).toBe(true);
+  const counts = await counting(page);
+  const bar = page.getByRole("region", { name: "Selected monitors" });
+  await page.goto("/");
+  await entry(page, "Monitors").click();
+  for (const address of targets) await page.getByRole("checkbox", { name: `Select ${address}` }).click();
+  await bar.getByRole("button", { name: "Maintenance" }).click();
+  await page.getByText("Weekly", { exact: true }).click();
+  await expect(page.getByRole("dialog").getByRole("listitem").nth(1)).toBeVisible();
+  await expectAccessible(page);
+  await picture(page, "maintenance-new");
+  await page.getByRole("button", { name: "Schedule", exact: true }).click();
+  await expect(page.getByText("Maintenance is scheduled for 5 monitors.")).toBeVisible();
+  expect((await counts()).pointer).toBe(9);
+
+  await bar.getByRole("button", { name: "Depends on" }).click();
+  await page.getByRole("combobox", { name: "Parent" }).fill("sample-2");
+  await page.getByRole("option", { name: /sample-2/ }).click();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await expect(page.getByText("5 monitors now depend on sample-2.")).toBeVisible();
+
+  await page.getByRole("link", { name: "Maintenance and dependencies" }).click();
+  await expect(page.getByText(/, and repeats$/)).toBeVisible();
+  await expect(page.getByText("Behind sample-2")).toBeVisible();
+  await picture(page, "maintenance-list");
+});
