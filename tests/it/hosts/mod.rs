@@ -4,6 +4,7 @@
 mod down;
 mod many;
 mod night;
+mod router;
 mod site;
 
 use crate::harness::{machine::Machine, program, wait::eventually};

@@ -51,7 +51,7 @@ const DISK: &str = "truncate -s 24M disk; mkfs.ext4 -q -m 0 disk; mount -t tmpfs
                     mount -o loop disk /mnt/data; mount --bind /proc/@PID@ /proc/1";
 
 /// Its threads are in the network of `machine`.
-fn runtime_on(machine: &Machine) -> Runtime {
+pub(super) fn runtime_on(machine: &Machine) -> Runtime {
     let network = fs::File::open(format!("/proc/{}/ns/net", machine.pid())).unwrap();
     let enter = move || {
         move_into_link_name_space(network.as_fd(), Some(LinkNameSpaceType::Network)).unwrap();
