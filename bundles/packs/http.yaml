@@ -14,11 +14,123 @@ fields:
   - name: project
     type: project
     title: {en: Project, zh: 项目}
+  - name: status
+    type: list
+    title: {en: Accepted status codes, zh: 接受的状态码}
+    help: {en: "Such as 200-299, 401. Empty means 200 to 299.", zh: "例如 200-299, 401。留空表示 200 到 299。"}
+    optional: true
+    advanced: true
+  - name: contains
+    title: {en: Text that must appear, zh: 必须包含的文本}
+    optional: true
+    advanced: true
+  - name: excludes
+    title: {en: Text that must not appear, zh: 不得包含的文本}
+    optional: true
+    advanced: true
+  - name: json_path
+    title: {en: Field in a JSON response, zh: JSON 响应中的字段}
+    help: {en: "Such as components.db.status. Cannot be combined with the two texts.", zh: "例如 components.db.status。不能与上面两项文本同时使用。"}
+    needs: json_value
+    optional: true
+    advanced: true
+  - name: json_value
+    title: {en: Value of that field, zh: 该字段应有的值}
+    help: {en: "Such as UP, true or 3.", zh: "例如 UP、true 或 3。"}
+    needs: json_path
+    optional: true
+    advanced: true
+  - name: method
+    title: {en: Method, zh: 请求方法}
+    choices: [GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS]
+    optional: true
+    advanced: true
+  - name: headers
+    type: headers
+    title: {en: Headers, zh: 请求头}
+    help: {en: "One on each line, such as Accept: application/json. Everybody in the project can read them.", zh: "每行一个，例如 Accept: application/json。项目中的所有人都能看到。"}
+    optional: true
+    advanced: true
+  - name: body
+    type: lines
+    title: {en: Request body, zh: 请求体}
+    optional: true
+    advanced: true
+  - name: user
+    title: {en: User name, zh: 用户名}
+    help: {en: "With a login, headers or a body, redirects are not followed.", zh: "设置了登录信息、请求头或请求体时，不会跟随重定向。"}
+    needs: password
+    optional: true
+    advanced: true
+  - name: password
+    type: secret
+    title: {en: Password, zh: 密码}
+    needs: user
+    optional: true
+    advanced: true
+  - name: token
+    type: secret
+    title: {en: Bearer token, zh: Bearer 令牌}
+    help: {en: "Instead of a user name and password.", zh: "用于代替用户名和密码。"}
+    optional: true
+    advanced: true
+  - name: ca
+    type: lines
+    title: {en: Own certificate authority, zh: 自有证书颁发机构}
+    help: {en: "Its certificate, as PEM text.", zh: "该机构的证书，PEM 格式。"}
+    optional: true
+    advanced: true
+  - name: insecure
+    type: flag
+    title: {en: Accept any certificate, zh: 接受任何证书}
+    optional: true
+    advanced: true
+  - name: interval
+    title: {en: Check every, zh: 检查间隔}
+    help: {en: "From 5s to 4m.", zh: "5s 到 4m。"}
+    optional: true
+    advanced: true
+  - name: alert_after
+    title: {en: Alert after, zh: 告警等待时间}
+    help: {en: "How long the site must be down, such as 5m. Empty means as the rule says.", zh: "网站持续不可用多久后告警，例如 5m。留空则按规则的设置。"}
+    optional: true
+    advanced: true
 
 own:
+  - kind: secret
+    name: "${name}-password"
+    when: password
+    spec:
+      title: {en: "Password for ${name}", zh: "${name} 的密码"}
+      project: "${project}"
+    value: "${password}"
+  - kind: secret
+    name: "${name}-token"
+    when: token
+    spec:
+      title: {en: "Token for ${name}", zh: "${name} 的令牌"}
+      project: "${project}"
+    value: "${token}"
   - kind: target
     name: "${name}"
-    spec: {job: blackbox-http, project: "${project}", targets: "${targets}"}
+    spec:
+      job: blackbox-http
+      project: "${project}"
+      targets: "${targets}"
+      check:
+        status: "${status}"
+        contains: "${contains}"
+        excludes: "${excludes}"
+        json: {path: "${json_path}", equals: "${json_value}"}
+        method: "${method}"
+        headers: "${headers}"
+        body: "${body}"
+        basic_auth: {when: password, username: "${user}", password_secret: "${name}-password"}
+        authorization: {when: token, credentials_secret: "${name}-token"}
+        ca: "${ca}"
+        insecure_skip_verify: "${insecure}"
+        interval: "${interval}"
+        alert_after: "${alert_after}"
 
 shared:
   - kind: scrape-job
@@ -106,11 +218,33 @@ manual:
     ```
 
     A page is up if it answers with a status from 200 to 299 within five seconds, after redirects, and if
-    its certificate is valid.
+    its certificate is valid. *More options* in the form, or `--set`, change that:
+
+    ```
+    watchkeep monitor http https://shop.example/health --project shop --set contains=OK --set alert_after=5m
+    watchkeep monitor http https://wiki.corp.example/ --project shop --set user=probe --set ca="$(cat ca.pem)"
+    ```
+
+    | field | meaning | in the target's `check` |
+    | --- | --- | --- |
+    | `status` | accepted codes, such as `200-299,401` | `status` |
+    | `contains`, `excludes` | text that the body must, or must not, have; case matters | the same |
+    | `json_path`, `json_value` | a value in a JSON body, such as `db.status` and `UP`; not together with a text | `json.path`, `json.equals` |
+    | `method`, `headers`, `body` | the request; a header is `Name: value` | the same |
+    | `user`, `password` | a login; the password is asked for, and kept as a secret of the project | `basic_auth` |
+    | `token` | a bearer token, from `--secret-file token=FILE` | `authorization` |
+    | `ca` | certificate of your own authority, as PEM text | `ca` |
+    | `insecure` | `true` accepts any certificate | `insecure_skip_verify` |
+    | `interval` | time between two checks, from `5s` to `4m` | `interval` |
+    | `alert_after` | how long the site must be down before it alerts; the alert gets this as a label | `alert_after` |
+
+    A login, headers and a body go to the check's own addresses only. Such a check follows no redirect at all, and
+    neither does one with another method than `GET` or `HEAD`, or one that accepts a 3xx code. A body that is
+    searched may have up to 10 MB. A check uses the interval and timeout of its scrape job, but not its relabelling.
 
     | if it does not work | what to do |
     | --- | --- |
-    | the page asks for a login | monitor a path that does not, such as `/health` |
+    | a check with a login gets status 301 or 302 | enter the address that the redirect leads to |
     | only nodes cannot reach it | let the nodes out through the firewall: they ask, not your browser |
   zh: |
     # 网站
@@ -121,9 +255,30 @@ manual:
     watchkeep monitor http https://www.shop.example/ https://api.shop.example/health --project shop
     ```
 
-    跟随重定向后，五秒内返回 200 到 299 的状态码且证书有效，即视为正常。
+    跟随重定向后，五秒内返回 200 到 299 的状态码且证书有效，即视为正常。可以通过表单中的*更多选项*或 `--set` 来调整：
+
+    ```
+    watchkeep monitor http https://shop.example/health --project shop --set contains=OK --set alert_after=5m
+    watchkeep monitor http https://wiki.corp.example/ --project shop --set user=probe --set ca="$(cat ca.pem)"
+    ```
+
+    | 字段 | 含义 | 在目标的 `check` 中 |
+    | --- | --- | --- |
+    | `status` | 接受的状态码，例如 `200-299,401` | `status` |
+    | `contains`, `excludes` | 响应体必须包含或不得包含的文本，区分大小写 | 同名 |
+    | `json_path`, `json_value` | JSON 响应体中的值，例如 `db.status` 和 `UP`；不能与文本同时使用 | `json.path`, `json.equals` |
+    | `method`, `headers`, `body` | 请求内容；请求头写作 `Name: value` | 同名 |
+    | `user`, `password` | 登录信息；密码会提示输入，并保存为项目的密钥 | `basic_auth` |
+    | `token` | Bearer 令牌，通过 `--secret-file token=FILE` 提供 | `authorization` |
+    | `ca` | 自有证书颁发机构的证书，PEM 格式 | `ca` |
+    | `insecure` | 设为 `true` 时接受任何证书 | `insecure_skip_verify` |
+    | `interval` | 两次检查的间隔，`5s` 到 `4m` | `interval` |
+    | `alert_after` | 网站持续不可用多久后告警；告警会带上这个标签 | `alert_after` |
+
+    登录信息、请求头和请求体只会发往该检查自己的地址，因此这类检查完全不跟随重定向。使用 `GET`、`HEAD` 以外的方法，
+    或接受 3xx 状态码的检查同样不跟随。需要查找内容的响应体最大为 10 MB。检查沿用所属采集任务的间隔和超时，但不使用它的重新标记规则。
 
     | 遇到的问题 | 处理方法 |
     | --- | --- |
-    | 网页需要登录 | 改为监控不需要登录的路径，例如 `/health` |
+    | 带登录信息的检查得到 301 或 302 | 改填重定向之后的地址 |
     | 只有节点访问不了 | 请在防火墙上放行节点的出站访问：发起访问的是节点，而不是你的浏览器 |

@@ -20,9 +20,12 @@ use watchkeep_health::{
     past_alert, pending,
     timeline::{self, timeline},
 };
-use watchkeep_model::{NodeId, label::Labels, maintenance::OpenWindows, spec::RoleName};
+use watchkeep_model::{
+    NodeId, cluster::DeclaredState, label::Labels, maintenance::OpenWindows, spec::RoleName,
+};
 use watchkeep_notify::{episodes::table::Episode, receipt::Filter};
 use watchkeep_observe::rules::{AlertLog, Transition};
+use watchkeep_render::thresholds::{Thresholds, link};
 use watchkeep_silence::DeclaredSilence;
 use watchkeep_web::{
     AppState,
@@ -259,7 +262,23 @@ async fn alert(
     let state = deps.whole();
     let maintenance =
         AlertMaintenance::of(&alert, &LazyCell::new(|| OpenWindows::at(&state, now())), &deps);
-    Ok(axum::Json(Alert { maintenance, acknowledged, receipts, timeline, ..alert.into() }))
+    let generator_url = with_threshold(&alert, &state);
+    Ok(axum::Json(Alert {
+        maintenance,
+        acknowledged,
+        receipts,
+        timeline,
+        generator_url,
+        ..alert.into()
+    }))
+}
+
+/// The alert's link with the threshold that applies to it, from which its graph takes the line.
+fn with_threshold(alert: &KnownAlert, state: &DeclaredState) -> String {
+    let name = alert.labels.get("alertname");
+    let thresholds = Thresholds::for_links(state, |it| name.is_some_and(|name| name == it));
+    let changed = link::with_number(&alert.generator_url, &alert.labels, &thresholds);
+    changed.map_or_else(|| alert.generator_url.clone(), |(link, _)| link)
 }
 
 /// What is known of an alert.

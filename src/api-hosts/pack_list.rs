@@ -49,6 +49,8 @@ pub(crate) struct PackLine {
     program: Option<String>,
     /// No bundle of the cluster has that program yet.
     program_missing: bool,
+    /// It is added once, for everything of its kind.
+    single: bool,
     /// The dashboard that comes with the product; none where one is declared with the first service.
     dashboard: Option<String>,
     /// What to prepare, and what one gets: Markdown.
@@ -62,7 +64,7 @@ pub(crate) struct PackLine {
 pub(crate) struct PackField {
     /// As it is sent.
     name: String,
-    /// `text`, `secret`, `list`, `words`, `hosts` or `project`.
+    /// `text`, `secret`, `list`, `words`, `hosts`, `project`, `lines`, `headers` or `flag`.
     #[serde(rename = "type")]
     kind: String,
     /// For people.
@@ -75,6 +77,8 @@ pub(crate) struct PackField {
     default: String,
     /// It may stay empty.
     optional: bool,
+    /// Few need it: a form folds it away.
+    advanced: bool,
 }
 
 /// One thing that is monitored.
@@ -125,6 +129,7 @@ impl PackLine {
             default: field.default.clone(),
             choices: field.choices.clone(),
             optional: field.optional,
+            advanced: field.advanced,
         };
         Self {
             name: pack.name.to_string(),
@@ -133,6 +138,7 @@ impl PackLine {
             fields: pack.fields.iter().map(field).collect(),
             program: pack.program().map(str::to_owned),
             program_missing: false,
+            single: pack.is_single(),
             dashboard: pack.dashboard.clone(),
             manual: say(&pack.manual),
             services: Vec::new(),

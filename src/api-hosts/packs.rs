@@ -101,6 +101,7 @@ async fn monitor(
     let request = axum::extract::Request::from_parts(parts, body);
     let SecretJson(form) = SecretJson::<Monitored>::from_request(request, &front).await?;
     let (service, declaration) = declared(pack, form, language)?;
+    refuse_second_copy(&deps.state(), pack, &service)?;
     let mut batch = author.request(&format!("monitors {service}"));
     if !dry_run {
         let rows = values(&deps, &declaration, batch.at, identity)?;
@@ -134,6 +135,23 @@ fn find(name: &str) -> Result<&'static Pack, Problem> {
         let shown: String = name.chars().take(80).collect();
         Problem::missing(format!("pack `{shown}`"))
     })
+}
+
+/// The same rules under another name would send every alert twice.
+fn refuse_second_copy(state: &DeclaredState, pack: &Pack, service: &Name) -> Result<(), Problem> {
+    let is_other = |group: &&Resource| {
+        group.labels.get(PACK).is_some_and(|it| it == pack.name.as_str())
+            && group.labels.get(SERVICE).is_some_and(|it| it != service.as_str())
+    };
+    let Some(group) = state.of(Kind::RuleGroup).find(is_other).filter(|_| pack.is_single()) else {
+        return Ok(());
+    };
+    let detail = format!(
+        "{} already has these rules for all monitors, and a second copy would repeat every alert: to give some \
+         monitors another number, add a threshold (`watchkeep manual thresholds`)",
+        group.key()
+    );
+    Err(Problem::new(StatusCode::CONFLICT, "WK-2008", detail))
 }
 
 /// What a form stands for, and what it is called.

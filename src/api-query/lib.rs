@@ -3,6 +3,7 @@
 mod dashboards;
 pub mod grafana;
 mod graph_link;
+mod monitor_checks;
 mod monitors;
 mod observed_rules;
 mod overview;
@@ -22,6 +23,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         dashboards::routes,
         graph_link::routes,
         monitors::routes,
+        monitor_checks::routes,
         observed_rules::routes,
         overview::routes,
         posted_silences::routes,

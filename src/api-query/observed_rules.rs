@@ -4,7 +4,7 @@ mod order;
 
 use axum::extract::State as AxumState;
 use serde::{Deserialize, Serialize};
-use std::{sync::Arc, time::Duration};
+use std::{borrow::Cow, sync::Arc, time::Duration};
 use watchkeep_access::Policy;
 use watchkeep_admission::built_in::BuiltIn;
 use watchkeep_base::clock::now;
@@ -280,6 +280,8 @@ fn item(
     // Prometheus knows and counts only those that run.
     let before = spec.rules.iter().take(index).filter(|rule| !rule.disabled).count();
     let seen = observation.rules.rule(group, before, name).filter(|_| !rule.disabled);
+    let seen = seen.map(|seen| with_copies(seen, &observation.rules, group, spec));
+    let seen = seen.as_deref();
     let absent = if rule.disabled { "disabled" } else { "unknown" };
     let of = (group.to_owned(), name.to_owned());
     let [week, month] =
@@ -314,6 +316,24 @@ fn item(
         by: object.by.clone(),
         revision: object.revision.to_string(),
     }
+}
+
+/// A rule with the alerts of its copies for `alert_after`, which are rendered after the declared rules.
+fn with_copies<'r>(
+    rule: &'r SeenRule,
+    all: &SeenRules,
+    group: &str,
+    spec: &spec::RuleGroup,
+) -> Cow<'r, SeenRule> {
+    let n_declared = spec.rules.iter().filter(|rule| !rule.disabled).count();
+    let copies = all.groups.get(group).into_iter().flat_map(|it| it.rules.iter().skip(n_declared));
+    let mut rule = Cow::Borrowed(rule);
+    for copy in copies {
+        if copy.name == rule.name {
+            rule.to_mut().active.extend(copy.active.clone());
+        }
+    }
+    rule
 }
 
 fn is_noisy(week: Fired) -> bool {

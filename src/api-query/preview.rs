@@ -5,14 +5,21 @@ use watchkeep_access::Policy;
 use watchkeep_admission::{self as admission, Code};
 use watchkeep_base::clock::now;
 use watchkeep_model::duration::parse_duration;
-use watchkeep_model::{label::Labels, promql::may_be_newer, spec::RoleName};
+use watchkeep_model::{
+    label::Labels,
+    monitor,
+    promql::may_be_newer,
+    spec::{RoleName, Threshold},
+};
 use watchkeep_observe::{
     preview::{self, Firing, GridSeries, Preview, PreviewError, Timing, Warning},
     prometheus::QueryError,
 };
 use watchkeep_protocol::problem::ProblemItem;
+use watchkeep_render::thresholds::{AlertRule, Override};
 use watchkeep_scope::promql;
 use watchkeep_web::{
+    deps::Deps,
     error::Problem,
     extract::{Json, ScopedDeps},
     router::GuardedRouter,
@@ -31,6 +38,9 @@ pub(crate) struct PreviewRequest {
     project: Option<String>,
     /// `PromQL`.
     expr: String,
+    /// Looks only at the series that this threshold selects, and compares them with its value.
+    #[serde(default)]
+    threshold: Option<PreviewOverride>,
     /// Prometheus duration.
     #[serde(default, rename = "for")]
     for_: Option<String>,
@@ -40,6 +50,20 @@ pub(crate) struct PreviewRequest {
     /// How far to look back.
     #[serde(default)]
     range: PreviewRange,
+}
+
+/// A threshold for the rule, as in the kind `threshold`.
+#[derive(Debug, Deserialize, utoipa::ToSchema)]
+#[serde(deny_unknown_fields)]
+struct PreviewOverride {
+    /// Names or ids of monitors; none = all.
+    #[serde(default)]
+    monitors: Vec<String>,
+    /// Conditions on the alert's labels.
+    #[serde(default)]
+    matchers: Vec<String>,
+    /// None = the rule's own number.
+    value: Option<f64>,
 }
 
 /// How far to look back.
@@ -139,20 +163,37 @@ struct PreviewThreshold {
         (status = 422, description = "The rule is not valid, or gives too many series")))]
 async fn preview_rule(
     ScopedDeps(deps): ScopedDeps,
-    Json(request): Json<PreviewRequest>,
+    Json(mut request): Json<PreviewRequest>,
 ) -> Result<axum::Json<RulePreview>, Problem> {
     // What is newer than our parser Prometheus itself judges, where nothing has to be confined.
     let is_newer = deps.seen.is_all() && may_be_newer(&request.expr) && {
         let strange = [request.expr.clone()].into();
         !deps.admission.newer_promql(&deps.whole(), strange).await.is_empty()
     };
+    let threshold = request.threshold.take();
     let mut query = parse(request, !is_newer)?;
+    if let Some(threshold) = threshold {
+        query.expr = with_threshold(&deps, &query.expr, threshold)?;
+    }
     query.expr = promql::confine(&query.expr, &deps.seen).map_err(|fault| {
         Problem::invalid(vec![ProblemItem::new("expr", Code::PromQl.as_str(), fault.to_string())])
     })?;
     let now_s = i64::try_from(now().0 / 1000).unwrap_or(i64::MAX);
     let preview = preview::preview(&deps.replicas(), &query, now_s).await.map_err(problem)?;
     Ok(axum::Json(preview.into()))
+}
+
+fn with_threshold(deps: &Deps, expr: &str, threshold: PreviewOverride) -> Result<String, Problem> {
+    let PreviewOverride { monitors, matchers, value } = threshold;
+    let mut all = monitor::all(&deps.whole());
+    all.retain(|monitor| deps.seen.holds(monitor.project()));
+    let (title, alert, never) = (String::new(), String::new(), value.is_none());
+    let spec = Threshold { title, project: None, alert, monitors, matchers, value, never };
+    let parsed = Override::new("", spec, &all).zip(AlertRule::of_expression(expr));
+    parsed.and_then(|(threshold, rule)| threshold.preview(&rule)).ok_or_else(|| {
+        let message = "selects no series of this rule; check its monitors and matchers, and that the rule has a number";
+        Problem::invalid(vec![ProblemItem::new("threshold", Code::BadValue.as_str(), message)])
+    })
 }
 
 fn parse(request: PreviewRequest, is_known: bool) -> Result<preview::PreviewRequest, Problem> {

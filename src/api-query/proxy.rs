@@ -15,13 +15,13 @@ use axum::{
 };
 use bytes::Bytes;
 use serde::{Deserialize, de::DeserializeOwned};
-use std::collections::BTreeMap;
+use std::{borrow::Cow, collections::BTreeMap};
 use utoipa::openapi::{HttpMethod, path::Operation};
 use watchkeep_access::Policy;
 use watchkeep_health::replica;
 use watchkeep_model::spec::RoleName;
 use watchkeep_observe::metadata::{self, Metric};
-use watchkeep_render::{ALERTMANAGER, Known, PROMETHEUS};
+use watchkeep_render::{ALERTMANAGER, Known, PROMETHEUS, thresholds::link};
 use watchkeep_scope::{
     paths::{self, Path, ResponseFilter},
     request::{Call, Form},
@@ -169,7 +169,22 @@ pub(crate) async fn answer(
         .then_some(Form { content_type: content_type.unwrap_or_default(), body: &body });
     let call = Call { entry, path, query, form };
     let (node, answer) = scoped::ask(deps, component, &call, &projects).await?;
-    Ok(outward(node, answer))
+    Ok(outward(
+        node,
+        if component == ALERTMANAGER.name() {
+            answer.map(|body| with_own_links(&body))
+        } else {
+            answer
+        },
+    ))
+}
+
+/// The links of alerts name the monitors of all projects that have a threshold for their rule.
+fn with_own_links(body: &Bytes) -> Bytes {
+    match link::without_thresholds(&String::from_utf8_lossy(body)) {
+        Cow::Owned(changed) => changed.into(),
+        Cow::Borrowed(_) => body.clone(),
+    }
 }
 
 fn as_it_came(target: &str, method: Method, headers: &HeaderMap, body: Bytes) -> Request<Bytes> {

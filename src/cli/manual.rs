@@ -32,7 +32,8 @@ macro_rules! pages {
 
 /// All of them, in the order of the README's table. The portal has the same list.
 pub(super) static PAGES: [Page; 12] = pages!(
-    "install" "cluster" "monitor" "see" "notify" "maintenance" "access" "hosts" "backup" "upgrade" "channel" "measure"
+    "install" "cluster" "monitor" "thresholds" "see" "notify" "maintenance" "access"
+    "hosts" "backup" "upgrade" "channel" "measure"
 );
 
 /// Flags of `manual`.

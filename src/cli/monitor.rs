@@ -206,6 +206,7 @@ fn secrets<'p>(
     let mut secrets = Vec::new();
     for field in fields(pack, "secret") {
         let secret = match files.remove(field) {
+            None if !is_asked_for(pack, field, args) => continue,
             _ if args.dry_run => Secret::new("any".to_owned()),
             Some(file) => {
                 let text = text_file::read(Path::new(file));
@@ -223,9 +224,19 @@ fn secrets<'p>(
     }
 }
 
-fn question(pack: &Value, name: &str) -> String {
+fn field<'p>(pack: &'p Value, name: &str) -> &'p Value {
     let mut fields = pack["fields"].as_array().into_iter().flatten();
-    let field = fields.find(|field| field["name"] == name).unwrap_or(&Value::Null);
+    fields.find(|field| field["name"] == name).unwrap_or(&Value::Null)
+}
+
+/// Of the advanced fields only the password is asked for, once a user is set.
+fn is_asked_for(pack: &Value, name: &str, args: &MonitorArgs) -> bool {
+    field(pack, name)["advanced"] != true
+        || name == "password" && args.set.iter().any(|text| text.starts_with("user="))
+}
+
+fn question(pack: &Value, name: &str) -> String {
+    let field = field(pack, name);
     let title = field["title"].as_str().unwrap_or(name);
     if field["optional"] == true {
         format!("{title} (may be empty): ")
@@ -253,6 +264,18 @@ mod tests {
         match outcome {
             Err(Stop::Usage(text)) => text,
             _ => panic!("it was taken"),
+        }
+    }
+
+    #[test]
+    fn a_website_is_asked_for_a_password_only_with_a_user() {
+        let secret = |name: &str| json!({"name": name, "type": "secret", "advanced": true});
+        let pack = json!({"fields": [secret("password"), secret("token")]});
+        for (set, expected) in [("contains=OK", vec![]), ("user=ann", vec!["password"])] {
+            let args =
+                MonitorArgs { set: vec![set.into()], dry_run: true, ..MonitorArgs::default() };
+            let Ok(asked) = secrets(&pack, &args) else { panic!("it is refused") };
+            assert_eq!(asked.iter().map(|(field, _)| *field).collect::<Vec<_>>(), expected);
         }
     }
 

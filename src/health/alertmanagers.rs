@@ -14,6 +14,7 @@ use std::{
 use tokio::time::{Instant, timeout_at};
 use watchkeep_model::{NodeId, heartbeat, label::Labels};
 use watchkeep_render::routing::NOBODY;
+use watchkeep_render::thresholds::link;
 
 /// So long the first answer may take: ten thousand alerts are megabytes.
 const PATIENCE: Duration = Duration::from_secs(15);
@@ -124,7 +125,7 @@ impl From<Gettable> for KnownAlert {
             annotations: alert.annotations,
             starts_at: alert.starts_at,
             updated_at: alert.updated_at,
-            generator_url: alert.generator_url,
+            generator_url: link::without_thresholds(&alert.generator_url).into_owned(),
             receivers: receivers.filter(|name| name != NOBODY).collect(),
             silenced_by: alert.status.silenced_by,
             inhibited_by: alert.status.inhibited_by,

@@ -56,6 +56,9 @@ impl Filling<'_> {
     /// A field alone stands for what it has, also a list.
     fn text(&self, text: &str) -> Option<Value> {
         let alone = text.strip_prefix("${").and_then(|rest| rest.strip_suffix('}'));
+        if let Some(value) = alone.and_then(|field| self.answers.other(field)) {
+            return Some(value.clone());
+        }
         match alone.and_then(|field| self.answers.list(field)) {
             Some(texts) => Some(texts.into()),
             None => self.line(text).map(Value::String),

@@ -2,12 +2,15 @@
 
 use super::Pack;
 use serde::Deserialize;
+use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 use watchkeep_base::redact::Secret;
 use watchkeep_model::language::Text;
 
 /// Longest text of a field.
 const LONGEST: usize = 2_000;
+/// Longest text of several lines, in bytes.
+const LONGEST_LINES: usize = 64 * 1024;
 
 /// One thing to fill in.
 #[derive(Debug, Clone, Deserialize)]
@@ -32,6 +35,12 @@ pub struct Field {
     /// It may stay empty.
     #[serde(default)]
     pub optional: bool,
+    /// Few need it: forms fold it away, and the command line does not ask for it.
+    #[serde(default)]
+    pub advanced: bool,
+    /// A field that must be filled in if this one is.
+    #[serde(default)]
+    needs: Option<String>,
 }
 
 /// What a field takes.
@@ -51,6 +60,12 @@ pub enum FieldKind {
     Hosts,
     /// Name of a project.
     Project,
+    /// A text of several lines, such as a certificate.
+    Lines,
+    /// HTTP headers, `Name: value` on each line.
+    Headers,
+    /// `true` or `false`.
+    Flag,
 }
 
 impl FieldKind {
@@ -64,6 +79,9 @@ impl FieldKind {
             Self::Words => "words",
             Self::Hosts => "hosts",
             Self::Project => "project",
+            Self::Lines => "lines",
+            Self::Headers => "headers",
+            Self::Flag => "flag",
         }
     }
 }
@@ -106,6 +124,8 @@ pub struct FormValues {
     texts: BTreeMap<String, String>,
     lists: BTreeMap<String, Vec<String>>,
     secrets: BTreeMap<String, Secret<String>>,
+    /// What is neither a text nor a list in an object: flags and headers.
+    others: BTreeMap<String, Value>,
 }
 
 impl FormValues {
@@ -114,6 +134,7 @@ impl FormValues {
         self.texts.contains_key(field)
             || self.lists.contains_key(field)
             || self.secrets.contains_key(field)
+            || self.others.contains_key(field)
     }
 
     /// The text of a field.
@@ -124,6 +145,11 @@ impl FormValues {
     /// The texts of a field that has several.
     pub(super) fn list(&self, field: &str) -> Option<&[String]> {
         self.lists.get(field).map(Vec::as_slice)
+    }
+
+    /// The value of a flag that is set, or of headers.
+    pub(super) fn other(&self, field: &str) -> Option<&Value> {
+        self.others.get(field)
     }
 
     /// The password of a field.
@@ -174,6 +200,16 @@ impl FormValues {
                 one_line(&words)?;
                 self.texts.extend(Some((name, words)).filter(|(_, words)| !words.is_empty()));
             }
+            FieldKind::Lines => {
+                let text = lines(given)?;
+                self.texts.extend(Some((name, text)).filter(|(_, text)| !text.is_empty()));
+            }
+            FieldKind::Headers => self.others.extend(headers(&lines(given)?)?.map(|it| (name, it))),
+            FieldKind::Flag => match lines(given)?.as_str() {
+                "true" => self.others.extend([(name, Value::Bool(true))]),
+                "false" | "" => {}
+                _ => return Err("must be true or false".to_owned()),
+            },
             FieldKind::Text | FieldKind::Project => {
                 let text = match given {
                     Some(InputValue::One(text)) => text.trim().to_owned(),
@@ -220,6 +256,12 @@ impl Pack {
             };
             wrong.push(FieldError { field: name.clone(), message });
         }
+        for field in self.fields.iter().filter(|field| answers.has(&field.name)) {
+            if let Some(needed) = field.needs.as_ref().filter(|needed| !answers.has(needed)) {
+                let message = format!("is missing: `{}` needs it", field.name);
+                wrong.push(FieldError { field: needed.clone(), message });
+            }
+        }
         let fields: Vec<&str> = self.fields.iter().map(|field| field.name.as_str()).collect();
         let message = format!("is not a field of {}; it has {}", self.name, fields.join(", "));
         let left = values.into_keys().chain(secrets.into_keys());
@@ -229,6 +271,27 @@ impl Pack {
         }));
         if wrong.is_empty() { Ok(answers) } else { Err(wrong) }
     }
+}
+
+fn lines(given: Option<InputValue>) -> Result<String, String> {
+    let text = match given {
+        Some(InputValue::One(text)) => text,
+        Some(InputValue::Many(lines)) => lines.join("\n"),
+        None => String::new(),
+    };
+    if text.len() > LONGEST_LINES {
+        return Err(format!("must not be longer than {} KiB", LONGEST_LINES / 1024));
+    }
+    Ok(text.trim().to_owned())
+}
+
+fn headers(text: &str) -> Result<Option<Value>, String> {
+    let mut headers = Map::new();
+    for line in text.lines().filter(|line| !line.trim().is_empty()) {
+        let (name, value) = line.split_once(':').ok_or("write each header like `Name: value`")?;
+        headers.insert(name.trim().to_owned(), value.trim().into());
+    }
+    Ok((!headers.is_empty()).then_some(Value::Object(headers)))
 }
 
 fn one_line(text: &str) -> Result<(), String> {

@@ -130,6 +130,12 @@ impl Pack {
         exporter.spec["program"].as_str()
     }
 
+    /// Whether a service of it is a set of rules for everything of its kind, which a second one would repeat.
+    #[must_use]
+    pub fn is_single(&self) -> bool {
+        self.own.iter().any(|object| object.kind == Kind::RuleGroup)
+    }
+
     /// The field of this name.
     #[must_use]
     pub fn field(&self, name: &str) -> Option<&Field> {

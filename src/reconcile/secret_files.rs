@@ -38,7 +38,7 @@ impl SecretFiles {
         let Some(dir) = &component.secrets_dir else { return Vec::new() };
         let mut faults = Vec::new();
         for name in &component.secrets {
-            let (value, missing) = match self.value(name) {
+            let (value, missing) = match self.value(name, component.secret_projects.get(name)) {
                 Ok(value) => (value, None),
                 Err(reason) => (Secret::default(), Some(reason)),
             };
@@ -57,12 +57,13 @@ impl SecretFiles {
         faults
     }
 
-    /// What is everybody's gets no password of a project, also where two writes that were judged apart
+    /// A project's password is used for that project alone, also where two writes that were judged apart
     /// have met.
-    fn value(&self, name: &str) -> Result<Secret<String>, String> {
+    fn value(&self, name: &str, project: Option<&String>) -> Result<Secret<String>, String> {
         let state = self.store.state();
         let object = state.get(Kind::Secret, name);
-        if object.is_some_and(|object| object.spec["project"].is_string()) {
+        let owner = object.and_then(|object| object.spec["project"].as_str());
+        if owner.is_some() && owner != project.map(String::as_str) {
             return Err(format!(
                 "secret `{name}` belongs to a project, and what needs it does not"
             ));
@@ -76,6 +77,9 @@ fn fault(component: &Component, secret: &str, reason: &str, before: &[Fault]) ->
     let since = before.iter().find(|fault| fault.object == object).map(|fault| fault.since);
     let follows = match component.around.contains_key(secret) {
         true => format!("{} is refused where it shows it", component.name),
+        false if component.secret_projects.contains_key(secret) => {
+            "website checks that need it cannot log in".to_owned()
+        }
         false => "scrape jobs and remote storages that need it are refused".to_owned(),
     };
     Fault {
@@ -134,7 +138,10 @@ mod tests {
     };
     use watchkeep_model::NodeId;
     use watchkeep_render::{fixture, render};
-    use watchkeep_store::testing;
+    use watchkeep_store::{
+        command::{Change, Command},
+        testing,
+    };
 
     fn prometheus(dir: &Path, secrets: &[&str]) -> Component {
         let facts = watchkeep_render::NodeFacts { secrets_dir: dir.into(), ..fixture::facts() };
@@ -170,6 +177,33 @@ mod tests {
         assert_eq!([read("db"), read("api")], ["", "token"]);
         remove(&dir);
         assert!(!dir.exists());
+        store.close().await.unwrap();
+    }
+
+    #[tokio::test]
+    async fn a_projects_secret_is_written_for_that_project_alone() {
+        let home = tempfile::tempdir().unwrap();
+        let store = testing::single(&home.path().join("store")).await;
+        let (name, spec) = ("db".parse().unwrap(), serde_json::json!({"project": "shop"}));
+        let changes = vec![Change::Put { kind: Kind::Secret, name, labels: BTreeMap::new(), spec }];
+        let command = Command {
+            request: 1,
+            actor: "ann".into(),
+            why: String::new(),
+            at: UnixMs(1),
+            preconditions: Vec::new(),
+            changes,
+        };
+        store.write(command, std::time::Duration::from_secs(30)).await.unwrap();
+        let files =
+            SecretFiles::new(store.clone(), Arc::new(|_: &str| Ok(Secret::new("hush".to_owned()))));
+        let dir = home.path().join("secrets");
+        for (project, expected) in [(None, ""), (Some("shop"), "hush"), (Some("bank"), "")] {
+            let mut wanted = prometheus(&dir, &["db"]);
+            wanted.secret_projects.extend(project.map(|it| ("db".to_owned(), it.to_owned())));
+            assert_eq!(files.fill(&wanted, &[]).is_empty(), !expected.is_empty());
+            assert_eq!(fs::read_to_string(dir.join("db")).unwrap(), expected);
+        }
         store.close().await.unwrap();
     }
 

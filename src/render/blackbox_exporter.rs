@@ -6,12 +6,13 @@
 //! | `http_2xx`, `tcp_connect`, `icmp` | a page, a port, a machine |
 //! | `certificate` | a port with TLS, whatever is wrong with its certificate: it is about its end |
 //! | `dns:A:www.shop.example` | a name server, for this record |
+//! | `check:TARGET` | the websites of that target: see [`website_checks`] |
 
 use super::{
     CheckArgument, Component, Context, File, Reload, RenderError, Rendered,
     known::{Known, Port},
     process::{Frame, MIB, Process, socket},
-    web_config, yaml,
+    web_config, website_checks, yaml,
 };
 use serde_json::{Map, Value, json};
 use std::{collections::BTreeSet, time::Duration};
@@ -66,7 +67,8 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
         stop_grace: Duration::from_secs(5),
         order: 20,
     });
-    component.files.insert(CONFIG.to_owned(), File::new(config(context.state)?, None));
+    let checks = website_checks::modules(context, &mut component);
+    component.files.insert(CONFIG.to_owned(), File::new(config(context.state, checks)?, None));
     component.checks.push(frame.check(
         "blackbox_exporter --config.check",
         NAME,
@@ -114,7 +116,7 @@ fn copies_address(rule: &Value) -> bool {
         && is_default("replacement", &["$1", "${1}"])
 }
 
-fn config(state: &DeclaredState) -> Result<Vec<u8>, RenderError> {
+fn config(state: &DeclaredState, checks: Map<String, Value>) -> Result<Vec<u8>, RenderError> {
     let mut modules = json!({
         "http_2xx": {"prober": "http", "timeout": "5s", "http": {"preferred_ip_protocol": "ip4"}},
         "icmp": {"prober": "icmp", "timeout": "5s", "icmp": {"preferred_ip_protocol": "ip4"}},
@@ -124,6 +126,9 @@ fn config(state: &DeclaredState) -> Result<Vec<u8>, RenderError> {
         if let Some(module) = module(name) {
             modules[name] = module;
         }
+    }
+    for (name, module) in checks {
+        modules[name] = module;
     }
     yaml::file(CONFIG, &json!({"modules": yaml::sorted(&modules)}))
 }
@@ -168,7 +173,7 @@ mod tests {
     fn a_module_is_there_once_somebody_asks_for_it() {
         let mut state = fixture::cluster(1);
         let modules = |state: &DeclaredState| {
-            let text = config(state).unwrap();
+            let text = config(state, Map::new()).unwrap();
             let config: Value = serde_saphyr::from_slice(&text).unwrap();
             config["modules"].as_object().unwrap().clone()
         };

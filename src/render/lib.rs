@@ -24,6 +24,8 @@ pub mod rendered;
 pub mod routing;
 pub mod rule_tests;
 pub mod thanos;
+pub mod thresholds;
+pub mod website_checks;
 
 mod alertmanager;
 mod blackbox_exporter;

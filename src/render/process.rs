@@ -73,6 +73,7 @@ impl<'a> Frame<'a> {
             live_files: BTreeMap::new(),
             secrets_dir: None,
             secrets: BTreeSet::new(),
+            secret_projects: BTreeMap::new(),
             around: BTreeMap::new(),
             shared_dir: None,
             process: self.process(process),

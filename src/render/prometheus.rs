@@ -43,7 +43,13 @@ pub static PROMETHEUS: Known = Known {
         // The way of `entry` to series of other nodes: they choose who answers.
         Told { method: "POST", path: "/api/v1/read", by_nodes_alone: true },
     ],
-    made_of: &[Kind::RuleGroup, Kind::ScrapeJob, Kind::RemoteStorage, Kind::Region],
+    made_of: &[
+        Kind::RuleGroup,
+        Kind::Threshold,
+        Kind::ScrapeJob,
+        Kind::RemoteStorage,
+        Kind::Region,
+    ],
     is_on: |context, member, shard| context.placement.has(member.id, shard),
     add,
 };

@@ -53,6 +53,8 @@ pub struct Component {
     pub secrets_dir: Option<PathBuf>,
     /// Names of secrets.
     pub secrets: BTreeSet<String>,
+    /// The project for which each of them is used. The others are used for everybody.
+    pub secret_projects: BTreeMap<String, String>,
     /// What stands around the value in the files of some of them.
     pub around: BTreeMap<String, Around>,
     /// Absolute; a folder that it shares with others, made where missing and never touched again.

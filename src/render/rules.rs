@@ -1,6 +1,6 @@
 //! Rule groups as Prometheus' rule files: one file a group, named like it.
 
-use super::{Context, File, RenderError, spec, thanos, yaml};
+use super::{Context, File, RenderError, spec, thanos, thresholds::Thresholds, yaml};
 use promql_parser::parser::value::ValueType;
 use serde::Serialize;
 use serde_json::Value;
@@ -38,11 +38,11 @@ struct Group<'a> {
 }
 
 /// Which rules of a group are wanted.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Which {
-    /// Those that run.
-    Enabled,
-    /// Disabled ones, too: what a test of rules tests.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Which<'a> {
+    /// Those that run, with the thresholds applied.
+    Enabled(&'a Thresholds),
+    /// Disabled ones, too, and all as they are written: what a test of rules tests.
     All,
 }
 
@@ -52,7 +52,8 @@ pub(super) fn files(
     version: (u32, u32),
 ) -> Result<BTreeMap<String, File>, RenderError> {
     let groups = context.state.of(Kind::RuleGroup);
-    groups.map(|resource| file(context, resource, version, Which::Enabled)).collect()
+    let thresholds = Thresholds::of(context.state);
+    groups.map(|resource| file(context, resource, version, Which::Enabled(&thresholds))).collect()
 }
 
 /// The project's dimension labels go on the group, where a rule of the same group could not
@@ -61,14 +62,18 @@ pub(super) fn file(
     context: &Context<'_>,
     resource: &Resource,
     version: (u32, u32),
-    which: Which,
+    which: Which<'_>,
 ) -> Result<(String, File), RenderError> {
     let mut group: RuleGroup = spec(resource)?;
-    group.rules.retain(|rule| !rule.disabled || which == Which::All);
+    let is_test = matches!(which, Which::All);
+    group.rules.retain(|rule| !rule.disabled || is_test);
+    if let Which::Enabled(thresholds) = which {
+        thresholds.apply(context.state, &mut group);
+    }
     for rule in &mut group.rules {
         // Our own word: Prometheus does not know it.
         rule.disabled = false;
-        if which == Which::Enabled && thanos::are_told_apart(context) {
+        if !is_test && thanos::are_told_apart(context) {
             for text in rule.labels.values_mut().chain(rule.annotations.values_mut()) {
                 *text = thanos::with_cluster(text, &context.state.meta.name);
             }
@@ -83,7 +88,7 @@ pub(super) fn file(
     } else {
         group.labels.extend(dimensions);
     }
-    if which == Which::All {
+    if is_test {
         group.rules.iter_mut().for_each(|rule| select_test_series(rule, &group.project));
     }
     if version < (3, 0) {

@@ -9,7 +9,7 @@ use super::{
     claims::Claims,
     known,
     process::socket,
-    rules, share, spec,
+    rules, share, spec, website_checks,
 };
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -61,18 +61,49 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
     if !central.is_empty() {
         entries.insert(CENTRAL_JOB.to_owned(), central);
     }
+    add_declared(context, &claims, &mut projects, &mut entries)?;
+    entries.into_iter().map(|(job, entries)| write(&job, &entries)).collect()
+}
+
+/// Adds each declared target to the entries of its pool.
+fn add_declared(
+    context: &Context<'_>,
+    claims: &Claims<'_>,
+    projects: &mut Projects<'_>,
+    entries: &mut BTreeMap<String, Vec<Entry>>,
+) -> Result<(), RenderError> {
+    let mut checked: BTreeMap<String, Vec<Target>> = BTreeMap::new();
+    for website in website_checks::all(context.state) {
+        if context.state.get(Kind::ScrapeJob, &website.target.job).is_some() {
+            entries.entry(website_checks::pool_name(&website.target.job)).or_default();
+        }
+        for address in &website.target.targets {
+            let target = Target { targets: Vec::new(), ..website.target.clone() };
+            checked.entry(address.clone()).or_default().push(target);
+        }
+    }
     for resource in context.state.of(Kind::Target) {
-        let Target { job, project, targets, mut labels, shard, .. } = spec(resource)?;
+        let Target { job, project, mut targets, mut labels, shard, check } = spec(resource)?;
         if job == OWN_JOB {
             continue;
         }
-        if let Some(of_job) = entries.get_mut(&claims.pool_of(&job, &project)) {
+        let pool = if let Some(check) = check {
+            labels.extend(website_checks::labels(context, resource.name.as_str(), &job, &check));
+            website_checks::pool_name(&job)
+        } else {
+            // A plain probe would write to the same series as the check of its address.
+            let is_same =
+                |it: &Target| it.job == job && it.project == project && it.labels == labels;
+            targets.retain(|it| !checked.get(it).is_some_and(|all| all.iter().any(is_same)));
+            claims.pool_of(&job, &project)
+        };
+        if let Some(of_job) = entries.get_mut(&pool) {
             labels.extend(projects.labels(&project).clone());
             labels.extend(shard.map(|shard| (share::NAMED.to_owned(), shard.to_string())));
             of_job.extend(declared(context, targets, labels));
         }
     }
-    entries.into_iter().map(|(job, entries)| write(&job, &entries)).collect()
+    Ok(())
 }
 
 /// The entries of a declared target: one for all its addresses, except those that need a label of their own.

@@ -3,6 +3,7 @@
 //! would be let in by the others.
 
 use super::{Check, CheckArgument, Component, Context, File, RenderError, process::Frame, yaml};
+use crate::website_checks::{MODULE_LABEL, MODULE_PREFIX};
 use serde_json::{Map, Value, json};
 use watchkeep_model::process::{LOGIN_USER, Probe};
 
@@ -53,7 +54,7 @@ pub(super) fn login(context: &Context<'_>) -> Value {
 }
 
 /// In the place of an address in a scrape job: the node's own prober. Nodes may have it at different ones.
-const PROBER: &str = "blackbox_exporter";
+pub(super) const PROBER: &str = "blackbox_exporter";
 
 /// Puts the address of the node's own prober where a job says that it is to be asked.
 pub(super) fn point_at_prober(job: &mut Map<String, Value>, address: &str) {
@@ -70,7 +71,10 @@ pub(super) fn point_at_prober(job: &mut Map<String, Value>, address: &str) {
 pub(super) fn let_prober_in(context: &Context<'_>, address: &str, job: &mut Map<String, Value>) {
     const OTHER_LOGINS: [&str; 4] = ["basic_auth", "authorization", "oauth2", "sigv4"];
     let plain = job.get("scheme").is_none_or(|scheme| scheme == "http");
-    if !plain || OTHER_LOGINS.iter().any(|field| job.contains_key(*field)) {
+    let modules = job.get("params").and_then(|params| params["module"].as_array());
+    let mut modules = modules.into_iter().flatten().filter_map(Value::as_str);
+    let names_check = modules.any(|module| module.starts_with(MODULE_PREFIX));
+    if !plain || names_check || OTHER_LOGINS.iter().any(|field| job.contains_key(*field)) {
         return;
     }
     let rules = job.get("relabel_configs").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
@@ -82,6 +86,12 @@ pub(super) fn let_prober_in(context: &Context<'_>, address: &str, job: &mut Map<
         job.insert("basic_auth".to_owned(), login(context));
         // A redirect could take the password along.
         job.insert("follow_redirects".to_owned(), json!(false));
+        // The module of a website check may hold a login.
+        let guard = json!({"action": "drop", "regex": format!("{MODULE_PREFIX}.*"),
+            "source_labels": [MODULE_LABEL]});
+        if let Some(Value::Array(rules)) = job.get_mut("relabel_configs") {
+            rules.push(guard);
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use crate::harness::{
     node::{Node, PATIENCE, Plan, admin_token},
     wait::eventually,
 };
-use axum::{Router, response::Redirect, routing::get};
+use axum::{Router, http::HeaderMap, response::Redirect, routing::get};
 use serde_json::{Value, json};
 use std::os::unix::fs::PermissionsExt as _;
 use tempfile::TempDir;
@@ -37,6 +37,7 @@ async fn no_target_leads_into_the_clusters_own_programs() {
     story.a_project_cannot_declare_what_leads_inside().await;
     story.what_an_admin_declares_is_not_let_in().await;
     story.a_job_that_probes_through_the_nodes_own_exporter_works().await;
+    story.a_website_check_logs_in_with_its_projects_secret().await;
 }
 
 impl Story {
@@ -215,6 +216,36 @@ impl Story {
         let came =
             self.query(r#"{project="shop",__name__!~"up|scrape_.*|region:.*"}"#).await.unwrap();
         assert!(came.is_empty(), "{came:?}");
+    }
+
+    async fn a_website_check_logs_in_with_its_projects_secret(&self) {
+        let page = |headers: HeaderMap| async move {
+            let is_known = headers.get("authorization").is_some_and(|it| it == "Bearer hush-4c1e");
+            if is_known { "welcome" } else { "who are you?" }
+        };
+        let router = Router::new().route("/", get(page));
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let site = format!("http://{}/", listener.local_addr().unwrap());
+        tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
+        for (project, secrets) in [("shop", json!({"token": "hush-4c1e"})), ("bank", json!({}))] {
+            let values = json!({"targets": site, "project": project, "contains": "welcome", "alert_after": "0s"});
+            let form =
+                json!({"name": format!("{project}-site"), "values": values, "secrets": secrets});
+            let made = self
+                .node
+                .call(&self.admin, "POST", "/api/v1/packs/http/services", form)
+                .await
+                .unwrap();
+            assert_eq!(made.0, 200, "{made:?}");
+        }
+        eventually("the site to be up with the token only", PATIENCE, || async {
+            let up =
+                self.query(r#"probe_success{job="blackbox-http",project="shop"} == 1"#).await?;
+            let down =
+                self.query(r#"probe_success{job="blackbox-http",project="bank"} == 0"#).await?;
+            if up.len() == 1 && down.len() == 1 { Ok(()) } else { Err(format!("{up:?} {down:?}")) }
+        })
+        .await;
     }
 
     async fn a_job_that_probes_through_the_nodes_own_exporter_works(&self) {

@@ -15,11 +15,12 @@ use std::{
 };
 
 /// In the order in which their samples are applied: later ones build on earlier ones.
-const PAGES: [&str; 12] = [
+const PAGES: [&str; 13] = [
     include_str!("../../README.md"),
     include_str!("../../assets/manual/install.md"),
     include_str!("../../assets/manual/cluster.md"),
     include_str!("../../assets/manual/monitor.md"),
+    include_str!("../../assets/manual/thresholds.md"),
     include_str!("../../assets/manual/see.md"),
     include_str!("../../assets/manual/notify.md"),
     include_str!("../../assets/manual/access.md"),

@@ -1,6 +1,6 @@
 //! A password goes to the server that it was set for.
 //!
-//! A channel names a server and the secret that is shown to it, and so do a remote storage and a source; a scrape job
+//! A channel names a server and the secret that is shown to it, and so do a remote storage, a source and a website check; a scrape job
 //! shows one to all of its targets, and an exporter takes one to all of its hosts: whoever may change any of them could have any
 //! password sent to a server of theirs. Where it is sent is therefore decided by those who know it: whoever
 //! set the value, admins, and within a project its own people.
@@ -125,7 +125,8 @@ impl Server {
             // Labels steer requests, too.
             Kind::Target => {
                 let secret = spec["job"].as_str().and_then(|job| jobs.get(job)).cloned();
-                secret.map(|secret| Self { who: spec.clone(), secret }).into_iter().collect()
+                let secrets = secret.into_iter().chain(secrets_of(kind, spec));
+                secrets.map(|secret| Self { who: spec.clone(), secret }).collect()
             }
             _ => Vec::new(),
         }
@@ -209,7 +210,7 @@ impl<'a> SecretBinding<'a> {
 
     pub(super) fn check(&self, put: &Declared) -> Result<(), Denial> {
         let project = match put.kind {
-            Kind::Channel | Kind::Exporter => put.spec["project"].as_str(),
+            Kind::Channel | Kind::Exporter | Kind::Target => put.spec["project"].as_str(),
             _ => None,
         };
         for server in self.new_servers(put) {

@@ -3,7 +3,7 @@
 //! what another project has scraped, nor do their labels steer the request. Called by `authorize`
 //! for those authors only.
 //!
-//! What an object already says with the same job and project stays: somebody who could declared it.
+//! What an object already says with the same job, project and check stays: somebody who could declared it.
 
 use serde_json::Value;
 use std::{
@@ -54,7 +54,9 @@ impl<'a> Confinement<'a> {
     /// Returns the fields of a target that the author may not declare.
     pub(super) fn check(&self, declared: &Declared) -> Vec<ProblemItem> {
         let stored = self.state.get(declared.kind, declared.name.as_str()).filter(|stored| {
-            ["job", "project"].iter().all(|field| stored.spec[*field] == declared.spec[*field])
+            ["job", "project", "check"]
+                .iter()
+                .all(|field| stored.spec[*field] == declared.spec[*field])
         });
         let before = stored.map_or(&Value::Null, |stored| &stored.spec);
         let at = |place: String| format!("{}/{}/spec/{place}", declared.kind, declared.name);
@@ -218,6 +220,9 @@ mod tests {
         let found = errors(&state, &declared("old", spec(&other)));
         assert_eq!(found, [refused("labels/__metrics_path__")]);
         let mut moved = spec(&labels);
+        let mut posting = spec(&labels);
+        posting["check"] = json!({"method": "POST"});
+        assert!(errors(&state, &declared("old", posting)).contains(&refused("targets/0")));
         moved["job"] = json!("other");
         let found = errors(&state, &declared("old", moved));
         assert_eq!(found, [refused("labels/__metrics_path__"), refused("targets/0")]);

@@ -8,6 +8,7 @@ mod refused;
 mod rule_tests;
 mod sample;
 mod shards;
+mod tuning;
 mod writing;
 
 use super::{Plan, Put, Request, document};

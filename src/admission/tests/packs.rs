@@ -30,7 +30,8 @@ fn walk<'v>(value: &'v Value, field: &'v str, see: &mut dyn FnMut(&'v str, &'v V
 /// What people fill in.
 fn filled(pack: &Pack, whole: bool) -> FormValues {
     let (mut values, mut secrets) = (BTreeMap::new(), BTreeMap::new());
-    let asked = pack.fields.iter().filter(|field| whole || !field.optional);
+    // Advanced fields exclude each other; `tuning` has their tests.
+    let asked = pack.fields.iter().filter(|field| !field.advanced && (whole || !field.optional));
     for Field { name, kind, default, choices, .. } in asked {
         let address = match pack.name.as_str() {
             "http" => "https://shop.example.org/health",
@@ -47,7 +48,9 @@ fn filled(pack: &Pack, whole: bool) -> FormValues {
             FieldKind::Words => "nginx, java",
             FieldKind::Project => "web",
             FieldKind::Text if !default.is_empty() => default,
-            FieldKind::Text => choices.first().map_or("x", String::as_str),
+            FieldKind::Flag => "true",
+            FieldKind::Headers => "Accept: text/plain",
+            FieldKind::Text | FieldKind::Lines => choices.first().map_or("x", String::as_str),
         };
         values.insert(name.clone(), InputValue::One(text.to_owned()));
     }
@@ -67,7 +70,7 @@ fn site() -> DeclaredState {
 }
 
 /// Rules of all groups of a pack.
-fn rules(pack: &Pack) -> Vec<Value> {
+pub(super) fn rules(pack: &Pack) -> Vec<Value> {
     let Declaration { own, shared, .. } = declared(pack, true, Language::En);
     let groups = own.into_iter().chain(shared).filter(|it| it.kind == Kind::RuleGroup);
     groups.flat_map(|group| group.spec["rules"].as_array().unwrap().clone()).collect()

@@ -8,6 +8,7 @@ mod dimensions;
 pub mod duration;
 mod exporter;
 mod host;
+mod http_check;
 mod labels;
 mod matcher;
 mod monitor_sets;
@@ -26,6 +27,7 @@ mod source;
 mod storage;
 mod target;
 mod template;
+mod threshold;
 
 pub(super) use monitor_sets::unmatched_monitors;
 pub use remote_storage::is_secretive_header;
@@ -36,6 +38,7 @@ pub use storage::check_storage;
 pub use target::probes;
 pub use target::steers_scrape;
 pub use template::asks as template_asks;
+pub(super) use threshold::unknown_monitors as unknown_threshold_monitors;
 
 use super::{Code, FieldError, field_error::Findings};
 use watchkeep_model::{
@@ -71,6 +74,7 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
         }),
         Kind::Target => with(value, found, |it: &spec::Target, found| {
             target::check(it, state, found);
+            http_check::check(declared.name.as_str(), it, state, found);
         }),
         Kind::Source => with(value, found, source::check),
         Kind::RemoteStorage => with(value, found, remote_storage::check),
@@ -79,7 +83,7 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
             rule_group::check(group, state, found);
         }),
         Kind::RuleTest => with(value, found, rule_group::test),
-        Kind::Threshold => with(value, found, of_right_shape::<spec::Threshold>),
+        Kind::Threshold => with(value, found, |it, found| threshold::check(it, state, found)),
         Kind::Dashboard => dashboard::check(value, found),
         Kind::Secret => with(value, found, of_right_shape::<spec::Secret>),
         Kind::Channel => with(value, found, |it: &spec::Channel, found| {

@@ -7,7 +7,7 @@ use super::{
 };
 use serde_json::Value;
 use std::{ops::RangeInclusive, time::Duration};
-use watchkeep_model::spec::{RemoteQueue, RemoteStorage};
+use watchkeep_model::spec::{BasicLogin, RemoteQueue, RemoteStorage, TokenLogin};
 
 /// Prometheus sets them itself, and refuses a whole configuration that has one.
 const RESERVED: [&str; 12] = [
@@ -45,7 +45,7 @@ pub(super) fn check(it: &RemoteStorage, findings: &mut Findings) {
     for (name, value) in &it.headers {
         findings.check(format_args!("headers/{name}"), Code::BadValue, header(name, value));
     }
-    login(it, findings);
+    login("", it.basic_auth.as_ref(), it.authorization.as_ref(), findings);
     if let Some(tls) = &it.tls_config {
         if let Some(ca) = &tls.ca {
             findings.check("tls_config/ca", Code::BadValue, check_certificates(ca));
@@ -70,21 +70,28 @@ pub(super) fn check(it: &RemoteStorage, findings: &mut Findings) {
     }
 }
 
-fn login(it: &RemoteStorage, findings: &mut Findings) {
-    if it.basic_auth.is_some() && it.authorization.is_some() {
-        let message = "cannot be used together with `basic_auth`; choose one";
-        findings.spec("authorization", Code::BadValue, message);
+/// Checks the fields `basic_auth` and `authorization`, whose paths begin with `prefix`.
+pub(super) fn login(
+    prefix: &str,
+    basic: Option<&BasicLogin>,
+    token: Option<&TokenLogin>,
+    findings: &mut Findings,
+) {
+    let mut refuse = |field: &str, message: &str| {
+        findings.spec(format_args!("{prefix}{field}"), Code::BadValue, message);
+    };
+    if basic.is_some() && token.is_some() {
+        refuse("authorization", "cannot be used together with `basic_auth`; choose one");
     }
-    if it.basic_auth.as_ref().is_some_and(|login| login.username.is_empty()) {
-        findings.spec("basic_auth/username", Code::BadValue, "must not be empty");
+    if basic.is_some_and(|login| login.username.is_empty()) {
+        refuse("basic_auth/username", "must not be empty");
     }
-    let scheme = it.authorization.as_ref().and_then(|login| login.scheme.as_deref());
-    if let Some(scheme) = scheme {
+    if let Some(scheme) = token.and_then(|login| login.scheme.as_deref()) {
         let is_word = !scheme.is_empty() && scheme.bytes().all(|b| b.is_ascii_graphic());
         if !is_word || scheme.eq_ignore_ascii_case("basic") {
             let message =
                 "must be one word, such as Bearer; for a user and password use `basic_auth`";
-            findings.spec("authorization/type", Code::BadValue, message);
+            refuse("authorization/type", message);
         }
     }
 }
@@ -95,8 +102,8 @@ pub fn is_secretive_header(name: &str) -> bool {
     SECRETIVE.iter().any(|end| name.ends_with(end))
 }
 
-fn header(name: &str, value: &str) -> Result<(), String> {
-    let known = name.to_ascii_lowercase();
+/// Checks a header that stands in an object.
+pub(super) fn public_header(name: &str, value: &str) -> Result<(), String> {
     if http::HeaderName::from_bytes(name.as_bytes()).is_err() {
         Err("not a header name".to_owned())
     } else if http::HeaderValue::from_str(value).is_err() {
@@ -105,7 +112,15 @@ fn header(name: &str, value: &str) -> Result<(), String> {
         Err("everybody who can read this object sees the headers: put the value into a secret and \
              name it in `basic_auth` or `authorization`"
             .to_owned())
-    } else if RESERVED.contains(&known.as_str()) || known.starts_with("x-amz-") {
+    } else {
+        Ok(())
+    }
+}
+
+fn header(name: &str, value: &str) -> Result<(), String> {
+    public_header(name, value)?;
+    let known = name.to_ascii_lowercase();
+    if RESERVED.contains(&known.as_str()) || known.starts_with("x-amz-") {
         Err("is set by Prometheus and cannot be declared".to_owned())
     } else {
         Ok(())

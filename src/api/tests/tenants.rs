@@ -192,7 +192,7 @@ fn told(tenant: &str, mark: &str) -> Vec<(Kind, String, Value)> {
     ]
 }
 
-fn alert(project: &str, mark: &str) -> Value {
+pub(crate) fn alert(project: &str, mark: &str) -> Value {
     json!({"fingerprint": format!("00000000000000{:02x}", mark.len()), "startsAt": "2026-01-01T00:00:00Z",
         "updatedAt": "2026-01-01T00:00:00Z", "endsAt": "2036-01-01T00:00:00Z", "generatorURL": "",
         "status": {"state": "active", "silencedBy": [], "inhibitedBy": []}, "receivers": [],

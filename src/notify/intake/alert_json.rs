@@ -4,6 +4,7 @@ use serde_json::{Map, Value};
 use std::{borrow::Cow, collections::BTreeMap};
 use watchkeep_channel::alert::{Alert, Fingerprint, Status, fit};
 use watchkeep_model::{UnixMs, label::Labels};
+use watchkeep_render::thresholds::link;
 
 /// Our clock and the sender's may differ by this much before it is noted.
 const SKEW_MS: u64 = 60_000;
@@ -41,6 +42,7 @@ pub(crate) fn alert(value: Value, received: UnixMs) -> Alert {
     };
     let (starts_at, ends_at) = times(&map, status, received, &mut flags);
     let annotations = strings(map.remove("annotations"), "annotations", &mut flags);
+    let url = map.remove("generatorURL").map(text).unwrap_or_default();
     let mut alert = Alert {
         fingerprint: fingerprint(map.get("fingerprint"), &labels, &annotations, &mut flags),
         status,
@@ -48,7 +50,7 @@ pub(crate) fn alert(value: Value, received: UnixMs) -> Alert {
         annotations,
         starts_at,
         ends_at,
-        generator_url: map.remove("generatorURL").map(text).unwrap_or_default(),
+        generator_url: link::without_thresholds(&url).into_owned(),
         truncated: false,
         flags: flags.0,
     };

@@ -8,6 +8,7 @@ pub mod body;
 pub(crate) mod forward;
 pub mod payload;
 pub mod submission;
+mod thresholds;
 
 use crate::{
     cluster::Cluster,
@@ -120,10 +121,11 @@ impl Intake {
             return (IntakeResult::TooLarge, BodyError::TooLarge.to_string());
         }
         let received = UnixMs(now_unix_ms());
-        let webhook = match parse(body, received) {
+        let mut webhook = match parse(body, received) {
             Ok(webhook) => webhook,
             Err(error) => return (IntakeResult::Refused, error.to_string()),
         };
+        thresholds::apply(&mut webhook.alerts, &self.cluster.state());
         let flagged = webhook.alerts.iter().filter(|alert| !alert.flags.is_empty()).count();
         self.metrics.flagged(flagged);
         let until = Instant::now() + self.hold;

@@ -4,10 +4,14 @@
 use super::regions;
 use crate::{
     CENTRAL_JOB, Context, EXPORTERS_JOB, HOSTS_JOB, OWN_JOB, RenderError, blackbox_exporter,
-    claims::Claims, process::socket, secrets, share::Share, spec, targets, web_config, yaml,
+    claims::Claims, process::socket, secrets, share::Share, spec, targets, web_config,
+    website_checks, yaml,
 };
 use serde_json::{Map, Value, json};
-use std::path::{Path, PathBuf};
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
 use watchkeep_model::{Kind, shard::Shard, spec::ScrapeJob};
 
 pub(super) fn jobs(
@@ -62,8 +66,24 @@ pub(super) fn jobs(
             configs.extend(share.part_of(config));
         }
     }
+    configs.extend(
+        check_pools(context, &prober, live_dir).into_iter().flat_map(|pool| share.part_of(pool)),
+    );
     configs.extend(regions::jobs(context, shard)?);
     Ok(configs)
+}
+
+/// One for each job that has website checks.
+fn check_pools(context: &Context<'_>, prober: &str, live_dir: &Path) -> Vec<Map<String, Value>> {
+    let names: BTreeSet<String> =
+        website_checks::all(context.state).map(|it| it.target.job).collect();
+    let jobs = names.iter().filter_map(|name| context.state.get(Kind::ScrapeJob, name));
+    let pools = jobs.map(|job| {
+        let mut pool = head(&website_checks::pool_name(job.name.as_str()), live_dir);
+        pool.extend(website_checks::pool(context, &job.spec, prober));
+        pool
+    });
+    pools.collect()
 }
 
 /// Every job begins with its name and the file with its targets.

@@ -8,7 +8,10 @@ mod probes;
 mod properties;
 mod routing;
 mod scoped_requests;
+mod servers;
 mod templates;
+mod thresholds;
+mod website_checks;
 
 use crate::{NodeFacts, fixture};
 use watchkeep_model::{Kind, cluster::DeclaredState};

@@ -194,6 +194,32 @@ async fn the_pack_for_machines_brings_its_inhibition_and_takes_it_along() {
     let made = site.call(&olga, "POST", path, json!({})).await;
     assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
     assert_eq!(declared(&site), ["inhibition/node-host-down node ", "rule-group/node node node"]);
+    for path in [path.to_owned(), format!("{path}?dry_run=true")] {
+        let again = site.call(&olga, "POST", &path, json!({"name": "web-3"})).await;
+        assert_eq!(again.status, StatusCode::CONFLICT);
+        assert!(text(&again).contains("add a threshold"), "{}", text(&again));
+    }
     site.call(&olga, "DELETE", &format!("{path}/node"), Value::Null).await;
     assert_eq!(declared(&site), [""; 0]);
+}
+
+#[tokio::test]
+async fn the_login_of_a_website_is_its_projects_to_use_and_no_other_projects() {
+    let tenants = Tenants::new().await;
+    let olga = tenants.site.cookie("olga").await;
+    for project in ["shop", "bank"] {
+        let values = json!({"targets": format!("https://{project}.example/"), "project": project, "user": "ann"});
+        let form =
+            json!({"name": project, "values": values, "secrets": {"password": PASSWORD_OF_DB}});
+        let made = tenants.site.call(&olga, "POST", "/api/v1/packs/http/services", form).await;
+        assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
+        assert!(!text(&made).contains(PASSWORD_OF_DB));
+    }
+    for (secret, is_allowed) in [("shop-password", true), ("bank-password", false)] {
+        let login = json!({"username": "ann", "password_secret": secret});
+        let spec = json!({"job": "blackbox-http", "project": "shop", "targets": ["https://new.example/"],
+            "check": {"basic_auth": login}});
+        let response = tenants.put("/api/v1/targets/shop", spec).await;
+        assert_eq!(response.status.is_success(), is_allowed, "{}", text(&response));
+    }
 }

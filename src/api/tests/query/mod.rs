@@ -5,3 +5,4 @@ mod grafana;
 mod observed;
 mod overview;
 mod rule_states;
+mod thresholds;

@@ -3,6 +3,7 @@ export const topics = [
   "install",
   "cluster",
   "monitor",
+  "thresholds",
   "see",
   "notify",
   "maintenance",

@@ -1,0 +1,86 @@
+//! Thresholds: what they say, and whether a rule takes it.
+
+use super::{Code, Findings, matcher};
+use crate::plan::{Action, Plan};
+use serde::Deserialize as _;
+use std::{cell::LazyCell, slice};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    matcher::Matcher,
+    monitor,
+    spec::{RuleGroup, Threshold},
+};
+use watchkeep_render::thresholds::{AlertRule, Mismatch, Override};
+
+pub(super) fn check(threshold: &Threshold, state: &DeclaredState, findings: &mut Findings) {
+    if threshold.never == threshold.value.is_some() {
+        findings.spec("value", Code::BadValue, "give either a `value` or `never: true`");
+    }
+    matcher::check(findings, "matchers", &threshold.matchers);
+    let Some(parsed) = Override::new("", threshold.clone(), &[]) else { return };
+    let alert = &threshold.alert;
+    let mut outcomes = Vec::new();
+    for group in state.of(Kind::RuleGroup).filter_map(|it| it.spec_as::<RuleGroup>().ok()) {
+        let named = group.rules.iter().filter(|rule| rule.alert.as_ref() == Some(alert));
+        let rules = named.filter_map(|rule| AlertRule::new(state, &group, rule));
+        let open = rules.filter(|rule| rule.is_open_to(threshold.project.as_deref()));
+        outcomes.extend(open.map(|rule| parsed.fits(&rule)));
+    }
+    if outcomes.iter().any(Result::is_ok) {
+        return;
+    }
+    match outcomes.into_iter().find_map(Result::err) {
+        None => {
+            let message = format!(
+                "there is no alerting rule `{alert}` that is shared or belongs to this project; check the name"
+            );
+            findings.spec("alert", Code::MissingReference, message);
+        }
+        Some(Mismatch::NoNumber) => {
+            let message = format!(
+                "the rule `{alert}` has no number to replace; use `never: true`, or change the rule"
+            );
+            findings.spec("value", Code::BadValue, message);
+        }
+        Some(Mismatch::Label(label)) => {
+            let message = format!(
+                "the alerts of `{alert}` do not keep the label `{label}` of their series, so it cannot select them; \
+                 keep it in the rule, as in `by ({label})`"
+            );
+            findings.spec(field_with(threshold, &label), Code::Label, message);
+        }
+    }
+}
+
+fn field_with(threshold: &Threshold, label: &str) -> String {
+    let is_it = |text: &String| Matcher::parse(text).is_ok_and(|it| it.name == label);
+    match threshold.matchers.iter().position(is_it) {
+        Some(position) => format!("matchers/{position}"),
+        None if label == "project" => "project".to_owned(),
+        None => "monitors".to_owned(),
+    }
+}
+
+/// Warns of names that match no monitor. They are no error, since a host may enrol later or have been removed.
+pub(crate) fn unknown_monitors(plan: &Plan) -> Vec<String> {
+    let all = LazyCell::new(|| monitor::all(&plan.candidate));
+    let mut warnings = Vec::new();
+    let changed = plan.objects.iter().filter(|object| object.action != Action::Unchanged);
+    for object in changed.filter(|object| object.key.kind == Kind::Threshold) {
+        let spec = object.after.as_ref().map(|after| Threshold::deserialize(&after.spec));
+        let Some(Ok(threshold)) = spec else { continue };
+        let mut findings = Findings::of(&object.key);
+        for (position, name) in threshold.monitors.iter().enumerate() {
+            if monitor::select(&all, threshold.project.as_deref(), slice::from_ref(name)).is_empty()
+            {
+                let message = format!(
+                    "there is no monitor `{name}` that this threshold may affect; check the name and the project"
+                );
+                findings.spec(format_args!("monitors/{position}"), Code::MissingReference, message);
+            }
+        }
+        warnings.extend(findings.into_errors().iter().map(ToString::to_string));
+    }
+    warnings
+}

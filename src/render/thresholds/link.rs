@@ -1,0 +1,69 @@
+//! The expression in an alert's link (`generatorURL`). Prometheus puts the rendered one there, which names the
+//! monitors of every project that has a threshold. So the rule's own expression stands between two markers in it, and
+//! is cut out again before anybody sees the link.
+
+use super::Thresholds;
+use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use std::{borrow::Cow, ops::Range};
+use watchkeep_model::label::Labels;
+
+const PARAMETER: &str = "g0.expr=";
+/// The markers of [`mark`] as Prometheus prints and encodes them.
+const START: &str = "vector%280%29+%3E+1+or+%28";
+const END: &str = "%29+or+vector%280%29+%3E+1";
+
+/// The same result as `expression`: the markers have no series.
+pub(super) fn mark(expression: &str) -> String {
+    format!("vector(0) > 1 or ({expression}) or vector(0) > 1")
+}
+
+/// A link, or a JSON text with links, with the rules' own expressions in the place of the rendered ones.
+#[must_use]
+pub fn without_thresholds(text: &str) -> Cow<'_, str> {
+    if !text.contains(START) {
+        return Cow::Borrowed(text);
+    }
+    let (mut result, mut rest) = (String::new(), text);
+    while let Some(place) = expression_in(rest) {
+        let rendered = &rest[place.clone()];
+        let own = rendered.split_once(START).and_then(|(_, rest)| rest.split_once(END));
+        result.push_str(&rest[..place.start]);
+        result.push_str(own.map_or(rendered, |(own, _)| own));
+        rest = &rest[place.end..];
+    }
+    Cow::Owned(result + rest)
+}
+
+/// A link with the rule's own expression → one with the number that applies to this alert, and whether that number is
+/// a threshold's. `None` if no threshold gives this alert's rule another number.
+#[must_use]
+pub fn with_number(link: &str, labels: &Labels, thresholds: &Thresholds) -> Option<(String, bool)> {
+    let place = expression_in(link)?;
+    let encoded = link[place.clone()].replace('+', " ");
+    let own = percent_decode_str(&encoded).decode_utf8().ok()?;
+    let (expression, is_replaced) = thresholds.for_alert(&own, labels)?;
+    let expression = utf8_percent_encode(&expression, NON_ALPHANUMERIC);
+    Some((format!("{}{expression}{}", &link[..place.start], &link[place.end..]), is_replaced))
+}
+
+fn expression_in(text: &str) -> Option<Range<usize>> {
+    let start = text.find(PARAMETER)? + PARAMETER.len();
+    // Go writes `&` as `\u0026` in JSON.
+    let length = text[start..].find(['&', '\\', '"']).unwrap_or(text.len() - start);
+    Some(start..start + length)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn links_lose_what_thresholds_added() {
+        let rendered = format!("%28{START}a+%3C+10{END}%29+unless+%28a%7Bi%3D%22bank%22%7D%29");
+        let json = |expression: &str| {
+            format!(r#"["/graph?g0.expr={expression}\u0026g0.tab=1","/graph?g0.expr=up"]"#)
+        };
+        assert_eq!(without_thresholds(&json(&rendered)), json("a+%3C+10"));
+        assert_eq!(without_thresholds(&format!("?g0.expr={rendered}&b")), "?g0.expr=a+%3C+10&b");
+    }
+}
