@@ -6,13 +6,15 @@ import type { Plan } from "./types";
 
 export interface PackField {
   name: string;
-  type: "text" | "secret" | "list" | "words" | "hosts" | "project";
+  type: "text" | "secret" | "list" | "words" | "hosts" | "project" | "lines" | "headers" | "flag";
   title: string;
   help: string;
   /** All that it takes; none = anything. */
   choices: string[];
   default: string;
   optional: boolean;
+  /** Few need it: it is folded away. */
+  advanced?: boolean;
 }
 
 /** What was declared together for one thing. */
@@ -31,6 +33,8 @@ export interface Pack {
   program?: string | null;
   /** No bundle has the program. */
   program_missing: boolean;
+  /** It is added once, for everything of its kind. */
+  single?: boolean;
   /** The built-in dashboard; none where one is declared with the first service. */
   dashboard?: string | null;
   /** Markdown that begins with a title. */

@@ -84,6 +84,8 @@ export interface Tried {
   for: string;
   keep_firing_for: string;
   range: PreviewRange;
+  /** Only the series that it selects, with its value. */
+  threshold?: { monitors: string[]; matchers: string[]; value: number | null };
 }
 
 /** A newer question cancels the older one: the key changes, and with it the signal. */

@@ -32,6 +32,7 @@ import type rules from "../locales/en/rules.json";
 import type silences from "../locales/en/silences.json";
 import type sources from "../locales/en/sources.json";
 import type targets from "../locales/en/targets.json";
+import type thresholds from "../locales/en/thresholds.json";
 import type topology from "../locales/en/topology.json";
 import type users from "../locales/en/users.json";
 import type wall from "../locales/en/wall.json";
@@ -67,6 +68,7 @@ export interface Areas {
   routes: typeof routes;
   silences: typeof silences;
   sources: typeof sources;
+  thresholds: typeof thresholds;
   topology: typeof topology;
   users: typeof users;
   wall: typeof wall;

@@ -13,6 +13,7 @@ export type Fault =
   | "mail"
   | "mails"
   | "port"
+  | "number"
   | "percent"
   | "positive"
   | "seconds"

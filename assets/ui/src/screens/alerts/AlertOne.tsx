@@ -33,6 +33,11 @@ const AlertGraph = lazy(async () => {
   return module;
 });
 
+const AlertThreshold = lazy(async () => {
+  const [module] = await Promise.all([import("../thresholds/AlertThreshold"), texts("thresholds")]);
+  return module;
+});
+
 const route = getRouteApi("/alerts/$fingerprint");
 
 export function AlertOne() {
@@ -52,6 +57,7 @@ export function AlertOne() {
 function Details({ alert: one }: { alert: Alert }) {
   const { t } = useTranslation();
   const may = useMayChange("silence");
+  const mayTune = useMayChange("threshold");
   const { summary, description, runbook_url: book = "", ...others } = one.annotations;
   const runbook = safeLink(book);
   // Whatever else stands there is shown as it is.
@@ -93,6 +99,11 @@ function Details({ alert: one }: { alert: Alert }) {
             >
               {t("alerts.silence")}
             </ButtonLink>
+          ) : null}
+          {mayTune ? (
+            <Suspense>
+              <AlertThreshold alert={one.name} labels={one.labels} />
+            </Suspense>
           ) : null}
         </AlertHandling>
       )}

@@ -1,10 +1,11 @@
 /** The form of a pack; before anything is declared it shows what that would be. */
-import { Alert, PasswordInput, Select, Stack, TagsInput, TextInput } from "@mantine/core";
+import { Alert, Checkbox, PasswordInput, Select, Stack, TagsInput, Textarea, TextInput } from "@mantine/core";
 import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { foreseeService, monitor, type Pack, type PackField } from "../../api/packs";
 import { known } from "../../app/i18n";
 import { ApplyDialog } from "../../parts/ApplyDialog";
+import { Fold } from "../../parts/Fold";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ObjectSelect, ObjectsSelect } from "../../parts/form/inputs";
 import { type Fields, useFields } from "../../parts/form/useFields";
@@ -27,6 +28,17 @@ export function PackForm({ pack, given, close }: PackFormProps) {
     if (settle()) setAsked(true);
   };
   const filled = () => filledOf(pack, draft);
+  const inputs = (advanced: boolean) =>
+    pack.fields
+      .filter((of) => Boolean(of.advanced) === advanced)
+      .map((of) => <Input key={of.name} of={of} fields={fields} />);
+  if (pack.single && pack.services.length > 0) {
+    return (
+      <Alert variant="outline" role="status">
+        {t("packs.single")}
+      </Alert>
+    );
+  }
   return (
     <form onSubmit={submit} noValidate>
       <Stack gap="md">
@@ -35,15 +47,20 @@ export function PackForm({ pack, given, close }: PackFormProps) {
             {t("packs.program_missing", { program: pack.program ?? "" })}
           </Alert>
         ) : null}
-        {pack.fields.map((of) => (
-          <Input key={of.name} of={of} fields={fields} />
-        ))}
-        <TextInput
-          {...field("name", t("packs.name_help"))}
-          label={t("packs.name")}
-          value={textOf(draft, "name")}
-          onChange={({ currentTarget: { value } }) => set({ name: value.trim() })}
-        />
+        {inputs(false)}
+        {pack.single ? null : (
+          <TextInput
+            {...field("name", t("packs.name_help"))}
+            label={t("packs.name")}
+            value={textOf(draft, "name")}
+            onChange={({ currentTarget: { value } }) => set({ name: value.trim() })}
+          />
+        )}
+        {pack.fields.some(({ advanced }) => advanced) ? (
+          <Fold title={t("packs.advanced")}>
+            <Stack gap="md">{inputs(true)}</Stack>
+          </Fold>
+        ) : null}
         <FormButtons cancel={close} />
       </Stack>
       {asked ? (
@@ -114,6 +131,26 @@ function Input({ of, fields: { draft, set, field } }: { of: PackField; fields: F
           autoComplete="new-password"
           visibilityToggleButtonProps={{ "aria-label": t("signin.show") }}
           withAsterisk={!optional}
+        />
+      );
+    case "lines":
+    case "headers":
+      return (
+        <Textarea
+          {...common}
+          label={label}
+          value={text}
+          onChange={({ currentTarget: { value } }) => change(value)}
+          rows={3}
+          spellCheck={false}
+        />
+      );
+    case "flag":
+      return (
+        <Checkbox
+          label={label}
+          checked={text === "true"}
+          onChange={({ currentTarget: { checked } }) => change(String(checked))}
         />
       );
     case "text":

@@ -1,0 +1,34 @@
+/** The button on an alert's page that changes its threshold. It appears if the alert is a check of a monitor. */
+import { Button } from "@mantine/core";
+import { IconAdjustmentsHorizontal } from "@tabler/icons-react";
+import { useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { useTranslation } from "react-i18next";
+import { monitorChecks, monitorOfAlert } from "../../api/thresholds";
+import type { Labels } from "../../api/types";
+import { useMayChangeThis } from "../../app/session";
+import { ThresholdDialog } from "./ThresholdDialog";
+
+export default function AlertThreshold({ alert, labels }: { alert: string; labels: Labels }) {
+  const { t } = useTranslation();
+  const [open, setOpen] = useState(false);
+  const monitor = useQuery(monitorOfAlert(labels)).data ?? undefined;
+  const may = useMayChangeThis("threshold", monitor);
+  const checks = useQuery({ ...monitorChecks(monitor?.id ?? ""), enabled: may && monitor !== undefined });
+  if (monitor === undefined || !checks.data?.some((check) => check.alert === alert)) return null;
+  return (
+    <>
+      <Button
+        size="sm"
+        variant="default"
+        leftSection={<IconAdjustmentsHorizontal size={16} aria-hidden />}
+        onClick={() => setOpen(true)}
+      >
+        {t("thresholds.change")}
+      </Button>
+      {open ? (
+        <ThresholdDialog monitors={[monitor]} alert={alert} labels={labels} onClose={() => setOpen(false)} />
+      ) : null}
+    </>
+  );
+}

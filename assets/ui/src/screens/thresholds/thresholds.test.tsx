@@ -1,0 +1,87 @@
+import { cleanup, fireEvent, screen } from "@testing-library/react";
+import { afterEach, expect, it, vi } from "vitest";
+import type { MonitorCheck } from "../../api/thresholds";
+import { texts } from "../../app/i18n";
+import { renderAt } from "../../testing/renderAt";
+import AlertThreshold from "./AlertThreshold";
+import { documentsOf, draftOf } from "./draft";
+import { MonitorChecks } from "./MonitorChecks";
+
+vi.mock("../../app/session", () => ({ useMayChangeThis: () => true }));
+vi.mock("../../parts/ApplyDialog", () => ({
+  ApplyDialog: ({ documents }: { documents: unknown }) => (
+    <pre data-testid="saved">{JSON.stringify(documents)}</pre>
+  ),
+}));
+vi.mock("../rules/Preview", () => ({ Preview: () => null }));
+afterEach(cleanup);
+
+const web = { id: "host:web-3", name: "web-3", project: "shop" };
+const data = { name: "data", project: "shop", n_monitors: 1, matchers: ['mountpoint="/data"'], value: 2 };
+const disk: MonitorCheck = {
+  alert: "HostDiskAlmostFull",
+  group: "node",
+  expr: "free < 10",
+  severity: "warning",
+  for: "10m",
+  op: "<",
+  default: 10,
+  value: 10,
+  never: false,
+  thresholds: [data],
+};
+
+async function serve() {
+  await texts("thresholds");
+  const labels = { instance: "web-3", job: "node" };
+  const items = [
+    { ...web, id: "exporter:redis:web-3", labels: { ...labels, job: "redis" } },
+    { ...web, labels },
+  ];
+  vi.stubGlobal("fetch", async (address: string) =>
+    Response.json(address.endsWith("/checks") ? [disk] : { items }),
+  );
+}
+
+async function save(value: string) {
+  fireEvent.change(await screen.findByLabelText("Alert below"), { target: { value } });
+  fireEvent.click(screen.getByRole("button", { name: "Save" }));
+}
+const saved = () => JSON.parse(screen.getByTestId("saved").textContent ?? "");
+
+it("another disk threshold takes a click on the check, a number and Save", async () => {
+  await serve();
+  renderAt("/", () => <MonitorChecks monitor={web} />);
+  fireEvent.click(await screen.findByRole("button", { name: disk.alert }));
+  await save("five");
+  expect(screen.queryByTestId("saved")).toBeNull();
+  await save("5");
+  const [{ name, spec }] = saved();
+  expect(name).toMatch(/^host-disk-almost-full-[a-z0-9]+$/);
+  const title = "HostDiskAlmostFull: web-3";
+  expect(spec).toEqual({ title, project: "shop", alert: disk.alert, monitors: [web.id], value: 5 });
+});
+
+it("an alert's page changes the threshold of its own mount point", async () => {
+  await serve();
+  const labels = { instance: "web-3", job: "node", mountpoint: "/data", fstype: "ext4" };
+  renderAt("/", () => <AlertThreshold alert={disk.alert} labels={labels} />);
+  fireEvent.click(await screen.findByRole("button", { name: "Change threshold" }));
+  expect(await screen.findByLabelText("Alert below")).toHaveValue("2");
+  await save("1");
+  expect(saved()).toMatchObject([
+    { name: "data", spec: { monitors: [web.id], matchers: data.matchers, value: 1 } },
+  ]);
+});
+
+it("a selection gets one threshold for each project, and twins are told apart by severity", () => {
+  const monitors = [web, { id: "host:db", name: "db", project: "" }];
+  const all = [disk, { ...disk, severity: "critical" }];
+  const documents = documentsOf(disk, all, monitors, { ...draftOf(disk), never: true });
+  const common = { alert: disk.alert, matchers: ['severity="warning"'], never: true };
+  expect(documents.map(({ spec }) => spec)).toEqual([
+    { ...common, title: "HostDiskAlmostFull: web-3", project: "shop", monitors: [web.id] },
+    { ...common, title: "HostDiskAlmostFull: db", monitors: ["host:db"] },
+  ]);
+  expect(documents[0]?.name).not.toBe(documents[1]?.name);
+});
