@@ -132,7 +132,9 @@ async fn night(site: &Site, chat: &Inbox, phone: &Faulty) {
 
     run(&web1, &site.programs, "cat /dev/zero >/mnt/data/full || true");
     gets(2).await;
-    assert_eq!(phone.requests().len(), 3, "paid attempts");
+    // The other requests ask for the state of a message.
+    let paid = || phone.requests().iter().filter(|request| request.starts_with("POST ")).count();
+    assert_eq!(paid(), 3, "paid attempts");
     run(&web1, &site.programs, "rm /mnt/data/full");
     gets(3).await;
 
@@ -142,5 +144,5 @@ async fn night(site: &Site, chat: &Inbox, phone: &Faulty) {
     run(&web1, &site.programs, "systemctl restart watchkeep-agent");
     gets(5).await;
     always("a quiet morning", Duration::from_secs(60), || async { has(chat, 5) }).await;
-    assert!(phone.requests().len() <= 6, "{:#?}", phone.requests());
+    assert!(paid() <= 6, "{:#?}", phone.requests());
 }
