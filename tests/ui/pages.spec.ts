@@ -1,7 +1,7 @@
 /** The pages that belong to no other spec, in every look; and what holds on every page. */
 import type { APIRequestContext, Response } from "@playwright/test";
 import { lookAt } from "./looks";
-import { entry, expect, test } from "./portal";
+import { entry, expect, expectAccessible, picture, test } from "./portal";
 
 async function ask(api: APIRequestContext, path: string) {
   return (await api.get(`/api/v1/${path}`)).json();
@@ -29,6 +29,7 @@ lookAt([
     zh: "采集目标",
     drawer: true,
   },
+  { name: "general", path: "/system/general", en: "General", zh: "常规" },
   { name: "report", path: "/report", en: "Report", zh: "报表" },
   { name: "alert", path: someAlert, en: "Alerts", zh: "告警", drawer: true },
   {
@@ -94,4 +95,18 @@ test("every file of the portal is compressed, and the hashed ones may be kept fo
   }
   const missing = await page.request.get(`${place.url}/assets/gone-00000000.js`);
   expect(missing.status()).toBe(404);
+});
+
+test("one setting is changed in its form, and the others stay", async ({ page, api }) => {
+  const before = (await ask(api, "settings/default")).spec;
+  await page.goto("/system/general");
+  await page.getByRole("textbox", { name: "Watch a change for, in seconds" }).fill("90");
+  await expectAccessible(page);
+  await picture(page, "general");
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await expect(page.getByText("The settings are saved.")).toBeVisible();
+  const after = (await ask(api, "settings/default")).spec;
+  expect(after).toEqual({ ...before, safety: { ...before.safety, watch_seconds: 90 } });
+  await page.getByRole("button", { name: "Undo" }).click();
+  await expect.poll(async () => (await ask(api, "settings/default")).spec).toEqual(before);
 });

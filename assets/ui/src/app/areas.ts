@@ -29,6 +29,7 @@ import type remote from "../locales/en/remote.json";
 import type report from "../locales/en/report.json";
 import type routes from "../locales/en/routes.json";
 import type rules from "../locales/en/rules.json";
+import type settings from "../locales/en/settings.json";
 import type silences from "../locales/en/silences.json";
 import type sources from "../locales/en/sources.json";
 import type targets from "../locales/en/targets.json";
@@ -66,6 +67,7 @@ export interface Areas {
   remote: typeof remote;
   report: typeof report;
   routes: typeof routes;
+  settings: typeof settings;
   silences: typeof silences;
   sources: typeof sources;
   thresholds: typeof thresholds;

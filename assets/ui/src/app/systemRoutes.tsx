@@ -1,4 +1,4 @@
-/** Addresses of accounts, the audit, the topology and long-term storage. */
+/** Addresses of the settings, accounts, the audit, the topology and long-term storage. */
 import { createRoute } from "@tanstack/react-router";
 import { root } from "./root";
 import { screen } from "./screen";
@@ -65,6 +65,11 @@ const role = createRoute({
   path: "role/$name",
   component: screen(roleOne, "RoleOne", "users"),
 });
+const general = createRoute({
+  getParentRoute: () => root,
+  path: "/system/general",
+  component: screen(() => import("../screens/settings/General"), "General", "settings"),
+});
 const topology = createRoute({
   getParentRoute: () => root,
   path: "/system/topology",
@@ -88,6 +93,7 @@ const region = createRoute({
 });
 
 export const systemRoutes = [
+  general,
   topology,
   storage,
   audit.addChildren([record]),

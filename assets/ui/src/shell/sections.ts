@@ -91,6 +91,7 @@ const all: Section[] = [
     icon: IconSettings,
     pages: [
       { to: "/system/cluster", title: "nav.cluster", role: "viewer" },
+      { to: "/system/general", title: "nav.general", role: "admin" },
       { to: "/system/users", title: "nav.users", role: "admin" },
       { to: "/system/topology", title: "nav.topology", role: "viewer", secondary: true },
       { to: "/system/storage", title: "nav.storage", role: "viewer", secondary: true },

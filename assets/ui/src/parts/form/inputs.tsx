@@ -19,7 +19,7 @@ interface OneProps {
   label: string;
   value: string;
   change: (name: string) => void;
-  field?: FieldProps;
+  field?: Partial<FieldProps>;
   /** May stay empty. */
   optional?: boolean;
   placeholder?: string;
