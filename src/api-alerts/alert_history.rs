@@ -1,10 +1,15 @@
 //! `/api/v1/alert-history`: changes of alert states, kept in the store and searchable.
 
 use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::Policy;
-use watchkeep_model::{UnixMs, label::Labels, spec::RoleName};
-use watchkeep_observe::rules::{AlertLog, Entry, EntryId, Filter, State};
+use watchkeep_health::daily::taken_by;
+use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
+use watchkeep_notify::people::handling;
+use watchkeep_observe::rules::{AlertLog, Entry, EntryId, Filter, Firing, State};
+use watchkeep_store::{Store, StoreError};
 use watchkeep_web::{
+    deps::off_runtime,
     error::Problem,
     extract::{Query, ScopedDeps},
     list::{self, Scope},
@@ -38,6 +43,12 @@ pub(crate) struct AlertChange {
     state: &'static str,
     /// Of the expression; none where it is not known or not finite.
     value: Option<f64>,
+    /// Of `resolved`, RFC 3339: when it began to fire, if the history still has that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    started: Option<String>,
+    /// Of `resolved`: who had acknowledged it, or had it assigned, last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    handled_by: Option<String>,
 }
 
 /// A page of changes.
@@ -94,11 +105,48 @@ async fn alert_history(
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     let before: Option<EntryId> = given("before", query.before.as_deref(), str::parse)?;
     let filter = Filter { projects: deps.seen.names(), ..filter(query)? };
-    let log = AlertLog::new(deps.store.clone());
-    let read = tokio::task::spawn_blocking(move || log.page(&filter, before, limit)).await;
-    let (entries, more) = read.map_err(|error| Problem::internal(error.to_string()))??;
+    let read = move || page(&deps.store, &filter, before, limit);
+    Ok(axum::Json(off_runtime(read).await??))
+}
+
+fn page(
+    store: &Store,
+    filter: &Filter,
+    before: Option<EntryId>,
+    limit: usize,
+) -> Result<AlertHistory, StoreError> {
+    let log = AlertLog::new(store.clone());
+    let (entries, more) = log.page(filter, before, limit)?;
     let next = entries.last().filter(|_| more).map(|entry| entry.id.to_string());
-    Ok(axum::Json(AlertHistory { items: entries.into_iter().map(Into::into).collect(), next }))
+    let firings = ended_firings(&log, &entries)?;
+    let item = |entry: Entry| -> Result<AlertChange, StoreError> {
+        let it = &entry.transition;
+        let firing = firings.get(&(it.fingerprint, it.at)).filter(|_| it.to == State::Resolved);
+        let Some((firing, is_whole)) = firing else { return Ok(entry.into()) };
+        let actions = handling::read(store, firing.fingerprint)?.map(|(_, it)| it.done);
+        Ok(AlertChange {
+            started: is_whole.then(|| firing.from.to_string()),
+            handled_by: taken_by(&actions.unwrap_or_default(), firing),
+            ..entry.into()
+        })
+    };
+    Ok(AlertHistory { items: entries.into_iter().map(item).collect::<Result<_, _>>()?, next })
+}
+
+/// By alert and end: the firings that the entries end, and whether their start is still known.
+type EndedFirings = BTreeMap<(Fingerprint, UnixMs), (Firing, bool)>;
+
+fn ended_firings(log: &AlertLog, entries: &[Entry]) -> Result<EndedFirings, StoreError> {
+    let ends = entries.iter().map(|entry| &entry.transition).filter(|it| it.to == State::Resolved);
+    let Some(first) = ends.clone().map(|it| it.at).min() else { return Ok(BTreeMap::new()) };
+    let (since, alerts) =
+        (UnixMs(first.0.saturating_sub(1)), ends.map(|it| &it.labels).collect::<BTreeSet<_>>());
+    let firings = log.firings(since, |labels| alerts.contains(labels))?.into_iter();
+    let ended = firings.filter_map(|it| {
+        let is_whole = it.from != since;
+        Some(((it.fingerprint, it.to?), (it, is_whole)))
+    });
+    Ok(ended.collect())
 }
 
 fn filter(query: HistoryQuery) -> Result<Filter, Problem> {
@@ -163,6 +211,8 @@ impl From<Entry> for AlertChange {
             from_state: it.from.as_str(),
             state: it.to.as_str(),
             value: it.value,
+            started: None,
+            handled_by: None,
             labels: it.labels,
         }
     }

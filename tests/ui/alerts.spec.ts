@@ -36,14 +36,19 @@ test("an alert that is over has its page, and stands in the list of past ones", 
   await page.goto(`/alerts/${fingerprint}`);
   const runbook = page.getByRole("dialog", { name }).getByRole("link", { name: "Open the runbook" });
   await expect(runbook).toHaveAttribute("href", annotations.runbook_url);
+  expect((await api.post(`/api/v1/alerts/${fingerprint}/acknowledge`, { data: {} })).ok()).toBe(true);
   await put(api, "rule-groups", "rule-group", group, rule("vector(1) > 1"));
   const state = async () => (await (await api.get(`/api/v1/alerts/${fingerprint}`)).json()).state;
   await expect.poll(state).toBe("resolved");
 
-  await page.goto("/alerts");
-  await page.getByRole("link", { name: "Past alerts" }).click();
+  // What happened last night is one tap from the overview, and the second opens an alert.
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto("/");
+  await page.getByRole("link", { name: "Last 24 hours" }).click();
   await expect(page.getByRole("heading", { name: "Past alerts", level: 1 })).toBeVisible();
+  await expect(page.getByRole("row", { name }).getByText(/^[\d.]+ ?m?s · \S+/)).toBeVisible();
   await expectAccessible(page);
+  await picture(page, "alerts-past-phone");
   await page.getByRole("link", { name }).first().click();
   const drawer = page.getByRole("dialog", { name });
   await expect(drawer.getByText("Resolved", { exact: true }).first()).toBeVisible();

@@ -33,7 +33,8 @@ pub(super) struct Incident {
 }
 
 /// Who had an alert while it fired, for people; the last one, if it went from hand to hand.
-pub(super) fn taken_by(done: &[ActionRecord], firing: &Firing) -> Option<String> {
+#[must_use]
+pub fn taken_by(done: &[ActionRecord], firing: &Firing) -> Option<String> {
     let meanwhile =
         |it: &&ActionRecord| it.at >= firing.from && firing.to.is_none_or(|ended| it.at <= ended);
     done.iter().rev().filter(meanwhile).find_map(|it| match it.what {

@@ -14,7 +14,8 @@ mod incidents;
 mod words;
 
 use due::{Due, due};
-use incidents::{HandledFiring, Incident, incidents, taken_by};
+pub use incidents::taken_by;
+use incidents::{HandledFiring, Incident, incidents};
 use jiff::civil::Date;
 use std::{sync::Arc, time::Duration};
 use watchkeep_base::clock::now;

@@ -114,6 +114,8 @@ export const checked = (project: string, rule: Rule) =>
 export interface AlertHistoryFilter extends Scope {
   /** RFC 3339: no earlier. */
   from?: string | undefined;
+  /** RFC 3339: earlier than this. */
+  to?: string | undefined;
   group?: string | undefined;
   alert?: string | undefined;
   q?: string | undefined;

@@ -19,7 +19,7 @@ import { ScreenError } from "./ScreenError";
 import { screen } from "./screen";
 import * as search from "./search";
 import { systemRoutes } from "./systemRoutes";
-import { timeSearch } from "./timeRange";
+import { type TimeSearch, timeSearch } from "./timeRange";
 
 const home = createRoute({
   getParentRoute: () => root,
@@ -113,8 +113,12 @@ const alertOne = createRoute({
 const pastAlerts = createRoute({
   getParentRoute: () => root,
   path: "/alerts/past",
-  validateSearch: (raw: search.Raw): { q?: string | undefined } => ({ q: search.text(raw.q) }),
-  component: screen(() => import("../screens/alerts/PastAlerts"), "PastAlerts"),
+  validateSearch: (raw: search.Raw): { q?: string | undefined } & TimeSearch => ({
+    q: search.text(raw.q),
+    from: search.text(raw.from),
+    to: search.text(raw.to),
+  }),
+  component: screen(() => import("../screens/alerts/PastAlerts"), "PastAlerts", "graphs"),
 });
 
 const cluster = createRoute({

@@ -180,6 +180,20 @@ async fn an_alert_nobody_was_told_of_is_remembered_by_its_states() {
 }
 
 #[tokio::test]
+async fn an_end_in_the_history_has_the_start_of_its_own_firing() {
+    let (site, vera) = seeded().await;
+    let minute = |n: u64| NEW_YEAR + n * 60_000;
+    let (fires, ends) =
+        (|n| ("pending", "firing", minute(n)), |n| ("firing", "resolved", minute(n)));
+    note(&site, "591ed28e137da8b3", &[ends(1), fires(5), ends(9), fires(20), ends(21)]).await;
+    let page = get(&site, &vera, "/api/v1/alert-history?state=resolved").await;
+    let starts: Vec<_> =
+        page["items"].as_array().unwrap().iter().map(|it| it["started"].clone()).collect();
+    let at = |n| json!(UnixMs(minute(n)).to_string());
+    assert_eq!(starts, [at(20), at(5), Value::Null]);
+}
+
+#[tokio::test]
 async fn the_history_is_searched_and_refuses_what_it_does_not_understand() {
     let (site, vera) = seeded().await;
     note(&site, "591ed28e137da8b3", &[("pending", "firing", 1_800_000_000_000)]).await;

@@ -7,19 +7,22 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { alertHistory } from "../../api/rules";
 import type { Transition } from "../../api/types";
+import { intervalOf, usualRanges, written } from "../../app/timeRange";
 import { useScope } from "../../app/useScope";
-import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
 import { SeverityChip } from "../../parts/Chip";
 import { distinguishingLabels } from "../../parts/distinguishingLabels";
 import { Empty } from "../../parts/Empty";
+import { TimeRange } from "../../parts/graphs/TimeRange";
 import { LabelChips } from "../../parts/Labels";
 import { Loading } from "../../parts/Loading";
+import { duration } from "../../parts/number";
 import { Page } from "../../parts/Page";
 import { SearchBox } from "../../parts/SearchBox";
 import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
+import { clock } from "../projects/words";
 
 const route = getRouteApi("/alerts/past");
 const SIZE = 100;
@@ -30,11 +33,15 @@ const shown = ["alertname", "severity", "project", "department", "owner", "envir
 
 export function PastAlerts() {
   const { t } = useTranslation();
-  const { q } = route.useSearch();
+  const { q, from, to } = route.useSearch();
+  const time = { from: from ?? "now-30d", to };
+  // By the minute, so that the query stays the same between renders.
+  const interval = intervalOf(time, Math.floor(Date.now() / 60_000) * 60);
+  const period = { from: written(interval.from), to: (to ?? "now") === "now" ? undefined : written(interval.to) };
   const scope = useScope();
   const navigate = route.useNavigate();
   const [limit, setLimit] = useState(SIZE);
-  const query = useQuery(alertHistory({ ...scope, state: "resolved", q, limit }));
+  const query = useQuery(alertHistory({ ...scope, ...period, state: "resolved", q, limit }));
   const items = query.data?.items ?? [];
   const apart = distinguishingLabels(items.map(({ labels }) => labels));
   return (
@@ -47,6 +54,16 @@ export function PastAlerts() {
             void navigate({ to: ".", search: (before) => ({ ...before, q: text }), replace: true })
           }
         />
+        <TimeRange
+          time={time}
+          change={(next) =>
+            void navigate({
+              to: ".",
+              search: (before) => ({ ...before, from: next.from ?? `now-${usualRanges[0]}`, to: next.to }),
+              replace: true,
+            })
+          }
+        />
       </Group>
       <Stale query={query} title={t("alerts.failed")} />
       <Card flush>
@@ -57,8 +74,8 @@ export function PastAlerts() {
         ) : items.length === 0 ? (
           <Empty
             icon={IconHistory}
-            title={t(q ? "alerts.no_match" : "alerts.past.none")}
-            text={q ? undefined : t("alerts.past.none_text")}
+            title={t(q ? "alerts.no_match" : from ? "alerts.past.none_then" : "alerts.past.none")}
+            text={q || from ? undefined : t("alerts.past.none_text")}
           />
         ) : (
           <Table
@@ -69,7 +86,9 @@ export function PastAlerts() {
                 <th>{t("alerts.column.severity")}</th>
                 <th>{t("alerts.column.alert")}</th>
                 <th data-wide>{t("alerts.column.where")}</th>
-                <th>{t("alerts.past.ended")}</th>
+                <th>{t("alerts.past.started")}</th>
+                <th data-wide>{t("alerts.past.lasted")}</th>
+                <th data-wide>{t("alerts.past.handled")}</th>
               </tr>
             }
           >
@@ -94,6 +113,9 @@ export function PastAlerts() {
 }
 
 function Row({ over, apart }: { over: Transition; apart: readonly string[] }) {
+  const { i18n } = useTranslation();
+  const { started, at, handled_by } = over;
+  const lasted = started ? duration((Date.parse(at) - Date.parse(started)) / 1000) : "–";
   return (
     <tr>
       <td>
@@ -108,14 +130,21 @@ function Row({ over, apart }: { over: Transition; apart: readonly string[] }) {
         >
           {over.alert}
         </Link>
-        <span className={cells.sub}>{over.project}</span>
+        <span className={cells.sub}>{[over.labels.host ?? over.labels.instance, over.project].filter(Boolean).join(" · ")}</span>
       </td>
       <td data-wide>
         <LabelChips labels={over.labels} without={shown} first={apart} most={3} />
       </td>
-      <td data-nowrap data-quiet>
-        <Ago at={over.at} />
+      <td data-nowrap>
+        {started ? clock(started, i18n.language) : "–"}
+        <span className={cells.sub} data-narrow>
+          {[lasted, handled_by].filter(Boolean).join(" · ")}
+        </span>
       </td>
+      <td data-wide data-nowrap>
+        {lasted}
+      </td>
+      <td data-wide>{handled_by}</td>
     </tr>
   );
 }

@@ -74,6 +74,9 @@ export function Home() {
             }}
             values={homeViews.map((value) => ({ value, text: t(`projects.home.view.${value}`) }))}
           />
+          <TextLink to="/alerts/past" size="sm" search={{ ...scope, from: "now-1d" }}>
+            {t("alerts.past.last_day")}
+          </TextLink>
           <NotifyMe place={{ ...scope }} />
           {mayLend ? (
             <Anchor component="button" type="button" size="sm" onClick={() => setHanging(true)}>
