@@ -47,12 +47,28 @@ const one = createRoute({
   getParentRoute: () => root,
   path: "/monitors/$id",
   validateSearch: (raw: search.Raw): GraphSearch => ({ ...timeSearch(raw), metric: search.text(raw.metric) }),
-  component: screen(() => import("../screens/monitors/MonitorOne"), "MonitorOne", "monitors", "thresholds", "maintenance", "dependencies"),
+  component: screen(
+    () => import("../screens/monitors/MonitorOne"),
+    "MonitorOne",
+    "monitors",
+    "thresholds",
+    "maintenance",
+    "dependencies",
+  ),
 });
 const maintenance = createRoute({
   getParentRoute: () => root,
   path: "/maintenance",
-  component: screen(() => import("../screens/maintenance/MaintenancePage"), "MaintenancePage", "maintenance", "dependencies"),
+  component: screen(
+    () => import("../screens/maintenance/MaintenancePage"),
+    "MaintenancePage",
+    "maintenance",
+    "dependencies",
+  ),
 });
 
-export const monitorRoutes = [list.addChildren([add, addHost, addTarget, addService]), one, maintenance] as const;
+export const monitorRoutes = [
+  list.addChildren([add, addHost, addTarget, addService]),
+  one,
+  maintenance,
+] as const;

@@ -37,7 +37,10 @@ export function PastAlerts() {
   const time = { from: from ?? "now-30d", to };
   // By the minute, so that the query stays the same between renders.
   const interval = intervalOf(time, Math.floor(Date.now() / 60_000) * 60);
-  const period = { from: written(interval.from), to: (to ?? "now") === "now" ? undefined : written(interval.to) };
+  const period = {
+    from: written(interval.from),
+    to: (to ?? "now") === "now" ? undefined : written(interval.to),
+  };
   const scope = useScope();
   const navigate = route.useNavigate();
   const [limit, setLimit] = useState(SIZE);
@@ -130,7 +133,9 @@ function Row({ over, apart }: { over: Transition; apart: readonly string[] }) {
         >
           {over.alert}
         </Link>
-        <span className={cells.sub}>{[over.labels.host ?? over.labels.instance, over.project].filter(Boolean).join(" · ")}</span>
+        <span className={cells.sub}>
+          {[over.labels.host ?? over.labels.instance, over.project].filter(Boolean).join(" · ")}
+        </span>
       </td>
       <td data-wide>
         <LabelChips labels={over.labels} without={shown} first={apart} most={3} />

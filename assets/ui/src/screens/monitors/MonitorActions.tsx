@@ -64,7 +64,12 @@ function Action({ kind, monitors, size }: MonitorActionsProps & { kind: keyof ty
   if (!useMayChange(kind)) return null;
   return (
     <>
-      <Button size={size} variant="default" leftSection={<Icon size={15} aria-hidden />} onClick={() => setOpen(true)}>
+      <Button
+        size={size}
+        variant="default"
+        leftSection={<Icon size={15} aria-hidden />}
+        onClick={() => setOpen(true)}
+      >
         {t(`monitors.action.${kind}`)}
       </Button>
       {open ? (

@@ -25,7 +25,10 @@ export function Report() {
   const change = (next: Partial<typeof search>) =>
     navigate({ search: (before) => ({ ...before, ...next }), replace: true });
   const week = presetPeriod("week", today());
-  const period = { from: isDate(search.first) ? search.first : week.from, to: isDate(search.last) ? search.last : week.to };
+  const period = {
+    from: isDate(search.first) ? search.first : week.from,
+    to: isDate(search.last) ? search.last : week.to,
+  };
   const by = search.by === "owner" ? "owner" : "department";
   const scope = useScope();
   const report = useQuery(periodReport(scope, instants(period)));
@@ -36,9 +39,16 @@ export function Report() {
   return (
     <Page
       title={t("report.title")}
-      lead={t("report.period", { from: days.format(midnight(period.from)), to: days.format(midnight(period.to)) })}
+      lead={t("report.period", {
+        from: days.format(midnight(period.from)),
+        to: days.format(midnight(period.to)),
+      })}
       actions={
-        <Button variant="default" leftSection={<IconPrinter size={16} aria-hidden />} onClick={() => window.print()}>
+        <Button
+          variant="default"
+          leftSection={<IconPrinter size={16} aria-hidden />}
+          onClick={() => window.print()}
+        >
           {t("projects.home.print")}
         </Button>
       }
@@ -80,7 +90,11 @@ export function Report() {
         </Card>
       ) : (
         <>
-          <AvailabilityTable groups={groupsOf(report.data.items, projects.data.items, by)} by={by} file={file} />
+          <AvailabilityTable
+            groups={groupsOf(report.data.items, projects.data.items, by)}
+            by={by}
+            file={file}
+          />
           <MachineTable machines={report.data.machines} projects={projects.data.items} file={file} />
         </>
       )}

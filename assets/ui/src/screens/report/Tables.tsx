@@ -29,9 +29,21 @@ export function AvailabilityTable({ groups, by, file }: { groups: Group[]; by: G
   const title = t("report.availability");
   if (groups.length === 0) return <Card title={title}>{t("report.empty")}</Card>;
   const lines = () => [
-    [t(`dimension.${by}`), t("dimension.project"), t("report.monitors"), title, t("report.maintenance_seconds")],
+    [
+      t(`dimension.${by}`),
+      t("dimension.project"),
+      t("report.monitors"),
+      title,
+      t("report.maintenance_seconds"),
+    ],
     ...groups.flatMap((group) =>
-      group.projects.map((it) => [group.title, it.title, it.monitors, it.availability ?? "", it.maintenanceSeconds]),
+      group.projects.map((it) => [
+        group.title,
+        it.title,
+        it.monitors,
+        it.availability ?? "",
+        it.maintenanceSeconds,
+      ]),
     ),
   ];
   const numbers = ({ monitors, availability, maintenanceSeconds }: Totals) => (
@@ -42,7 +54,12 @@ export function AvailabilityTable({ groups, by, file }: { groups: Group[]; by: G
     </>
   );
   return (
-    <Card title={title} note={t("report.availability_note")} action={<CsvButton file={file} lines={lines} />} flush>
+    <Card
+      title={title}
+      note={t("report.availability_note")}
+      action={<CsvButton file={file} lines={lines} />}
+      flush
+    >
       <Table
         label={title}
         head={
@@ -58,7 +75,10 @@ export function AvailabilityTable({ groups, by, file }: { groups: Group[]; by: G
           <Fragment key={group.projects[0]?.name}>
             <tr className={style.department}>
               <td>
-                <b>{group.title || t(by === "owner" ? "projects.home.no_owner" : "projects.home.no_department")}</b>
+                <b>
+                  {group.title ||
+                    t(by === "owner" ? "projects.home.no_owner" : "projects.home.no_department")}
+                </b>
               </td>
               {numbers(group)}
             </tr>

@@ -75,7 +75,9 @@ export function General() {
           title={t("settings.change")}
           documents={[{ ...settingsWith(stored, {}), spec: edited(stored?.spec, edits) }]}
           // Undo does not bring back deleted metrics, or a portal that has lost its address.
-          confirm={["prometheus.retention_time", "virtual_ip.address", "audit.days", "audit.records"].some((key) => key in edits)}
+          confirm={["prometheus.retention_time", "virtual_ip.address", "audit.days", "audit.records"].some(
+            (key) => key in edits,
+          )}
           said={t("settings.saved")}
           close={() => setSaving(false)}
           done={finish}
@@ -102,10 +104,26 @@ function Input({ field, value, change }: { field: Field; value: string; change: 
       );
     case "receiver":
     case "secret":
-      return <ObjectSelect kind={type} label={label} value={value} change={change} field={{ description }} optional />;
+      return (
+        <ObjectSelect
+          kind={type}
+          label={label}
+          value={value}
+          change={change}
+          field={{ description }}
+          optional
+        />
+      );
     case "language":
     case "method":
-      return <Select {...shared} value={value || null} data={choices[type]} onChange={(next) => change(next ?? "")} />;
+      return (
+        <Select
+          {...shared}
+          value={value || null}
+          data={choices[type]}
+          onChange={(next) => change(next ?? "")}
+        />
+      );
     case "zone":
       return <Autocomplete {...shared} data={zones()} limit={20} onChange={change} />;
     case "lines":

@@ -3,8 +3,18 @@ import { expect, it } from "vitest";
 import { edited, groups } from "./fields";
 
 it("only what was edited changes, in the type of its setting", () => {
-  const spec = { site: "Lab", storage: { place: 1 }, prometheus: { shards: 2, retention_time: "9d" }, audit: { days: 5 } };
-  const edits = { "prometheus.retention_time": "", "audit.days": "", "safety.drop_percent": " 30", monitor: "redis, nginx" };
+  const spec = {
+    site: "Lab",
+    storage: { place: 1 },
+    prometheus: { shards: 2, retention_time: "9d" },
+    audit: { days: 5 },
+  };
+  const edits = {
+    "prometheus.retention_time": "",
+    "audit.days": "",
+    "safety.drop_percent": " 30",
+    monitor: "redis, nginx",
+  };
   expect(edited(spec, edits)).toEqual({
     site: "Lab",
     storage: { place: 1 },

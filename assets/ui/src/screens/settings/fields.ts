@@ -1,7 +1,17 @@
 /** The settings that *General* edits, by their keys as in `watchkeep settings set`. */
 import type texts from "../../locales/en/settings.json";
 
-export type FieldType = "text" | "lines" | "number" | "list" | "switch" | "language" | "method" | "zone" | "receiver" | "secret";
+export type FieldType =
+  | "text"
+  | "lines"
+  | "number"
+  | "list"
+  | "switch"
+  | "language"
+  | "method"
+  | "zone"
+  | "receiver"
+  | "secret";
 
 export interface Field {
   key: string;
