@@ -144,7 +144,8 @@ impl Notify for FakeNotify {
         if value.expose().is_empty() {
             return Err(SecretError::Length);
         }
-        let giver = Giver { actor: by.to_owned(), project: None };
+        let project = secret.spec["project"].as_str().map(str::to_owned);
+        let giver = Giver { actor: by.to_owned(), project };
         let row = secret::row(at, format!("sealed {}", value.expose()), giver);
         Ok(Change::PutRow(Space::Secret, secret.name.to_string().into(), row))
     }

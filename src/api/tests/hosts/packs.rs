@@ -215,11 +215,15 @@ async fn the_login_of_a_website_is_its_projects_to_use_and_no_other_projects() {
         assert_eq!(made.status, StatusCode::OK, "{}", text(&made));
         assert!(!text(&made).contains(PASSWORD_OF_DB));
     }
+    let operator = made_token(&tenants.site, "op", RoleName::Operator, &[MATCHER]).await;
     for (secret, is_allowed) in [("shop-password", true), ("bank-password", false)] {
         let login = json!({"username": "ann", "password_secret": secret});
         let spec = json!({"job": "blackbox-http", "project": "shop", "targets": ["https://new.example/"],
             "check": {"basic_auth": login}});
-        let response = tenants.put("/api/v1/targets/shop", spec).await;
+        let response = tenants
+            .site
+            .bearer(&operator, "PUT", "/api/v1/targets/shop", json!({"spec": spec}))
+            .await;
         assert_eq!(response.status.is_success(), is_allowed, "{}", text(&response));
     }
 }
