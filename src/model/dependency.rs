@@ -20,10 +20,17 @@ const PING_JOB: &str = "blackbox-icmp";
 type ById<'m> = BTreeMap<&'m str, &'m Monitor>;
 
 /// The monitor that decides whether the parent is down. Of several with its name or address, a ping says most
-/// about the way through it.
+/// about the way through it. A name that several projects use is no parent.
 #[must_use]
 pub fn parent<'m>(all: &'m [Monitor], spec: &Dependency) -> Option<&'m Monitor> {
     let named = select(all, spec.project.as_deref(), std::slice::from_ref(&spec.parent));
+    if let Some(by_id) = named.iter().find(|it| it.id == spec.parent) {
+        return Some(by_id);
+    }
+    // Otherwise any project could name a dead address like the parent, and hold back the alerts behind it.
+    if named.windows(2).any(|pair| pair[0].project() != pair[1].project()) {
+        return None;
+    }
     named.into_iter().min_by_key(|it| (it.label("job") != PING_JOB, !it.is_machine()))
 }
 
@@ -196,6 +203,23 @@ mod tests {
         assert_eq!(["core", "edge", "a"].map(|name| graph.is_cycle(name)), [true, true, false]);
         assert_eq!(summary(&state, "core").1, "a b core");
         assert_eq!(summary(&state, "edge").1, "a b edge");
+    }
+
+    #[test]
+    fn another_project_cannot_pose_as_a_parent() {
+        let mut state = site(&[]);
+        let dead = json!({"job": PING_JOB, "project": "bank", "targets": ["dead"], "labels": {"host": "core"}});
+        fixture::put(&mut state, Kind::Target, "a-dead-address", dead);
+        let all = monitor::all(&state);
+        let parent_of = |name: &str| {
+            let spec = serde_json::from_value(json!({"parent": name, "monitors": ["a"]})).unwrap();
+            parent(&all, &spec).map(Monitor::project)
+        };
+        assert_eq!(parent_of("core"), None);
+        assert_eq!(
+            parent_of(&all.iter().find(|it| it.address == "core").unwrap().id),
+            Some("shop")
+        );
     }
 
     #[test]

@@ -54,7 +54,9 @@ fn rule(parent: &Parent<'_>, all: &[Parent<'_>], language: Language, version: (u
     if !above.is_empty() {
         // Both fail at once, and this one must not be the first to fire.
         let above = Matcher::any_of(PARENT_LABEL, &above);
-        expr = format!(r#"{expr} unless on () ALERTS{{alertstate="pending",{above}}}"#);
+        let projects: Vec<&str> = ancestors(parent, all).map(|it| it.monitor.project()).collect();
+        let projects = Matcher::any_of("project", &projects);
+        expr = format!(r#"{expr} unless on () ALERTS{{alertstate="pending",{above},{projects}}}"#);
     }
     let mut rule = json!({
         "alert": ALERT,
@@ -105,20 +107,28 @@ fn summary(parent: &Parent<'_>, language: Language) -> String {
 
 /// The source names the parent's project, so that no rule of another project can pose as it.
 pub(super) fn inhibitions(state: &DeclaredState) -> Vec<Inhibition> {
-    let of_parent = |parent: &Parent<'_>| -> Vec<Inhibition> {
+    let of_parent = |parent: &Parent<'_>, all: &[Parent<'_>]| -> Vec<Inhibition> {
         let id = &parent.monitor.id;
         let source = texts([
             Matcher::new("alertname", Op::Equal, ALERT),
             Matcher::new(PARENT_LABEL, Op::Equal, id),
             Matcher::new("project", Op::Equal, parent.monitor.project()),
         ]);
-        let spared = Matcher::new(PARENT_LABEL, Op::NotEqual, id);
+        // Two parents with the same series would otherwise inhibit each other.
+        let twins = all.iter().filter(|it| it.monitor.identity().eq(parent.monitor.identity()));
+        let twins = Matcher::any_of(
+            PARENT_LABEL,
+            &twins.map(|it| it.monitor.id.as_str()).collect::<Vec<_>>(),
+        );
+        let op = if twins.op == Op::Equal { Op::NotEqual } else { Op::NotRegex };
+        let spared = Matcher::new(PARENT_LABEL, op, twins.value);
         let targets = matcher_sets(parent.inhibited.iter().copied()).into_iter();
         targets
             .map(|set| (source.clone(), texts(set.into_iter().chain([spared.clone()]))))
             .collect()
     };
-    with_parents(state, |parents| parents.iter().flat_map(of_parent).collect()).unwrap_or_default()
+    with_parents(state, |parents| parents.iter().flat_map(|it| of_parent(it, parents)).collect())
+        .unwrap_or_default()
 }
 
 /// Keeps an Alertmanager that has started from notifying until it has received the parents' alerts again.

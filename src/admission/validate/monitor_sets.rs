@@ -3,11 +3,11 @@
 use super::{Code, Findings};
 use crate::plan::{Action, Plan};
 use serde::Deserialize as _;
-use std::cell::LazyCell;
+use std::{cell::LazyCell, slice};
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
-    dependency::Graph,
+    dependency::{self, Graph},
     maintenance::Schedule,
     monitor,
     spec::{Dependency, Maintenance},
@@ -65,6 +65,14 @@ pub(crate) fn unmatched_monitors(plan: &Plan) -> Vec<String> {
         let Ok((project, fields)) = named else { continue };
         let place = project.as_ref().map(|it| format!(" of project `{it}`")).unwrap_or_default();
         let mut findings = Findings::of(&object.key);
+        if let Ok(spec) = Dependency::deserialize(&after.spec)
+            && dependency::parent(&all, &spec).is_none()
+            && monitor::unmatched(&all, project.as_deref(), slice::from_ref(&spec.parent))
+                .is_empty()
+        {
+            let message = "several projects have a monitor of this name, so it has no effect; give the parent's id";
+            findings.spec("parent", Code::MissingReference, message);
+        }
         for (field, names) in fields {
             let unmatched = monitor::unmatched(&all, project.as_deref(), &names);
             let Some(first) = unmatched.first() else { continue };

@@ -17,7 +17,6 @@ use watchkeep_model::{
     label::Labels,
     language::Language,
     matcher::{Matcher, Op},
-    monitor::IDENTITY,
 };
 use watchkeep_pack::SERVICE;
 use watchkeep_render::routing::{self, Matching};
@@ -211,7 +210,7 @@ fn monitor(
             name: monitor.source.name.to_string(),
         },
         labels: labels.clone(),
-        matchers: IDENTITY.into_iter().filter_map(matcher).collect(),
+        matchers: monitor.identity().filter_map(|(name, _)| matcher(name)).collect(),
         state: status.state().as_str(),
         reason: status.reason_text(language),
         error: status.scrape.and_then(|scrape| scrape.error.clone()),

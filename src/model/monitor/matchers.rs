@@ -2,7 +2,7 @@
 //!
 //! An alert whose rule has aggregated `job` away still belongs to its instance.
 
-use super::{IDENTITY, Monitor};
+use super::Monitor;
 use crate::{
     label::Labels,
     matcher::{Matcher, Op},
@@ -15,22 +15,26 @@ const MAX_INSTANCES: usize = 200;
 /// Lists of matchers: an alert satisfies one of them exactly if it belongs to one of the monitors. Only monitors that
 /// differ in nothing but `instance` share a list, since patterns on two labels would select their cross product.
 pub fn matcher_sets<'m>(monitors: impl IntoIterator<Item = &'m Monitor>) -> Vec<Vec<Matcher>> {
-    let mut groups: BTreeMap<[&str; 4], BTreeSet<&str>> = BTreeMap::new();
+    let mut groups: BTreeMap<_, BTreeSet<&str>> = BTreeMap::new();
     for monitor in monitors {
         let shared = ["project", "job", "exporter", "via"].map(|name| monitor.label(name));
-        groups.entry(shared).or_default().insert(monitor.label("instance"));
+        let distinct: Vec<_> =
+            monitor.distinct.iter().map(|name| (name, monitor.label(name))).collect();
+        groups.entry((shared, distinct)).or_default().insert(monitor.label("instance"));
     }
     let mut sets = Vec::new();
-    for ([project, job, exporter, via], instances) in groups {
+    for (([project, job, exporter, via], distinct), instances) in groups {
         let instances: Vec<&str> = instances.into_iter().collect();
         sets.extend(instances.chunks(MAX_INSTANCES).map(|instances| {
-            vec![
+            let mut set = vec![
                 Matcher::any_of("instance", instances),
                 Matcher::any_of("job", &[job, ""]),
                 Matcher::new("project", Op::Equal, project),
                 Matcher::new("exporter", Op::Equal, exporter),
                 Matcher::new("via", Op::Equal, via),
-            ]
+            ];
+            set.extend(distinct.iter().map(|(name, value)| Matcher::new(*name, Op::Equal, *value)));
+            set
         }));
     }
     sets
@@ -40,9 +44,9 @@ impl Monitor {
     /// Whether an alert with these labels is one of its own, as [`matcher_sets`] would say.
     #[must_use]
     pub fn owns(&self, alert: &Labels) -> bool {
-        IDENTITY.iter().all(|name| {
-            let value = alert.get(*name).map_or("", String::as_str);
-            value == self.label(name) || (*name == "job" && value.is_empty())
+        self.identity().all(|(name, own)| {
+            let value = alert.get(name).map_or("", String::as_str);
+            value == own || (name == "job" && value.is_empty())
         })
     }
 }
@@ -50,7 +54,7 @@ impl Monitor {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Kind, matcher, resource::Key};
+    use crate::{Kind, matcher, monitor::IDENTITY, resource::Key};
     use proptest::prelude::*;
 
     fn any_labels() -> impl Strategy<Value = Labels> {
@@ -67,7 +71,7 @@ mod tests {
     fn monitor(labels: Labels) -> Monitor {
         let source = Key { kind: Kind::Target, name: "t".parse().unwrap() };
         let (id, name, address) = Default::default();
-        Monitor { id, name, source, address, machine: None, labels }
+        Monitor { id, name, source, address, machine: None, labels, distinct: Vec::new() }
     }
 
     proptest! {

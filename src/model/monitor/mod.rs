@@ -15,7 +15,7 @@ mod select;
 mod tests;
 
 pub use matchers::matcher_sets;
-pub use select::{covered, select, unmatched};
+pub use select::{Index, covered, select, unmatched};
 
 use crate::{
     Kind, Resource,
@@ -26,7 +26,7 @@ use crate::{
     resource::Key,
     spec::{Exporter, HOST_EXPORTER, Host, Target},
 };
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 /// Scrape jobs whose targets are machines, even before they have been scraped.
 pub const MACHINE_JOBS: [&str; 2] = ["node", HOST_EXPORTER];
@@ -48,6 +48,8 @@ pub struct Monitor {
     pub machine: Option<String>,
     /// The labels of its series before any relabelling, with `job` and `instance`.
     pub labels: Labels,
+    /// Further labels that tell it from monitors with the same [`IDENTITY`], such as two records of one name server.
+    pub distinct: Vec<String>,
 }
 
 impl Monitor {
@@ -61,6 +63,12 @@ impl Monitor {
     #[must_use]
     pub fn project(&self) -> &str {
         self.label("project")
+    }
+
+    /// The labels that select its series and no others. An empty value stands for a missing label.
+    pub fn identity(&self) -> impl Iterator<Item = (&str, &str)> {
+        let names = self.distinct.iter().map(String::as_str);
+        names.chain(IDENTITY).map(|name| (name, self.label(name)))
     }
 
     #[must_use]
@@ -86,7 +94,26 @@ pub fn all(state: &DeclaredState) -> Vec<Monitor> {
         let Ok(exporter) = object.spec_as::<Exporter>() else { continue };
         monitors.extend(of_exporter(object, &exporter, state));
     }
+    distinguish(&mut monitors);
     monitors
+}
+
+fn distinguish(monitors: &mut [Monitor]) {
+    let mut groups: HashMap<[&str; 5], Vec<usize>> = HashMap::new();
+    for (at, monitor) in monitors.iter().enumerate() {
+        groups.entry(IDENTITY.map(|name| monitor.label(name))).or_default().push(at);
+    }
+    let groups: Vec<Vec<usize>> = groups.into_values().filter(|group| group.len() > 1).collect();
+    for group in groups {
+        let twins = || group.iter().map(|at| &monitors[*at]);
+        let names: BTreeSet<&String> = twins().flat_map(|it| it.labels.keys()).collect();
+        let differs = |name: &&String| {
+            !name.starts_with("__")
+                && twins().any(|it| it.label(name) != monitors[group[0]].label(name))
+        };
+        let distinct: Vec<String> = names.into_iter().filter(differs).cloned().collect();
+        group.iter().for_each(|at| monitors[*at].distinct.clone_from(&distinct));
+    }
 }
 
 fn of_host(object: &Resource, state: &DeclaredState) -> Option<Monitor> {
@@ -98,6 +125,7 @@ fn of_host(object: &Resource, state: &DeclaredState) -> Option<Monitor> {
         source: object.key(),
         address: object.spec_as::<Host>().ok()?.address,
         machine: Some(name.to_owned()),
+        distinct: Vec::new(),
         labels: with(labels, [("job", HOST_EXPORTER), ("instance", name)]),
     })
 }
@@ -116,6 +144,7 @@ fn of_target(object: &Resource, target: &Target, address: &str, dimensions: &Lab
         source: object.key(),
         address: address.to_owned(),
         machine,
+        distinct: Vec::new(),
         labels,
     }
 }
@@ -145,6 +174,7 @@ fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) ->
                 source: object.key(),
                 address: instance.to_owned(),
                 machine: host_name.map(str::to_owned),
+                distinct: Vec::new(),
                 labels: with(labels(inherited), [("instance", instance), ("exporter", name)]),
             });
             continue;
@@ -158,6 +188,7 @@ fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) ->
                 source: object.key(),
                 address: address.clone(),
                 machine: None,
+                distinct: Vec::new(),
                 labels,
             }
         }));

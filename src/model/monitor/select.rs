@@ -1,7 +1,7 @@
 //! Which monitors a threshold, maintenance or dependency means.
 
 use super::Monitor;
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// The monitors whose id, name or address is among `names`. With a `project`, only its own.
 pub fn select<'m>(all: &'m [Monitor], project: Option<&str>, names: &[String]) -> Vec<&'m Monitor> {
@@ -15,11 +15,47 @@ pub fn covered<'m>(
     project: Option<&str>,
     names: &[String],
 ) -> Vec<&'m Monitor> {
-    let names: HashSet<&str> = names.iter().map(String::as_str).collect();
-    let machines = within(all, project).filter(|it| it.is_machine() && is_named(it, &names));
-    let places: HashSet<String> = machines.flat_map(places).collect();
-    let is_there = |monitor: &Monitor| self::places(monitor).any(|it| places.contains(&it));
-    within(all, project).filter(|it| is_named(it, &names) || is_there(it)).collect()
+    Index::new(all).covered(project, names)
+}
+
+/// Monitors by their names and places, for many selections.
+pub struct Index<'m> {
+    all: &'m [Monitor],
+    by_name: HashMap<&'m str, Vec<usize>>,
+    by_place: HashMap<String, Vec<usize>>,
+}
+
+impl<'m> Index<'m> {
+    #[must_use]
+    pub fn new(all: &'m [Monitor]) -> Self {
+        let mut index = Self { all, by_name: HashMap::new(), by_place: HashMap::new() };
+        for (at, monitor) in all.iter().enumerate() {
+            for name in [&monitor.id, &monitor.name, &monitor.address] {
+                index.by_name.entry(name).or_default().push(at);
+            }
+            // Machines behind one address, such as forwarded ports, are different machines.
+            let count =
+                if monitor.is_machine() { usize::from(monitor.machine.is_some()) } else { 2 };
+            for place in places(monitor).take(count) {
+                index.by_place.entry(place).or_default().push(at);
+            }
+        }
+        index
+    }
+
+    /// As [`covered`].
+    #[must_use]
+    pub fn covered(&self, project: Option<&str>, names: &[String]) -> Vec<&'m Monitor> {
+        let is_within =
+            |at: &usize| project.is_none_or(|project| self.all[*at].project() == project);
+        let named = names.iter().filter_map(|name| self.by_name.get(name.as_str()));
+        let mut found: BTreeSet<usize> = named.flatten().copied().filter(is_within).collect();
+        let machines = found.iter().map(|at| &self.all[*at]).filter(|it| it.is_machine());
+        let places: BTreeSet<String> = machines.flat_map(places).collect();
+        let there = places.iter().filter_map(|place| self.by_place.get(place));
+        found.extend(there.flatten().copied().filter(is_within));
+        found.into_iter().map(|at| &self.all[at]).collect()
+    }
 }
 
 /// Those of `names` for which [`select`] finds nothing.

@@ -1,7 +1,6 @@
 use super::{select::host_of, *};
 use crate::fixture::{empty, put};
 use serde_json::json;
-use std::collections::BTreeSet;
 
 fn site() -> Vec<Monitor> {
     let mut state = empty();
@@ -65,4 +64,23 @@ fn the_host_is_found_in_every_form_of_address() {
     for address in ["fd00::1", "[fd00::1]:9100", "http://[fd00::1]/"] {
         assert_eq!(host_of(address), "fd00::1", "{address}");
     }
+}
+
+#[test]
+fn monitors_that_share_an_address_are_selected_apart() {
+    let mut state = empty();
+    let machines = json!({"job": "node", "project": "shop", "targets": ["gw:9101", "gw:9102"]});
+    put(&mut state, Kind::Target, "forwarded", machines);
+    for record in ["mail", "www"] {
+        let labels = json!({"record": record, "__param_module": record});
+        let spec = json!({"job": "dns", "project": "shop", "targets": ["ns:53"], "labels": labels});
+        put(&mut state, Kind::Target, record, spec);
+    }
+    let all = all(&state);
+    assert_eq!(names(covered(&all, None, &["gw:9101".to_owned()])), "gw:9101");
+    let [.., mail, www] = &all[..] else { panic!("{all:?}") };
+    assert_eq!(mail.distinct, ["record"]);
+    assert!(mail.owns(&mail.labels) && !mail.owns(&www.labels));
+    let tests = crate::matcher::tests(&matcher_sets([mail])[0]).unwrap();
+    assert_eq!([mail, www].map(|it| crate::matcher::all_hold(&tests, &it.labels)), [true, false]);
 }

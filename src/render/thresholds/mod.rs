@@ -212,8 +212,8 @@ impl Thresholds {
 
 /// An empty project counts, since another project may have the same job and instance.
 fn identity(monitor: &Monitor) -> Labels {
-    let labels = IDENTITY.into_iter().map(|name| (name, monitor.label(name)));
-    let labels = labels.filter(|(name, value)| *name == PROJECT || !value.is_empty());
+    let is_needed = |name: &str| name == PROJECT || !IDENTITY.contains(&name);
+    let labels = monitor.identity().filter(|(name, value)| is_needed(name) || !value.is_empty());
     labels.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
 }
 
