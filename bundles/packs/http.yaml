@@ -58,7 +58,7 @@ fields:
     advanced: true
   - name: user
     title: {en: User name, zh: 用户名}
-    help: {en: "With a login, headers or a body, redirects are not followed.", zh: "设置了登录信息、请求头或请求体时，不会跟随重定向。"}
+    help: {en: "With a login, headers, a body or a condition on the page, redirects are not followed.", zh: "设置了登录信息、请求头、请求体或页面内容条件时，不会跟随重定向。"}
     needs: password
     optional: true
     advanced: true
@@ -239,12 +239,13 @@ manual:
     | `alert_after` | how long the site must be down before it alerts; the alert gets this as a label | `alert_after` |
 
     A login, headers and a body go to the check's own addresses only. Such a check follows no redirect at all, and
-    neither does one with another method than `GET` or `HEAD`, or one that accepts a 3xx code. A body that is
-    searched may have up to 10 MB. A check uses the interval and timeout of its scrape job, but not its relabelling.
+    neither does one with another method than `GET` or `HEAD`, one that accepts a 3xx code, or one with a
+    condition on the page, which may have up to 10 MB.
+    A check uses the interval and timeout of its scrape job, but not its relabelling.
 
     | if it does not work | what to do |
     | --- | --- |
-    | a check with a login gets status 301 or 302 | enter the address that the redirect leads to |
+    | a check with a login or a condition on the page gets status 301 or 302 | enter the address that the redirect leads to |
     | only nodes cannot reach it | let the nodes out through the firewall: they ask, not your browser |
   zh: |
     # 网站
@@ -275,10 +276,10 @@ manual:
     | `interval` | 两次检查的间隔，`5s` 到 `4m` | `interval` |
     | `alert_after` | 网站持续不可用多久后告警；告警会带上这个标签 | `alert_after` |
 
-    登录信息、请求头和请求体只会发往该检查自己的地址，因此这类检查完全不跟随重定向。使用 `GET`、`HEAD` 以外的方法，
+    登录信息、请求头和请求体只会发往该检查自己的地址，因此这类检查完全不跟随重定向。设置了页面内容条件、使用 `GET`、`HEAD` 以外的方法，
     或接受 3xx 状态码的检查同样不跟随。需要查找内容的响应体最大为 10 MB。检查沿用所属采集任务的间隔和超时，但不使用它的重新标记规则。
 
     | 遇到的问题 | 处理方法 |
     | --- | --- |
-    | 带登录信息的检查得到 301 或 302 | 改填重定向之后的地址 |
+    | 带登录信息或页面内容条件的检查得到 301 或 302 | 改填重定向之后的地址 |
     | 只有节点访问不了 | 请在防火墙上放行节点的出站访问：发起访问的是节点，而不是你的浏览器 |

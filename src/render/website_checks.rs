@@ -152,8 +152,9 @@ fn http(check: &HttpCheck, secrets_dir: &Path) -> Map<String, Value> {
         "headers": check.headers,
         "basic_auth": check.basic_auth,
         "authorization": check.authorization,
-        // The exporter follows all redirects or none, and would take login, headers and body along.
-        "follow_redirects": is_plain_request(check) && !expects_redirect,
+        // The exporter follows all redirects or none, and would take login, headers and body along. A condition on
+        // the body would reveal whatever a redirect leads to, such as another project's exporter.
+        "follow_redirects": is_plain_request(check) && !expects_redirect && !reads_body,
         "tls_config": tls,
     });
     let Value::Object(mut fields) = fields else { return Map::new() };

@@ -73,14 +73,16 @@ impl<'a> Confinement<'a> {
             if known.contains(address) {
                 continue;
             }
-            if let Err((code, message)) = self.check_address(address) {
+            if let Err((code, message)) =
+                self.check_address(address, declared.spec["check"].is_object())
+            {
                 errors.push(ProblemItem::new(at(format!("targets/{position}")), code, message));
             }
         }
         errors
     }
 
-    fn check_address(&self, address: &str) -> Result<(), (&'static str, String)> {
+    fn check_address(&self, address: &str, has_check: bool) -> Result<(), (&'static str, String)> {
         let inside = |reason: &str| Err(("WK-1028", reason.to_owned()));
         let Some((host, port)) = parts(address) else {
             return inside("it is unclear where this leads; write it like web-1:9100");
@@ -99,7 +101,9 @@ impl<'a> Confinement<'a> {
             }
             None => {}
         }
-        if place(address).is_some_and(|place| self.taken.contains(&place)) {
+        // A check can read a body and send one, so its URL must not lead to another project's exporter.
+        let server = has_check.then(|| host_place(host, port));
+        if place(address).into_iter().chain(server).any(|place| self.taken.contains(&place)) {
             let message =
                 "another project already scrapes this address; an operator of both can share it";
             return Err(("WK-1029", message.to_owned()));
@@ -117,9 +121,11 @@ fn place(address: &str) -> Option<Place> {
     if address.contains("://") {
         return Some(Place::Url(address.to_ascii_lowercase()));
     }
-    let (host, port) = parts(address)?;
-    let host = numeric(&host).map_or(host, |ip| ip.to_canonical().to_string());
-    Some(Place::Host(host, port))
+    parts(address).map(|(host, port)| host_place(host, port))
+}
+
+fn host_place(host: String, port: u16) -> Place {
+    Place::Host(numeric(&host).map_or(host, |ip| ip.to_canonical().to_string()), port)
 }
 
 #[cfg(test)]
@@ -198,6 +204,8 @@ mod tests {
         fixture::put(&mut state, Kind::Target, "theirs", theirs);
         let own = json!({"job": "node", "project": "shop", "targets": ["till:9100"]});
         fixture::put(&mut state, Kind::Target, "own", own);
+        let reading = json!({"job": "node", "project": "shop", "targets": ["http://vault:9100/metrics"], "check": {"contains": "x"}});
+        assert_eq!(errors(&state, &declared("new", reading))[0].1, "WK-1029");
         for taken in ["vault:9100", "VAULT.:9100", "[2001:DB8:0::1]:9100"] {
             assert_eq!(of(&state, taken), ["WK-1029"], "{taken}");
         }

@@ -44,6 +44,11 @@ fn duplicates(name: &str, target: &Target, state: &DeclaredState, findings: &mut
         it.spec["check"].is_object()
             && it.spec["project"] == target.project
             && it.name.as_str() != name
+            && it.spec["targets"]
+                .as_array()
+                .into_iter()
+                .flatten()
+                .any(|it| target.targets.iter().any(|own| it == own))
     });
     for object in others {
         let Ok(other) = object.spec_as::<Target>() else { continue };

@@ -13,9 +13,28 @@ use watchkeep_model::{
 };
 use watchkeep_render::thresholds::{AlertRule, Mismatch, Override};
 
+/// Thresholds and the monitors that they name, for one alert and project. Prometheus sends the rendered expression with
+/// every alert, and Alertmanager's webhooks must stay below the intake's limit.
+const MAX_SIZE: usize = 250;
+
+fn size(threshold: &Threshold, state: &DeclaredState) -> usize {
+    let same = state.of(Kind::Threshold).filter(|it| {
+        it.spec["alert"] == threshold.alert
+            && it.spec["project"].as_str() == threshold.project.as_deref()
+    });
+    same.map(|it| 1 + it.spec["monitors"].as_array().map_or(0, Vec::len)).sum()
+}
+
 pub(super) fn check(threshold: &Threshold, state: &DeclaredState, findings: &mut Findings) {
     if threshold.never == threshold.value.is_some() {
         findings.spec("value", Code::BadValue, "give either a `value` or `never: true`");
+    }
+    if size(threshold, state) > MAX_SIZE {
+        let message = format!(
+            "the thresholds of one alert and project, and the monitors that they name, are limited to {MAX_SIZE} \
+             together; select by `matchers`, or set one threshold for the whole project"
+        );
+        findings.spec("monitors", Code::BadValue, message);
     }
     matcher::check(findings, "matchers", &threshold.matchers);
     let Some(parsed) = Override::new("", threshold.clone(), &[]) else { return };
