@@ -1,19 +1,16 @@
 //! What is declared of every monitor, read once for each state. Pure.
 
 use crate::targets::ObservedScrape;
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 use watchkeep_model::{
-    Kind, Resource, UnixMs,
+    Kind, UnixMs,
     cluster::DeclaredState,
     label::Labels,
     maintenance::{Schedule, Window},
-    monitor::{self, IDENTITY, Monitor},
+    monitor::{self, IDENTITY, Index, Monitor},
     spec::Maintenance,
 };
 use watchkeep_pack::Pack;
-
-/// What every probe of `blackbox_exporter` reports.
-pub(super) const PROBE_SUCCESS: &str = "probe_success";
 
 /// One monitor.
 #[derive(Debug)]
@@ -25,10 +22,6 @@ pub struct Entry {
     pub(super) scrape_job: String,
     /// Known by the name of its job.
     pub(super) pack: Option<&'static Pack>,
-    /// A prober is scraped in its place, so a scrape says nothing about it.
-    pub(super) is_probe: bool,
-    /// Another monitor has the same [`IDENTITY`], such as a second record of one name server.
-    has_twin: bool,
     /// Positions in [`Catalog::schedules`].
     pub(super) maintenances: Vec<usize>,
 }
@@ -52,21 +45,18 @@ impl Catalog {
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
         let monitors = monitor::all(state);
-        let mut schedules = Vec::new();
+        let (index, mut schedules) = (Index::new(&monitors), Vec::new());
         let mut maintenances: HashMap<String, Vec<usize>> = HashMap::new();
         for object in state.of(Kind::Maintenance) {
             let Ok(spec) = object.spec_as::<Maintenance>() else { continue };
             let Ok(schedule) = Schedule::parse(&spec) else { continue };
-            for covered in monitor::covered(&monitors, spec.project.as_deref(), &spec.monitors) {
+            for covered in index.covered(spec.project.as_deref(), &spec.monitors) {
                 maintenances.entry(covered.id.clone()).or_default().push(schedules.len());
             }
             let (name, created) = (object.name.to_string(), object.created);
             schedules.push(NamedSchedule { name, schedule, created });
         }
-        let twins = twins(&monitors);
-        let probing = state.of(Kind::ScrapeJob).filter(|job| job.spec["metrics_path"] == "/probe");
-        let probing: HashSet<&str> = probing.map(|job| job.name.as_str()).collect();
-        let entry = |(monitor, has_twin): (Monitor, bool)| {
+        let entry = |monitor: Monitor| {
             let source = state.get(monitor.source.kind, monitor.source.name.as_str());
             let declared_job = source.and_then(|it| it.spec["job"].as_str());
             let scrape_job = declared_job.unwrap_or_else(|| monitor.label("job")).to_owned();
@@ -75,14 +65,12 @@ impl Catalog {
             Entry {
                 labels,
                 pack: watchkeep_pack::of_job(&scrape_job),
-                is_probe: probing.contains(&*scrape_job) || source.is_some_and(asks_prober),
                 scrape_job,
-                has_twin,
                 maintenances: maintenances.remove(&monitor.id).unwrap_or_default(),
                 monitor,
             }
         };
-        Self { entries: monitors.into_iter().zip(twins).map(entry).collect(), schedules }
+        Self { entries: monitors.into_iter().map(entry).collect(), schedules }
     }
 
     /// For each schedule: its name and the end of its window, if one is open.
@@ -108,18 +96,6 @@ impl Catalog {
     }
 }
 
-fn asks_prober(object: &Resource) -> bool {
-    object.spec["asks"]["path"] == "/probe"
-}
-
-fn twins(monitors: &[Monitor]) -> Vec<bool> {
-    let mut counts: HashMap<[&str; 5], usize> = HashMap::new();
-    for monitor in monitors {
-        *counts.entry(IDENTITY.map(|name| monitor.label(name))).or_default() += 1;
-    }
-    monitors.iter().map(|monitor| counts[&IDENTITY.map(|name| monitor.label(name))] > 1).collect()
-}
-
 impl Entry {
     /// After the job's relabelling, once Prometheus has reported it.
     pub(super) fn series_labels<'a>(&'a self, scrape: Option<&'a ObservedScrape>) -> &'a Labels {
@@ -132,12 +108,6 @@ impl Entry {
         let agrees = |name: &str| other.get(name).is_none_or(|value| own.get(name) == Some(value));
         own.get("project") == other.get("project")
             && IDENTITY.into_iter().all(agrees)
-            && (!self.has_twin || own.keys().all(|name| agrees(name)))
-    }
-
-    /// The metric that is 1 while it is up; `None` if a successful scrape is enough.
-    pub(super) fn up_metric(&self, pack: Option<&'static Pack>) -> Option<&'static str> {
-        let of_pack = pack.and_then(|pack| pack.monitor.up.as_deref());
-        of_pack.or(self.is_probe.then_some(PROBE_SUCCESS))
+            && self.monitor.distinct.iter().all(|name| own.get(name) == other.get(name))
     }
 }

@@ -5,11 +5,16 @@
 
 use super::{
     Catalog, Status,
-    samples::{Evaluation, Parts, Samples, value},
+    samples::{Evaluation, Parts, Samples},
+    signals::PROBE_SUCCESS,
 };
 use crate::Replicas;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use std::{collections::BTreeSet, ops::AddAssign, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::AddAssign,
+    time::Duration,
+};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::Window, matcher::Matcher};
 
 /// A day is shown in so many buckets.
@@ -76,7 +81,7 @@ pub struct History<'a> {
 }
 
 impl History<'_> {
-    /// The period is cut at every start and end of a maintenance, so that each sample is read once.
+    /// Monitors with the same maintenances share their queries: one for each time between two windows.
     ///
     /// # Errors
     /// Prometheus does not respond.
@@ -86,25 +91,30 @@ impl History<'_> {
         period: Window,
     ) -> Result<Vec<Period>, String> {
         let windows = self.catalog.windows(period);
-        let edges = monitors.iter().flat_map(|status| own_windows(status, &windows));
-        let edges = edges.chain([&period]).flat_map(|window| [window.start, window.end]);
-        let edges: Vec<UnixMs> = edges.collect::<BTreeSet<_>>().into_iter().collect();
-        let segments: Vec<Window> =
-            edges.windows(2).map(|pair| Window { start: pair[0], end: pair[1] }).collect();
-        let query = |segment: Window| async move {
-            let parts = check_parts(monitors, segment.end.since(segment.start));
-            Ok::<_, String>((segment, self.query(&parts, Evaluation::At(segment.end)).await?))
-        };
-        let mut results = stream::iter(segments).map(query).buffered(CONCURRENT_QUERIES);
+        let mut groups: BTreeMap<Vec<Window>, Vec<usize>> = BTreeMap::new();
+        for (at, status) in monitors.iter().enumerate() {
+            groups.entry(gaps(period, own_windows(status, &windows))).or_default().push(at);
+        }
         let mut sums = vec![Period::default(); monitors.len()];
-        while let Some((segment, samples)) = results.try_next().await? {
-            for (status, sum) in monitors.iter().zip(&mut sums) {
-                if own_windows(status, &windows).any(|window| window.contains(segment.start)) {
-                    sum.maintenance_ms += segment.end.since(segment.start);
-                } else {
-                    let series = samples.of(status.entry, status.labels());
-                    sum.checks += checks(status, &|part| value(&series, part));
-                }
+        let mut queries = Vec::new();
+        for (gaps, members) in &groups {
+            let outside: u64 = gaps.iter().map(|gap| gap.end.since(gap.start)).sum();
+            members
+                .iter()
+                .for_each(|at| sums[*at].maintenance_ms = period.end.since(period.start) - outside);
+            let group: Vec<_> = members.iter().map(|at| monitors[*at]).collect();
+            for gap in gaps {
+                let parts = check_parts(&group, gap.end.since(gap.start));
+                queries.push(async move {
+                    Ok::<_, String>((members, self.query(&parts, Evaluation::At(gap.end)).await?))
+                });
+            }
+        }
+        let mut results = stream::iter(queries).buffered(CONCURRENT_QUERIES);
+        while let Some((members, samples)) = results.try_next().await? {
+            for at in members {
+                let series = samples.of(monitors[*at].entry, monitors[*at].labels());
+                sums[*at].checks += checks(monitors[*at], &series, |_| true);
             }
         }
         Ok(sums)
@@ -141,6 +151,18 @@ impl History<'_> {
     }
 }
 
+/// The parts of `period` outside of all windows, which lie within it and may overlap.
+fn gaps<'w>(period: Window, windows: impl Iterator<Item = &'w Window>) -> Vec<Window> {
+    let (mut gaps, mut start) = (Vec::new(), period.start);
+    for window in windows.collect::<BTreeSet<_>>() {
+        gaps.push(Window { start, end: window.start });
+        start = start.max(window.end);
+    }
+    gaps.push(Window { start, end: period.end });
+    gaps.retain(|gap| gap.start < gap.end);
+    gaps
+}
+
 fn own_windows<'w>(
     status: &'w Status<'_>,
     windows: &'w [Vec<Window>],
@@ -159,8 +181,8 @@ pub(super) fn selector(monitors: &[&Status<'_>]) -> String {
 
 /// The metric that has a sample for every check, and the one that must be 1 as well.
 fn metrics(status: &Status<'_>) -> (&'static str, Option<&'static str>) {
-    match status.entry.up_metric(status.pack) {
-        Some(metric) if status.entry.is_probe => (metric, None),
+    match status.up_metric {
+        Some(PROBE_SUCCESS) => (PROBE_SUCCESS, None),
         metric => (SCRAPE, metric),
     }
 }
@@ -168,8 +190,8 @@ fn metrics(status: &Status<'_>) -> (&'static str, Option<&'static str>) {
 fn check_parts(monitors: &[&Status<'_>], range_ms: u64) -> Parts {
     let mut wanted = BTreeSet::new();
     for (every, further) in monitors.iter().map(|status| metrics(status)) {
-        wanted.extend([("count", every), ("avg", every)]);
-        wanted.extend(further.map(|metric| ("avg", metric)));
+        wanted
+            .extend(further.into_iter().chain([every]).flat_map(|it| [("count", it), ("sum", it)]));
     }
     let only = selector(monitors);
     let part = |(function, metric)| {
@@ -180,15 +202,24 @@ fn check_parts(monitors: &[&Status<'_>], range_ms: u64) -> Parts {
 }
 
 /// Shares are multiplied, since two series that are joined from replicas can differ in their numbers of samples.
-fn checks(status: &Status<'_>, get: &dyn Fn(&str) -> Option<f64>) -> Checks {
-    let (every, further) = metrics(status);
-    let share = |metric: &str| get(&format!("avg:{metric}"));
-    let counted = || {
-        let (total, first) = (get(&format!("count:{every}"))?, share(every)?);
-        let second = further.filter(|_| first > 0.0).map_or(Some(1.0), share)?;
-        Some(Checks { up: total * first * second, total })
+fn checks(
+    status: &Status<'_>,
+    series: &[(&str, &[(f64, f64)])],
+    is_at: impl Fn(f64) -> bool,
+) -> Checks {
+    // A monitor whose labels have changed has several series.
+    let sum = |part: String| -> f64 {
+        let points = series.iter().filter(|(name, _)| *name == part).flat_map(|it| it.1);
+        points.filter(|(time, _)| is_at(*time)).map(|it| it.1).sum()
     };
-    counted().unwrap_or_default()
+    let of = |metric: &str| Checks {
+        up: sum(format!("sum:{metric}")),
+        total: sum(format!("count:{metric}")),
+    };
+    let (every, further) = metrics(status);
+    let first = of(every);
+    let second = further.filter(|_| first.up > 0.0).map_or(Some(1.0), |it| of(it).availability());
+    second.map(|share| Checks { up: first.up * share, ..first }).unwrap_or_default()
 }
 
 fn day(status: &Status<'_>, samples: &Samples, start: UnixMs, windows: &[Vec<Window>]) -> Day {
@@ -198,15 +229,23 @@ fn day(status: &Status<'_>, samples: &Samples, start: UnixMs, windows: &[Vec<Win
         let from = UnixMs(start.0 + number * BUCKET_MS);
         let to = UnixMs(from.0 + BUCKET_MS);
         let at = Duration::from_millis(to.0).as_secs_f64();
-        let get = |part: &str| {
-            let points = series.iter().filter(|(name, _)| *name == part).flat_map(|it| it.1);
-            points.filter(|(time, _)| (time - at).abs() < 1.0).map(|it| it.1).reduce(f64::min)
-        };
-        let checks = checks(status, &get);
+        let checks = checks(status, &series, |time| (time - at).abs() < 1.0);
         sum += checks;
         let overlaps = |window: &Window| window.start < to && from < window.end;
         Bucket { start: from, checks, maintenance: own_windows(status, windows).any(overlaps) }
     };
     let buckets = (0..BUCKETS).map(bucket).collect();
     Day { availability: sum.availability(), buckets }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn overlapping_windows_are_left_out_once() {
+        let window = |(start, end)| Window { start: UnixMs(start), end: UnixMs(end) };
+        let windows = [(50, 60), (0, 10), (20, 55), (30, 40)].map(window);
+        assert_eq!(gaps(window((0, 100)), windows.iter()), [(10, 20), (60, 100)].map(window));
+    }
 }

@@ -27,6 +27,7 @@ use crate::{
     count::severity,
     targets::{ObservedScrape, ObservedScrapes},
 };
+use signals::PROBE_SUCCESS;
 use state::Facts;
 use std::{collections::HashMap, sync::Arc};
 use watchkeep_model::{Kind, UnixMs, label::Labels};
@@ -47,6 +48,8 @@ pub struct Observation {
 pub struct Status<'o> {
     pub entry: &'o Entry,
     pub pack: Option<&'static Pack>,
+    /// The metric that is 1 while it is up; `None` if a successful scrape is enough.
+    up_metric: Option<&'static str>,
     pub scrape: Option<&'o ObservedScrape>,
     /// The worst first.
     pub alerts: Vec<&'o KnownAlert>,
@@ -83,19 +86,23 @@ impl Observation {
             let own = candidates.into_iter().flatten().filter(|it| entry.owns(labels, &it.labels));
             let own: Vec<&KnownAlert> = own.copied().collect();
             let signal = self.signals.of(entry, labels);
-            let pack = entry.pack.or_else(|| signal.or(self.past_signals.of(entry, labels))?.pack);
+            let seen = signal.or_else(|| self.past_signals.of(entry, labels));
+            let pack = entry.pack.or_else(|| seen?.pack);
+            let of_pack = pack.and_then(|pack| pack.monitor.up.as_deref());
+            let up_metric =
+                of_pack.or_else(|| seen.filter(|it| it.pack.is_none()).map(|_| PROBE_SUCCESS));
             let reason = state::decide(&Facts {
                 prometheus: self.scrapes.as_of.is_some(),
                 scrape,
-                is_probe: entry.is_probe,
-                needs_signal: entry.up_metric(pack).is_some(),
+                is_probe: up_metric == Some(PROBE_SUCCESS),
+                needs_signal: up_metric.is_some(),
                 signal,
                 alert: own.first().copied().filter(|alert| degrades(alert)),
                 alertmanager: alerts.is_some(),
             });
             let windows = entry.maintenances.iter().filter_map(|at| open[*at]);
             let maintenance = windows.max_by_key(|(_, end)| *end);
-            Status { entry, pack, scrape, alerts: own, reason, maintenance }
+            Status { entry, pack, up_metric, scrape, alerts: own, reason, maintenance }
         };
         self.catalog.entries.iter().map(status).collect()
     }
@@ -104,7 +111,15 @@ impl Observation {
         let monitor = &entry.monitor;
         let is_target = monitor.source.kind == Kind::Target;
         let address = if is_target { &monitor.address } else { monitor.label("instance") };
-        let found = self.scrapes.find(&entry.scrape_job, address, || entry.labels.clone())?;
+        // The job may have rewritten `instance`.
+        let declared = || {
+            entry
+                .labels
+                .clone()
+                .into_iter()
+                .filter(|(name, value)| name != "instance" || value != address)
+        };
+        let found = self.scrapes.find(&entry.scrape_job, address, || declared().collect())?;
         // Another project or exporter may have the same address, and be the only one that is scraped so far.
         let names: &[&str] = if is_target { &["project"] } else { &["project", "exporter", "via"] };
         let is_own = |name: &&str| found.labels.get(*name) == entry.labels.get(*name);
@@ -127,7 +142,7 @@ impl Status<'_> {
     pub fn monitor_type(&self) -> MonitorType {
         match self.pack {
             Some(pack) => pack.monitor.monitor_type,
-            None if !self.entry.is_probe => MonitorType::Application,
+            None if self.up_metric.is_none() => MonitorType::Application,
             None if self.entry.monitor.address.contains("://") => MonitorType::Website,
             None => MonitorType::Port,
         }

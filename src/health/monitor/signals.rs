@@ -2,7 +2,6 @@
 
 use super::{
     Entry, ProbeFailure,
-    catalog::PROBE_SUCCESS,
     samples::{Evaluation, Parts, Samples, value},
 };
 use crate::Replicas;
@@ -15,6 +14,8 @@ use watchkeep_pack::Pack;
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Every `node_exporter` has it. As for `HostDown`, a target that had it within a day is a machine.
 const MACHINE: &str = "node_uname_info";
+/// What every probe of `blackbox_exporter` reports.
+pub(super) const PROBE_SUCCESS: &str = "probe_success";
 const STATUS: &str = "probe_http_status_code";
 const REGEX: &str = "probe_failed_due_to_regex";
 const CEL: &str = "probe_failed_due_to_cel";
@@ -51,7 +52,7 @@ impl Signals {
         let packs = watchkeep_pack::all().iter().filter_map(Pack::job);
         let known: Vec<&str> =
             packs.chain(MACHINE_JOBS).chain([watchkeep_render::OWN_JOB]).collect();
-        let metrics = up_metrics().into_iter().filter(|it| *it != PROBE_SUCCESS).chain([MACHINE]);
+        let metrics = up_metrics().into_iter().chain([MACHINE]);
         let part = |metric: &str| {
             let selector = format!(r#"{metric}{{job!~"{}"}}"#, known.join("|"));
             (metric.to_owned(), format!("last_over_time({selector}[1d])"))

@@ -10,7 +10,6 @@ fn catalog() -> Catalog {
     for (kind, name, spec) in [
         (Kind::Project, "shop", json!({})),
         (Kind::Project, "bank", json!({})),
-        (Kind::ScrapeJob, "probes", json!({"metrics_path": "/probe"})),
         (Kind::Host, "db-1", json!({"agent": "a", "address": "10.0.0.1"})),
         (Kind::Exporter, "cache", json!({"program": "redis_exporter", "hosts": ["db-1"]})),
         (Kind::Target, "site", target("probes", "shop", SITE, json!({}))),
@@ -50,12 +49,15 @@ impl Case<'_> {
         });
         let scrapes = json!({"data": {"activeTargets": scrapes.collect::<Vec<_>>()}}).to_string();
         let scrapes = [(watchkeep_model::NodeId(1), http::Response::new(scrapes.into()))];
-        let series = self.signals.iter().map(|(name, metric, value)| {
-            let mut labels = labels(name);
-            labels.insert("watchkeep_part".to_owned(), (*metric).to_owned());
-            json!({"metric": labels, "value": [1, value]})
-        });
-        let series = json!({"data": {"result": series.collect::<Vec<_>>()}}).to_string();
+        let signals = |samples: &[(&str, &str, &str)]| {
+            let series = samples.iter().map(|(name, metric, value)| {
+                let mut labels = labels(name);
+                labels.insert("watchkeep_part".to_owned(), (*metric).to_owned());
+                json!({"metric": labels, "value": [1, value]})
+            });
+            let body = json!({"data": {"result": series.collect::<Vec<_>>()}}).to_string();
+            Arc::new(Signals(Samples::parse(body.as_bytes()).unwrap()))
+        };
         let alerts = self.alerts.iter().map(|(name, severity, state)| KnownAlert {
             name: "Trouble".to_owned(),
             severity: (*severity).to_owned(),
@@ -67,8 +69,8 @@ impl Case<'_> {
         let observation = Observation {
             catalog: Arc::clone(&catalog),
             scrapes: Arc::new(ObservedScrapes::read(&scrapes)),
-            signals: Arc::new(Signals(Samples::parse(series.as_bytes()).unwrap())),
-            past_signals: Arc::default(),
+            signals: signals(self.signals),
+            past_signals: signals(&[("site", "probe_success", "1")]),
         };
         let statuses = observation.statuses(Some(&alerts), UnixMs(0));
         let status = statuses.iter().find(|it| is(it.entry, name)).unwrap();
