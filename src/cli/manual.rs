@@ -31,7 +31,7 @@ macro_rules! pages {
 }
 
 /// All of them, in the order of the README's table. The portal has the same list.
-pub(super) static PAGES: [Page; 12] = pages!(
+pub(super) static PAGES: [Page; 13] = pages!(
     "install" "cluster" "monitor" "thresholds" "see" "notify" "maintenance" "access"
     "hosts" "backup" "upgrade" "channel" "measure"
 );

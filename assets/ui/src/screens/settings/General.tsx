@@ -90,7 +90,7 @@ export function General() {
 function Input({ field, value, change }: { field: Field; value: string; change: (text: string) => void }) {
   const { t } = useTranslation();
   const { name, type, fallback = "" } = field;
-  const [label, description] = [t(`settings.field.${name}.label`), t(`settings.field.${name}.help`)];
+  const [label, description] = [t(`settings.label.${name}`), t(`settings.help.${name}`)];
   const shared = { label, description, value, placeholder: fallback };
   switch (type) {
     case "switch":

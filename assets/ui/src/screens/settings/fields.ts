@@ -16,7 +16,7 @@ export type FieldType =
 export interface Field {
   key: string;
   /** Its texts. */
-  name: keyof typeof texts.field;
+  name: keyof typeof texts.label;
   type: FieldType;
   /** What applies while it is empty. */
   fallback?: string;
