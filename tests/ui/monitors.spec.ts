@@ -66,6 +66,8 @@ test("a website is watched, and every page says that it is down once it is stopp
 
   await test.step("one click from the overview leads to the reason", async () => {
     await page.goto("/");
+    const order = page.getByRole("heading", { name: /^(Needs attention|First steps)$/ });
+    await expect(order).toHaveText(["Needs attention", "First steps"]);
     await page.getByRole("link").filter({ hasText: "Down" }).filter({ hasText: url }).click();
     await expect(page.getByRole("heading", { name: url, level: 1 })).toBeVisible();
     await expect(state).toContainText("Down");

@@ -15,6 +15,8 @@ import { unitOfExpr } from "./exprUnit";
 interface ExprGraphProps extends Omit<ChartProps, "lines" | "from" | "to" | "unit"> {
   expr: string;
   time: TimeSearch;
+  /** Of the line, for an expression that has only one. */
+  name?: string;
   /** The series that are meant; all where none is. */
   only?: (labels: Labels) => boolean;
 }
@@ -24,7 +26,7 @@ const MOST = 100;
 /** Nobody scrapes much more often. */
 const FINEST_S = 5;
 
-export default function ExprGraph({ expr, time, only, title, ...chart }: ExprGraphProps) {
+export default function ExprGraph({ expr, time, name, only, title, ...chart }: ExprGraphProps) {
   const { t } = useTranslation();
   const step = stepOf(intervalOf(time, Date.now() / 1000), FINEST_S);
   // What is wrong with an expression is wrong the second time, too.
@@ -34,8 +36,8 @@ export default function ExprGraph({ expr, time, only, title, ...chart }: ExprGra
     const meant = only ? all.filter(({ labels }) => only(labels)) : all;
     const shown = meant.length > 0 ? meant : all;
     const names = namesOf(shown.map(({ labels }) => labels));
-    return shown.map(({ values }, at) => ({ name: names[at] ?? "", values }));
-  }, [query.data, only]);
+    return shown.map(({ values }, at) => ({ name: name ?? names[at] ?? "", values }));
+  }, [query.data, name, only]);
   return (
     <div aria-busy={query.isPlaceholderData || undefined}>
       <Stale query={query} title={t("graphs.failed", { title })} />

@@ -21,7 +21,9 @@ export function offersOf(names: readonly string[]): Offers {
   if (machine.length > 0) return { offers: machine, machine: true };
   const described = programs.filter(has);
   const own = process.filter(has);
-  if (described.length >= ENOUGH) return { offers: [...described, ...own].slice(0, MOST), machine: false };
+  // The other metrics of a probe are details of the prober, not of what it checks.
+  if (described.length >= ENOUGH || known.has("probe_success"))
+    return { offers: [...described, ...own].slice(0, MOST), machine: false };
   const guessed = mostTelling(names, MOST - described.length - Math.min(own.length, 2))
     .map((name) => offerOfMetric(name, names))
     .filter((offer) => !described.some(({ needs }) => needs.some((name) => offer.needs.includes(name))));

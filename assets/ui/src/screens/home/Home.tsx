@@ -4,6 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { call } from "../../api/http";
+import { monitors } from "../../api/monitors";
 import { alerts } from "../../api/queries";
 import type { HomeView } from "../../api/types";
 import { useMaySomewhere, useSession } from "../../app/session";
@@ -38,8 +39,10 @@ export function Home() {
   const view = viewOf(session);
   const View = views[view];
   const firing = useQuery(alerts(scope, { state: "firing", limit: 1 }));
-  const isCritical = bySeverity(firing.data?.facets?.severity ?? {}).critical > 0;
-  const checklist = firing.isPending ? null : <RemainingSteps key="checklist" />;
+  const down = useQuery(monitors(scope, { state: "down", limit: 1 }));
+  const isCritical =
+    bySeverity(firing.data?.facets?.severity ?? {}).critical > 0 || Boolean(down.data?.total);
+  const checklist = firing.isPending || down.isPending ? null : <RemainingSteps key="checklist" />;
   const content = (
     <Suspense
       key="content"
@@ -98,7 +101,7 @@ export function Home() {
         </Suspense>
       ) : null}
       {problem ? <ProblemBox error={problem} title={t("projects.home.not_kept")} /> : null}
-      {/* The checklist is below the view while a critical alert fires. Keys keep its open forms when it moves. */}
+      {/* The checklist is below the view during an outage. Keys keep its open forms when it moves. */}
       {isCritical ? [content, checklist] : [checklist, content]}
     </Page>
   );

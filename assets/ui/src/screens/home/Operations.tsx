@@ -50,7 +50,6 @@ export function Operations() {
             <NotificationsStat receipts={told.data} />
           </div>
           <div className={style.columns}>
-            {all.data ? <ProjectsCard data={all.data} /> : <Stale query={all} title={t("projects.failed")} />}
             <div className={style.stack}>
               <Attention
                 mood={summary.mood}
@@ -58,6 +57,13 @@ export function Operations() {
                 monitors={worst.data.items}
                 faults={cluster.data.faults}
               />
+              {all.data ? (
+                <ProjectsCard data={all.data} />
+              ) : (
+                <Stale query={all} title={t("projects.failed")} />
+              )}
+            </div>
+            <div className={style.stack}>
               {all.data?.lacking ? <NoFallbackChannel lacking={all.data.lacking} /> : null}
               <FailedChannels />
               <Storage />

@@ -13,14 +13,17 @@ const DAY = { from: "now-24h" };
 
 export default function Trends() {
   const { t } = useTranslation();
-  const matchers = ['alertstate="firing"', ...scopeMatchers(useScope())].join(",");
+  const scope = scopeMatchers(useScope());
+  // Zero while nothing fires, and a gap while nothing was measured.
+  const count = `count(ALERTS{${['alertstate="firing"', ...scope].join(",")}}) or 0 * count(up{${scope.join(",")}})`;
   return (
     <>
       <Card>
         <Suspense fallback={<Loading rows={4} />}>
           <LazyExprGraph
             title={t("home.trend")}
-            expr={`count by (severity) (ALERTS{${matchers}})`}
+            expr={count}
+            name={t("home.stat.alerts")}
             time={DAY}
             height={150}
           />

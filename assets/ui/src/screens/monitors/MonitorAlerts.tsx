@@ -6,7 +6,7 @@ import type { Monitor } from "../../api/monitors";
 import { alertHistory } from "../../api/rules";
 import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
-import { AlertStateChip, SeverityChip } from "../../parts/Chip";
+import { SeverityChip } from "../../parts/Chip";
 import { Loading } from "../../parts/Loading";
 import { TextLink } from "../../parts/links";
 import { Stale } from "../../parts/Stale";
@@ -29,7 +29,8 @@ export function MonitorAlerts({ monitor: { alerts } }: { monitor: Monitor }) {
               <SeverityChip severity={severity} />
               <span className={rows.what}>{name}</span>
               <span className={rows.when}>
-                <AlertStateChip state={state} /> <Ago at={starts_at} />
+                {`${t(`alerts.state.${state}`)} · `}
+                <Ago at={starts_at} />
               </span>
               <span className={rows.why}>{summary}</span>
             </Link>

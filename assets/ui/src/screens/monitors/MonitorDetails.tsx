@@ -42,6 +42,9 @@ export function MonitorDetails({ monitor }: { monitor: Monitor }) {
   const mayRoute = useMayChange("policy");
   const declared = called(source.kind, source.name);
   const facts: [string, ReactNode][] = [
+    ...(usage
+      ? [[t("monitors.usage_title"), <Usage key="usage" usage={usage} />] as [string, ReactNode]]
+      : []),
     [
       t("dimension.project"),
       project ? (
@@ -84,15 +87,8 @@ export function MonitorDetails({ monitor }: { monitor: Monitor }) {
         </p>
         <p className={style.quiet}>{t(notifies.length > 0 ? "monitors.who_note" : "monitors.nobody_note")}</p>
       </Card>
-      {usage ? (
-        <Card title={t("monitors.usage_title")}>
-          <Usage usage={usage} />
-        </Card>
-      ) : null}
       <Card title={t("monitors.details")}>
-        <div className={style.facts}>
-          <Facts facts={facts} />
-        </div>
+        <Facts facts={facts} />
       </Card>
     </>
   );

@@ -121,43 +121,43 @@ function MonitorPage({ monitor, setRemoving, children }: MonitorPageProps) {
           <MonitorAlerts monitor={monitor} />
           <Availability monitor={monitor} />
           <MonitorChecks monitor={monitor} />
-          <Card
-            title={t("monitors.graphs")}
-            action={
-              <Group gap="xs">
-                {mayWriteRules ? (
-                  <ButtonLink
-                    to="/rules/new"
-                    search={{ project: monitor.project || undefined }}
-                    size="xs"
-                    variant="default"
-                  >
-                    {t("monitors.new_rule")}
-                  </ButtonLink>
-                ) : null}
-                <NotifyMe place={{ job: labels.job, project: labels.project, instance: labels.instance }} />
-              </Group>
-            }
-          >
-            <Suspense fallback={<Loading rows={8} />}>
-              <LazyGraphs
-                labels={labels}
-                matchers={monitor.matchers.join(",")}
-                search={search}
-                change={({ from, to, metric }) =>
-                  void navigate({ to: ".", search: { from, to, metric }, resetScroll: false })
-                }
-              />
-            </Suspense>
-          </Card>
+          <MonitorHistory monitor={monitor} />
         </div>
         <div className={style.stack}>
           <MonitorDetails monitor={monitor} />
-          <MonitorHistory monitor={monitor} />
           <MaintenanceList monitor={monitor} />
           <DependencyList monitor={monitor} />
         </div>
       </div>
+      <Card
+        title={t("monitors.graphs")}
+        action={
+          <Group gap="xs">
+            {mayWriteRules ? (
+              <ButtonLink
+                to="/rules/new"
+                search={{ project: monitor.project || undefined }}
+                size="xs"
+                variant="default"
+              >
+                {t("monitors.new_rule")}
+              </ButtonLink>
+            ) : null}
+            <NotifyMe place={{ job: labels.job, project: labels.project, instance: labels.instance }} />
+          </Group>
+        }
+      >
+        <Suspense fallback={<Loading rows={8} />}>
+          <LazyGraphs
+            labels={labels}
+            matchers={monitor.matchers.join(",")}
+            search={search}
+            change={({ from, to, metric }) =>
+              void navigate({ to: ".", search: { from, to, metric }, resetScroll: false })
+            }
+          />
+        </Suspense>
+      </Card>
       {editing ? <EditMonitor source={source} close={() => setEditing(false)} /> : null}
     </Page>
   );

@@ -24,7 +24,7 @@ interface MonitorTableProps {
 
 export function MonitorTable({ page, size, total, busy, selection }: MonitorTableProps) {
   const { t } = useTranslation();
-  const isRoomy = useMediaQuery("(min-width: 90em)", false, { getInitialValueInEffect: false });
+  const isNarrow = useMediaQuery("(max-width: 60em)");
   return (
     <LongTable
       label={t("nav.monitors")}
@@ -39,14 +39,14 @@ export function MonitorTable({ page, size, total, busy, selection }: MonitorTabl
         ...(selection
           ? [{ key: "select", head: <SelectAll selection={selection} total={total} />, width: "44px" }]
           : []),
-        { key: "state", head: t("alerts.column.state"), width: "122px" },
+        { key: "state", head: t("alerts.column.state"), width: "142px", wide: true },
         { key: "name", head: t("form.name"), width: "auto" },
         { key: "project", head: t("dimension.project"), width: "10%", wide: true },
         { key: "notifies", head: t("monitors.notifies"), width: "13%", wide: true },
-        { key: "day", head: t("monitors.activity"), width: isRoomy ? "330px" : "270px", wide: true },
-        { key: "availability", head: t("monitors.day_short"), width: "70px", wide: true, number: true },
+        { key: "day", head: t("monitors.activity"), width: "300px", wide: true },
+        { key: "availability", head: t("monitors.day_short"), width: "76px", wide: true, number: true },
       ]}
-      row={(monitor) => <Cells monitor={monitor} selection={selection} />}
+      row={(monitor) => <Cells monitor={monitor} selection={selection} isNarrow={isNarrow} />}
     />
   );
 }
@@ -70,7 +70,14 @@ function SelectAll({ selection, total }: { selection: MonitorSelection; total: n
   );
 }
 
-function Cells({ monitor, selection }: { monitor: Monitor; selection: MonitorSelection | undefined }) {
+interface CellsProps {
+  monitor: Monitor;
+  selection: MonitorSelection | undefined;
+  /** The state has no column of its own. */
+  isNarrow: boolean;
+}
+
+function Cells({ monitor, selection, isNarrow }: CellsProps) {
   const { t, i18n } = useTranslation();
   const { id, name, state, reason, type, availability, usage } = monitor;
   const Icon = typeIcons[type];
@@ -87,7 +94,7 @@ function Cells({ monitor, selection }: { monitor: Monitor; selection: MonitorSel
           />
         </td>
       ) : null}
-      <td>
+      <td data-wide>
         <MonitorChip state={state} />
       </td>
       <td>
@@ -96,6 +103,11 @@ function Cells({ monitor, selection }: { monitor: Monitor; selection: MonitorSel
           <Link to="/monitors/$id" params={{ id }} search={{}} className={cells.link} title={monitor.address}>
             {name}
           </Link>
+          {isNarrow ? (
+            <span className={style.narrowState}>
+              <MonitorChip state={state} />
+            </span>
+          ) : null}
         </div>
         {state === "up" ? null : (
           <span className={style.reason} title={reason}>

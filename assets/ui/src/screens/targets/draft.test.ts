@@ -58,3 +58,15 @@ describe("a target's draft", () => {
     expect(kinds([], [])).toEqual(["project", "scrape-job", "target"]);
   });
 });
+
+it("edits a website without refusing its URL or losing its check", () => {
+  const spec = {
+    job: "blackbox-http",
+    project: "shop",
+    targets: ["https://shop.example/"],
+    check: { method: "HEAD" },
+  };
+  const draft = draftOf("shop", spec as Parameters<typeof draftOf>[1]);
+  expect(faultsOf(draft)).toEqual({});
+  expect(specOf(draft)).toEqual(spec);
+});
