@@ -59,7 +59,7 @@ test("a website is watched, and every page says that it is down once it is stopp
     await picture(page, "monitors-down");
     // The prober still answers, which must not look like good news.
     await page.goto(`/targets?q=${encodeURIComponent(url)}`);
-    await expect(row.getByText("Scraped", { exact: true })).toBeVisible();
+    await expect(row.getByText("Down", { exact: true })).toBeVisible();
     await page.goto("/projects/web-shop?tab=targets");
     await expect(row.getByText("Down", { exact: true })).toBeVisible();
   });

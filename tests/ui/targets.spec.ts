@@ -72,7 +72,7 @@ test("a target is added, seen scraped, deleted, and brought back", async ({ page
   await page.getByLabel("Search targets").fill(name);
   const row = page.getByRole("row").filter({ hasText: name });
   await expect(row).toBeVisible();
-  await expect(row.getByText("Scraped", { exact: true })).toBeVisible();
+  await expect(row.getByText("Up", { exact: true })).toBeVisible();
   await expect(row).toContainText(like.project);
   await picture(page, "target-scraped");
 

@@ -16,7 +16,6 @@ import {
   IconQuestionMark,
   IconTag,
   IconTool,
-  IconTransfer,
   type TablerIcon,
 } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
@@ -90,13 +89,6 @@ export function HealthChip({ state }: { state: Health }) {
   const { t } = useTranslation();
   const [tone, icon] = healths[state];
   return <Chip tone={tone} icon={icon} text={t(`health.${state}`)} />;
-}
-
-/** Whether Prometheus could scrape an address. Never green: a prober also answers for a website that is down. */
-export function ScrapeChip({ state }: { state: Health }) {
-  const { t } = useTranslation();
-  const [tone, icon] = state === "up" ? (["muted", IconTransfer] as const) : healths[state];
-  return <Chip tone={tone} icon={icon} text={t(`scrape.${state}`)} />;
 }
 
 const monitorStates: Record<MonitorState, [Tone, TablerIcon]> = {

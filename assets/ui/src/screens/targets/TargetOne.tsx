@@ -11,7 +11,7 @@ import { observedTargets, target } from "../../api/queries";
 import type { ObservedTarget, Target } from "../../api/types";
 import { useMayChange } from "../../app/session";
 import { Ago } from "../../parts/Ago";
-import { ScrapeChip } from "../../parts/Chip";
+import { HealthChip } from "../../parts/Chip";
 import { Facts } from "../../parts/Facts";
 import { LazyGraphs } from "../../parts/graphs/LazyGraphs";
 import { LabelChips } from "../../parts/Labels";
@@ -192,7 +192,7 @@ function Address({ item }: { item: ObservedTarget }) {
   return (
     <div className={style.one}>
       <div className={style.head}>
-        <ScrapeChip state={item.state} />
+        <HealthChip state={item.state} />
         {item.address}
         <span className={style.quiet}>
           {t("targets.scraped")} <Ago at={item.last_scrape} focusable />

@@ -6,7 +6,7 @@ import { useTranslation } from "react-i18next";
 import type { observedTargets } from "../../api/queries";
 import type { ObservedTarget } from "../../api/types";
 import { Ago } from "../../parts/Ago";
-import { ScrapeChip } from "../../parts/Chip";
+import { HealthChip } from "../../parts/Chip";
 import { LabelChips } from "../../parts/Labels";
 import { LongTable } from "../../parts/LongTable";
 import cells from "../../parts/Table.module.css";
@@ -34,7 +34,7 @@ export function TargetTable({ page, size, total, busy }: TargetTableProps) {
       height={55}
       keyOf={(target: ObservedTarget) => `${target.name} ${target.address} ${JSON.stringify(target.labels)}`}
       columns={[
-        { key: "state", head: t("targets.column.state"), width: "132px" },
+        { key: "state", head: t("targets.column.state"), width: "112px" },
         { key: "address", head: t("targets.column.address"), width: "auto" },
         { key: "job", head: t("targets.column.job"), width: "130px", wide: true },
         { key: "project", head: t("dimension.project"), width: "22%" },
@@ -52,7 +52,7 @@ function Cells({ target }: { target: ObservedTarget }) {
   return (
     <>
       <td>
-        <ScrapeChip state={target.state} />
+        <HealthChip state={target.state} />
       </td>
       <td className={style.address}>
         <Link

@@ -1,4 +1,4 @@
-/** Every scraped address with the result of its last scrape; details, adding and editing open over it. */
+/** Every scraped address with its health; details, adding and editing open over it. */
 import { Button, Group, Select } from "@mantine/core";
 import { IconPlus, IconTargetOff } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -50,7 +50,7 @@ export function Targets() {
           choose={(values) => filter({ state: values.join(",") })}
           values={(["up", "down", "unknown"] as const).map((value) => ({
             value,
-            text: t(`scrape.${value}`),
+            text: t(`health.${value}`),
             count: facets.state?.[value] ?? 0,
           }))}
         />
