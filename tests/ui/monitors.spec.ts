@@ -12,7 +12,7 @@ async function firstMachine(api: APIRequestContext): Promise<{ id: string; name:
 
 lookAt([
   { name: "monitors", path: "/monitors", en: "Monitors", zh: "监控项", isDefault: true },
-  { name: "monitor-add", path: "/monitors/add", en: "Monitors", zh: "监控项", drawer: true, isDefault: true },
+  { name: "monitor-add", path: "/monitors/add", en: "Monitors", zh: "监控项", drawer: true },
 ]);
 
 /** Addresses of the websites that were started. */
@@ -37,9 +37,13 @@ test("a website is watched, and every page says that it is down once it is stopp
   await test.step("four clicks add it and show who is notified", async () => {
     await page.goto("/");
     await page.getByRole("link", { name: "Add monitor" }).click();
-    await page.getByRole("link", { name: /^Website/ }).click();
+    const website = page.getByRole("link", { name: /^Website/ });
+    await expect(website).toBeFocused();
+    await expectAccessible(page);
+    await website.click();
     const form = page.getByRole("dialog", { name: "Websites" });
     await expect(form.getByRole("combobox", { name: "Addresses" })).toBeFocused();
+    await expectAccessible(page);
     await page.keyboard.type(url);
     await page.keyboard.press("Tab");
     await page.keyboard.type("Web");

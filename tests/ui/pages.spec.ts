@@ -40,7 +40,7 @@ lookAt([
     drawer: true,
   },
   { name: "packs", path: "/packs", en: "Services", zh: "服务监控" },
-  { name: "pack", path: "/packs/mysqld", en: "Services", zh: "服务监控", drawer: true, isDefault: true },
+  { name: "pack", path: "/packs/mysqld", en: "Services", zh: "服务监控", drawer: true },
   { name: "exporter-new", path: "/exporters/new", en: "Exporters", zh: "采集器", drawer: true, isDefault: true },
   { name: "remote-storages", path: "/remote-storages", en: "Remote storage", zh: "远程存储" },
   {

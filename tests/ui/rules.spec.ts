@@ -10,7 +10,7 @@ lookAt([
   { name: "rule-edit", path: "/rules/hosts/HostDown?tab=edit", en: "HostDown", zh: "HostDown" },
   { name: "rule-history", path: "/rules/hosts/HostDown?tab=history", en: "HostDown", zh: "HostDown" },
   { name: "rule-tests", path: "/rules/hosts/HostDown?tab=tests", en: "HostDown", zh: "HostDown", isDefault: true },
-  { name: "targets", path: "/targets", en: "Targets", zh: "采集目标", isDefault: true },
+  { name: "targets", path: "/targets", en: "Targets", zh: "采集目标" },
   { name: "targets-add", path: "/targets/add", en: "Add many targets", zh: "批量添加采集目标" },
   { name: "history", path: "/system/history", en: "History", zh: "配置历史" },
 ]);

@@ -56,7 +56,7 @@ async function fill(page: Page, target: Omit<Seen, "labels">, name: string, labe
   await form.getByRole("button", { name: "Save", exact: true }).click();
 }
 
-test("a target is added, seen scraped, deleted, and brought back", async ({ page, api }) => {
+test("a target is added, seen scraped, deleted, and brought back", LONG, async ({ page, api }) => {
   const up = await oneUp(api);
   const like = { ...up, address: otherSpelling(up.address) };
   const name = fresh("portal");

@@ -3,7 +3,7 @@ import { Button, Group } from "@mantine/core";
 import { IconPencil, IconRefresh } from "@tabler/icons-react";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
-import { type ReactNode, Suspense, useState } from "react";
+import { type ReactNode, Suspense, useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { Problem } from "../../api/http";
 import { type CheckResult, checkMonitor, type Monitor, monitor as monitorQuery } from "../../api/monitors";
@@ -83,6 +83,8 @@ function MonitorPage({ monitor, setRemoving, children }: MonitorPageProps) {
   const mayWriteRules = useMayChange("rule-group");
   const [editing, setEditing] = useState(false);
   const check = useMutation({ mutationFn: () => checkMonitor(id) });
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a new state outdates the result of a check
+  useEffect(check.reset, [monitor.state]);
   return (
     <Page
       title={name}
