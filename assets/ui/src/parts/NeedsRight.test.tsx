@@ -12,7 +12,10 @@ Object.assign(window, {
   },
   scrollTo: () => {},
   fetch: async () =>
-    new Response(JSON.stringify({ items: [], total: 0, facets: {}, data: [] }), { status: 200 }),
+    new Response(
+      JSON.stringify({ items: [], total: 0, facets: {}, data: [], inhibitions: [], silences: [], told: [] }),
+      { status: 200 },
+    ),
 });
 Object.defineProperty(document, "fonts", { value: new EventTarget() });
 boot.session = {
