@@ -1094,6 +1094,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/maintenances/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** When would this maintenance be open, and what would it cover? */
+        post: operations["preview_maintenance"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/maintenances/{name}": {
         parameters: {
             query?: never;
@@ -1108,6 +1125,23 @@ export interface paths {
         post?: never;
         /** Delete one of maintenances. */
         delete: operations["delete_maintenance"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/maintenances/{name}/end": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** End the open window now, if there is one. The object stays for reports, and later windows open as planned. */
+        post: operations["end_maintenance"];
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -1238,6 +1272,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/monitors/{id}/checks": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The alerting rules that watch a monitor: those of its pack, and those that read metrics which it has. */
+        get: operations["monitor_checks"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/notify/{receiver}": {
         parameters: {
             query?: never;
@@ -1252,6 +1303,40 @@ export interface paths {
          *     `Content-Encoding: gzip`. Never answered with 429.
          */
         post: operations["accept"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/observed/dependencies": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Which monitors are behind which. */
+        get: operations["observed_dependencies"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/observed/maintenances": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Which maintenances are open or to come, and whether their silences are in effect. */
+        get: operations["observed_maintenances"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -3811,6 +3896,7 @@ export interface components {
             inhibited_by: string[];
             /** @description All labels. */
             labels: components["schemas"]["BTreeMap"];
+            maintenance?: components["schemas"]["AlertMaintenance"] | null;
             /** @description The label `alertname`. */
             name: string;
             /** @description The label `project`; may be empty. */
@@ -3847,11 +3933,15 @@ export interface components {
             from_state: string;
             /** @description Name of the rule-group. */
             group: string;
+            /** @description Of `resolved`: who had acknowledged it, or had it assigned, last. */
+            handled_by?: string | null;
             /** @description Its place in the history. */
             id: string;
             labels: components["schemas"]["BTreeMap"];
             /** @description The label `project`; may be empty. */
             project: string;
+            /** @description Of `resolved`, RFC 3339: when it began to fire, if the history still has that. */
+            started?: string | null;
             /** @description `pending`, `firing`, `resolved`, or `inactive` for a pending alert that cleared. */
             state: string;
             /**
@@ -3882,6 +3972,13 @@ export interface components {
         /** @description What has become of it. */
         AlertHolder: {
             acknowledged?: components["schemas"]["Acknowledged"] | null;
+        };
+        /** @description The open window of a maintenance. */
+        AlertMaintenance: {
+            /** @description Its title, or else its name; empty if it is outside of your scope. */
+            title: string;
+            /** @description RFC 3339. */
+            until: string;
         };
         /** @description A page of alerts. */
         Alerts: components["schemas"]["Page_Alert"] & {
@@ -3999,6 +4096,8 @@ export interface components {
             from: string;
             /** @description Projects that have monitors, by name. */
             items: components["schemas"]["ProjectAvailability"][];
+            /** @description With `machines`: each of them, by project and name. */
+            machines: components["schemas"]["MachineLoad"][];
             /** @description RFC 3339. */
             to: string;
         };
@@ -4071,6 +4170,22 @@ export interface components {
          * @enum {string}
          */
         CheckStatus: "passing" | "warning" | "critical";
+        /** @description A threshold that applies to a monitor, or to a part of it. */
+        CheckThreshold: {
+            /** @description The part of the monitor that it is for: `mountpoint="/data"`. Empty = all of it. */
+            matchers: string[];
+            /** @description How many monitors it names; 0 = it is for all. */
+            n_monitors: number;
+            /** @description Name of the object; none if the caller may not see it. */
+            name?: string | null;
+            /** @description None = it is for all projects. */
+            project?: string | null;
+            /**
+             * Format: double
+             * @description None = never.
+             */
+            value?: number | null;
+        };
         /** @description The Raft group. */
         ClusterLine: {
             /**
@@ -4186,6 +4301,23 @@ export interface components {
             state: string;
             targets: components["schemas"]["TargetCounts"];
             untold?: components["schemas"]["Untold"] | null;
+        };
+        /** @description One dependency. */
+        DependencyState: {
+            /** @description The monitors that it names as behind the parent. */
+            monitors: components["schemas"]["NamedMonitor"][];
+            /** @description Name of the object. */
+            name: string;
+            parent?: components["schemas"]["NamedMonitor"] | null;
+            /** @description Empty = all projects. */
+            project: string;
+            /** @description Names that match no monitor. */
+            unmatched: string[];
+        };
+        /** @description Dependencies and their monitors. */
+        DependencyStates: {
+            /** @description By name. */
+            items: components["schemas"]["DependencyState"][];
         };
         /** @description One host of it. */
         DeploymentHost: {
@@ -4349,7 +4481,7 @@ export interface components {
             named: boolean;
             /** @description Something is left, and nobody has closed the list. */
             open: boolean;
-            /** @description A receiver that is notified of alerts; none = nobody is. */
+            /** @description A receiver that is notified of alerts; none while the alerts of some monitor reach nobody. */
             receiver?: string | null;
             /** @description There is a second administrator, or a backup. */
             spare: boolean;
@@ -4656,6 +4788,29 @@ export interface components {
             en: string;
             zh: string;
         };
+        /** @description What a machine used, from 0 to 1; none without data. */
+        MachineLoad: {
+            /** Format: double */
+            cpu_average?: number | null;
+            /**
+             * Format: double
+             * @description Of the busiest five minutes; beyond a week, of a longer time.
+             */
+            cpu_peak?: number | null;
+            /**
+             * Format: double
+             * @description Of the fullest file system.
+             */
+            disk_peak?: number | null;
+            /** @description Of its monitor. */
+            id: string;
+            /** Format: double */
+            memory_average?: number | null;
+            /** Format: double */
+            memory_peak?: number | null;
+            name: string;
+            project: string;
+        };
         /** @description A join token that was made. It is not shown again. */
         MadeJoinToken: {
             /** @description RFC 3339. */
@@ -4692,6 +4847,49 @@ export interface components {
             portal?: string | null;
             /** @description Belongs behind the `#` of the portal's page `/wall`, where no server and no log sees it. */
             token: string;
+        };
+        /** @description A maintenance that is being written. */
+        MaintenanceDraft: {
+            /** @description The spec of a `maintenance`. */
+            spec: Record<string, never>;
+        };
+        /** @description What a maintenance would do. */
+        MaintenancePreview: {
+            /** @description How many monitors it covers, with the exporters and probes of machines. */
+            covered: number;
+            /** @description The project to save it with: the spec's, or else the one that its monitors are of. None = all projects. */
+            project?: string | null;
+            /** @description Names that match no monitor. */
+            unmatched: string[];
+            /** @description The open window and the next ones, up to three. */
+            windows: components["schemas"]["TimeWindow"][];
+        };
+        /** @description One maintenance. */
+        MaintenanceState: {
+            /** @description Who changed it last. */
+            by: string;
+            /** @description A window is open, and every Alertmanager that responds has its silences. */
+            in_effect: boolean;
+            /** @description The monitors that it names. */
+            monitors: components["schemas"]["NamedMonitor"][];
+            /** @description Name of the object. */
+            name: string;
+            /** @description Empty = all projects. */
+            project: string;
+            /** @description It has a `repeat`. */
+            repeats: boolean;
+            /** @description `active`, `scheduled` or `finished`. */
+            state: string;
+            /** @description Its title, or else its name. */
+            title: string;
+            /** @description Names that match no monitor. */
+            unmatched: string[];
+            window?: components["schemas"]["TimeWindow"] | null;
+        };
+        /** @description Maintenances and where they stand. */
+        MaintenanceStates: {
+            /** @description Open ones first, then by their next start, then finished ones. */
+            items: components["schemas"]["MaintenanceState"][];
         };
         /** @description As in a silence's spec. */
         MatcherForm: {
@@ -4852,18 +5050,34 @@ export interface components {
             /** @description A part of it was in maintenance. */
             maintenance: boolean;
         };
-        /** @description The result of a check. */
+        /** @description An alerting rule as it applies to one monitor. */
         MonitorCheck: {
+            /** @description Name of the alert. */
+            alert: string;
             /**
              * Format: double
-             * @description How long the check took.
+             * @description The rule's own number.
              */
-            duration_ms?: number | null;
-            /** @description The check began after this request. If none does within 28 seconds, the result is that of the last one. */
-            fresh: boolean;
-            /** @description In the language of the request. */
-            reason: string;
-            up: boolean;
+            default?: number | null;
+            /** @description The rule's own expression. */
+            expr: string;
+            /** @description How long the condition must hold: the check's `alert_after`, else the rule's `for`. */
+            for?: string | null;
+            /** @description Name of the rule group. */
+            group: string;
+            /** @description The alert is switched off for this monitor, apart from the parts that have their own threshold. */
+            never: boolean;
+            /** @description `<`, `<=`, `>` or `>=`; none if the rule has no number to replace. */
+            op?: string | null;
+            /** @description May be empty. */
+            severity: string;
+            /** @description The thresholds that apply, in the order in which they are tried. */
+            thresholds: components["schemas"]["CheckThreshold"][];
+            /**
+             * Format: double
+             * @description The number for this monitor, apart from the parts that have their own; none with `never`.
+             */
+            value?: number | null;
         };
         /** @description The maintenance that a monitor is in. */
         MonitorMaintenance: {
@@ -4920,6 +5134,11 @@ export interface components {
             name: string;
             /** @description For people; may be empty. */
             title: string;
+        };
+        /** @description A monitor that an object names. */
+        NamedMonitor: {
+            id: string;
+            name: string;
         };
         /** @description A secret for an authenticator app. It is not shown again. */
         NewFactor: {
@@ -5142,7 +5361,7 @@ export interface components {
         };
         /** @description One day of a rotation, from one handover to the next. */
         OnCallDay: {
-            /** @description Name of the contact who is on call. */
+            /** @description Name of the contact who is on call at the handover; empty = nobody. */
             contact: string;
             /** @description As the rotation's clocks show it at the handover: `2026-01-05`. */
             date: string;
@@ -5150,6 +5369,8 @@ export interface components {
             from: string;
             /** @description Whose turn it would be, for people; none = theirs. */
             instead_of?: string | null;
+            /** @description Who is on call from the handover on, one after the other; more than one with swaps by the hour. */
+            shifts: components["schemas"]["OnCallTurn"][];
             /** @description For people; the name where it has none. */
             title: string;
             /** @description When it ends, RFC 3339. */
@@ -5166,6 +5387,8 @@ export interface components {
         OnCallRotation: {
             /** @description Day by day. */
             days: components["schemas"]["OnCallDay"][];
+            /** @description Times in the next four weeks in which nobody is on call, or only a contact who is away. */
+            gaps: components["schemas"]["TimeWindow"][];
             /** @description Its name. */
             name: string;
             next?: components["schemas"]["OnCallTurn"] | null;
@@ -5180,7 +5403,7 @@ export interface components {
         };
         /** @description Somebody on call without a break. */
         OnCallTurn: {
-            /** @description Name of the contact. */
+            /** @description Name of the contact; empty = nobody, on a day that is not staffed. */
             contact: string;
             /** @description For people; the name where it has none. */
             title: string;
@@ -5213,6 +5436,8 @@ export interface components {
         };
         /** @description One thing to fill in. */
         PackField: {
+            /** @description Few need it: a form folds it away. */
+            advanced: boolean;
             /** @description All that it takes; empty = anything. */
             choices: string[];
             /** @description What most take; may be empty. */
@@ -5225,7 +5450,7 @@ export interface components {
             optional: boolean;
             /** @description For people. */
             title: string;
-            /** @description `text`, `secret`, `list`, `words`, `hosts` or `project`. */
+            /** @description `text`, `secret`, `list`, `words`, `hosts`, `project`, `lines`, `headers` or `flag`. */
             type: string;
         };
         /** @description Everything to monitor one kind of thing. */
@@ -5246,6 +5471,8 @@ export interface components {
             program_missing: boolean;
             /** @description What is monitored by it, as far as it may be seen. */
             services: components["schemas"]["PackService"][];
+            /** @description It is added once, for everything of its kind. */
+            single: boolean;
             /** @description What is monitored. */
             title: string;
         };
@@ -5279,6 +5506,7 @@ export interface components {
                 inhibited_by: string[];
                 /** @description All labels. */
                 labels: components["schemas"]["BTreeMap"];
+                maintenance?: components["schemas"]["AlertMaintenance"] | null;
                 /** @description The label `alertname`. */
                 name: string;
                 /** @description The label `project`; may be empty. */
@@ -5621,6 +5849,18 @@ export interface components {
              */
             to_s?: number | null;
         };
+        /** @description A threshold for the rule, as in the kind `threshold`. */
+        PreviewOverride: {
+            /** @description Conditions on the alert's labels. */
+            matchers?: string[];
+            /** @description Names or ids of monitors; none = all. */
+            monitors?: string[];
+            /**
+             * Format: double
+             * @description None = the rule's own number.
+             */
+            value?: number | null;
+        };
         /**
          * @description How far to look back.
          * @enum {string}
@@ -5638,6 +5878,7 @@ export interface components {
             project?: string | null;
             /** @description How far to look back. */
             range?: components["schemas"]["PreviewRange"];
+            threshold?: components["schemas"]["PreviewOverride"] | null;
         };
         /** @description A series of the part left of the comparison. */
         PreviewSeries: {
@@ -6757,6 +6998,13 @@ export interface components {
             /** @description Everything came out as expected. */
             passed: boolean;
         };
+        /** @description A span of time. */
+        TimeWindow: {
+            /** @description RFC 3339. */
+            from: string;
+            /** @description RFC 3339. */
+            until: string;
+        };
         /** @description One thing that happened to an alert. */
         TimelineEntry: {
             /** @description When. */
@@ -7143,8 +7391,8 @@ export interface components {
             /** @description `passed`, `stopped`, or `unknown`. */
             verdict: string;
             /**
-             * @description `rule`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
-             *     `forgotten`; `silenced`, `inhibited`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
+             * @description `rule`, `rule_dependency`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
+             *     `forgotten`; `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
              *     `delivered`, `merged`, `failed`, `limited`, `quiet_hours`, `waiting`, `nothing_sent`,
              *     `sent_forgotten`; `changed`.
              */
@@ -9757,7 +10005,7 @@ export interface components {
         SyslogFacility: "user" | "daemon" | "local0" | "local1" | "local2" | "local3" | "local4" | "local5" | "local6" | "local7";
         /** @description What stands in a variable of a template that a service has approved. */
         TemplateWord: "status" | "name" | "severity" | "instance" | "summary" | "count" | "time" | "receiver" | "cluster";
-        /** @description Spec of a `rotation`: people who take turns at being on call. Somebody always is. */
+        /** @description Spec of a `rotation`: people who are on call one after the other. */
         Rotation: {
             /** @description For people. */
             title?: string;
@@ -9769,10 +10017,20 @@ export interface components {
             /** @description Names of contacts in the order of their turns, at least one. */
             contacts: string[];
             /**
-             * @description How long a turn lasts.
+             * @description The unit of a shift's length.
              * @default week
              */
             every: components["schemas"]["TurnLength"];
+            /**
+             * Format: uint16
+             * @description How many days or weeks a shift lasts, 1 to 365. None = 1.
+             */
+            length?: number | null;
+            /**
+             * @description The days that are staffed, each from its handover to the next. On the others nobody is on call, and shifts in
+             *     days do not count them. None = all.
+             */
+            weekdays?: components["schemas"]["Weekday"][];
             /** @description A day on which a turn of the first contact begins: `2026-01-05`. */
             starts: string;
             /**
@@ -9782,13 +10040,18 @@ export interface components {
             handover: string;
             /** @description Time zone of `handover`, such as `Europe/Berlin`. None = UTC. */
             zone?: string;
-            /** @description Days that somebody takes, whoever's turn it is. Of several for one day the last one counts. */
+            /** @description Days or hours that a contact takes over. Where they overlap, the last one counts. */
             swaps?: components["schemas"]["OnCallDays"][];
-            /** @description Days on which somebody cannot be on call: whoever is next takes them. */
+            /** @description Days or hours in which a contact cannot be on call: the next one takes them. */
             away?: components["schemas"]["OnCallDays"][];
         };
         /** @description How long a turn lasts. */
         TurnLength: "day" | "week";
+        /**
+         * @description A day of the week.
+         * @enum {string}
+         */
+        Weekday: "monday" | "tuesday" | "wednesday" | "thursday" | "friday" | "saturday" | "sunday";
         /** @description Days of somebody in a rotation. A day goes from its handover to the next. */
         OnCallDays: {
             /** @description Name of a contact. */
@@ -9797,6 +10060,13 @@ export interface components {
             from: string;
             /** @description The last day, if it is another one. */
             to?: string | null;
+            /** @description When it starts on the first day: `18:00`. None = at the handover. */
+            from_time?: string | null;
+            /**
+             * @description When it ends on the last day; without `to`, a time that is not after the start is on the next day. None = at
+             *     the handover after the last day.
+             */
+            to_time?: string | null;
         };
         /** @description Spec of a `receiver`. */
         Receiver: {
@@ -10008,6 +10278,8 @@ export interface components {
             zone?: string;
             /** @description None = once. */
             repeat?: components["schemas"]["Recurrence"] | null;
+            /** @description Instants at which a window was ended before its time, RFC 3339. */
+            ended_early?: string[];
         };
         /** @description The days on which a window starts: `weekdays` alone is weekly, with `week` monthly; `day` is monthly, too. */
         Recurrence: {
@@ -10026,11 +10298,6 @@ export interface components {
             /** @description The last day on which a window may start: `2026-12-31`. */
             until?: string | null;
         };
-        /**
-         * @description A day of the week.
-         * @enum {string}
-         */
-        Weekday: "monday" | "tuesday" | "wednesday" | "thursday" | "friday" | "saturday" | "sunday";
         /** @description Spec of a `dependency`: monitors that cannot be reached while another one is down. */
         Dependency: {
             /** @description For people. */
@@ -11793,6 +12060,8 @@ export interface operations {
                 to?: string;
                 /** @description Also the last day in half hours. */
                 day?: boolean;
+                /** @description Also the load of machines. */
+                machines?: boolean;
                 /** @description Only this department. */
                 department?: string;
                 /** @description Only this project. */
@@ -15083,6 +15352,57 @@ export interface operations {
             };
         };
     };
+    preview_maintenance: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MaintenanceDraft"];
+            };
+        };
+        responses: {
+            /** @description Nothing was saved */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MaintenancePreview"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     read_maintenance: {
         parameters: {
             query?: never;
@@ -15206,6 +15526,45 @@ export interface operations {
         requestBody?: never;
         responses: {
             /** @description Deleted */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    end_maintenance: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Name of the maintenance */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description No window is open any more */
             204: {
                 headers: {
                     [name: string]: unknown;
@@ -15561,6 +15920,47 @@ export interface operations {
             };
         };
     };
+    monitor_checks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the monitor */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description By group, in the order of the rules */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MonitorCheck"][];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     accept: {
         parameters: {
             query?: never;
@@ -15593,6 +15993,92 @@ export interface operations {
                 };
                 content: {
                     "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    observed_dependencies: {
+        parameters: {
+            query?: {
+                /** @description Only those in which the monitor with this id is the parent, or directly behind it. */
+                monitor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Declared dependencies */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DependencyStates"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    observed_maintenances: {
+        parameters: {
+            query?: {
+                /** @description Only the one with this name. */
+                name?: string;
+                /** @description Only those that cover the monitor with this id. */
+                monitor?: string;
+                /** @description `true`: also the 50 finished ones that were changed last. */
+                finished?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Declared maintenances */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MaintenanceStates"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
