@@ -32,7 +32,7 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
 
 /// The result of a check.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
-struct MonitorCheck {
+struct MonitorCheckResult {
     up: bool,
     /// In the language of the request.
     reason: String,
@@ -45,20 +45,20 @@ struct MonitorCheck {
 /// Waits for the next check of a monitor, and returns its result.
 #[utoipa::path(post, path = "/api/v1/monitors/{id}/check", tag = "observed",
     params(("id" = String, Path, description = "Its `id` in the list")),
-    responses((status = 200, description = "The result", body = MonitorCheck)))]
+    responses((status = 200, description = "The result", body = MonitorCheckResult)))]
 async fn check_monitor(
     State(front): State<AppState>,
     ScopedDeps(deps): ScopedDeps,
     headers: HeaderMap,
     Path(id): Path<String>,
-) -> Result<Json<MonitorCheck>, Problem> {
+) -> Result<Json<MonitorCheckResult>, Problem> {
     let (requested, deadline) = (now(), Instant::now() + TIMEOUT);
     let mut fresh = false;
     loop {
         let observation = observe(&front, &deps).await?;
         let status = find(&deps, observation.statuses(Some(&[]), now()), &id)?;
         if fresh || observation.scrapes.as_of.is_none() || Instant::now() >= deadline {
-            return Ok(Json(MonitorCheck {
+            return Ok(Json(MonitorCheckResult {
                 up: status.reason.state() == MonitorState::Up,
                 reason: status.reason_text(language::of_answer(&headers)),
                 duration_ms: status.scrape.and_then(|scrape| scrape.scrape_ms),

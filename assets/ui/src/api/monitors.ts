@@ -29,7 +29,7 @@ export type Monitor = Of<
   }
 >;
 export type MonitorPage = ListOf<"Monitors", Monitor>;
-export type CheckResult = Of<"MonitorCheck">;
+export type CheckResult = Of<"MonitorCheckResult">;
 
 export interface MonitorFilter extends Pick<ListFilter, "q" | "state" | "sort" | "limit" | "offset"> {
   type?: string | undefined;
