@@ -108,7 +108,7 @@ const alerts = createRoute({
 const alertOne = createRoute({
   getParentRoute: () => alerts,
   path: "$fingerprint",
-  component: screen(() => import("../screens/alerts/AlertOne"), "AlertOne", "notifications"),
+  component: screen(() => import("../screens/alerts/AlertOne"), "AlertOne", "notifications", "timeline"),
 });
 const pastAlerts = createRoute({
   getParentRoute: () => root,
@@ -118,7 +118,7 @@ const pastAlerts = createRoute({
     from: search.text(raw.from),
     to: search.text(raw.to),
   }),
-  component: screen(() => import("../screens/alerts/PastAlerts"), "PastAlerts", "graphs"),
+  component: screen(() => import("../screens/alerts/PastAlerts"), "PastAlerts", "graphs", "past"),
 });
 
 const cluster = createRoute({

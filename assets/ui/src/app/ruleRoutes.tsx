@@ -38,7 +38,7 @@ const rules = createRoute({
 const ruleImport = createRoute({
   getParentRoute: () => rules,
   path: "import",
-  component: screen(() => import("../screens/rules/Import"), "Import", "rules"),
+  component: screen(() => import("../screens/rules/Import"), "Import", "rules", "plan"),
 });
 const ruleNew = createRoute({
   getParentRoute: () => root,

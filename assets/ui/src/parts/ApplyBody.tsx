@@ -37,7 +37,7 @@ export default function ApplyBody(props: ApplyDialogProps) {
       <Portal>
         <div className={style.saving} role="status">
           <Loader size={16} />
-          {t("review.saving")}
+          {t("plan.saving")}
         </div>
       </Portal>
     );
@@ -49,7 +49,7 @@ export default function ApplyBody(props: ApplyDialogProps) {
       <Stack gap="md">
         {error === null ? null : <ProblemBox error={error} title={t("review.failed")} />}
         {query.error ? (
-          <ProblemBox error={query.error} title={t("review.refused")} retry={() => void query.refetch()} />
+          <ProblemBox error={query.error} title={t("plan.refused")} retry={() => void query.refetch()} />
         ) : query.data === undefined ? (
           <Loading rows={4} />
         ) : (
@@ -57,8 +57,8 @@ export default function ApplyBody(props: ApplyDialogProps) {
         )}
         {ready ? (
           <TextInput
-            label={t("review.why")}
-            placeholder={t("review.why_example")}
+            label={t("plan.why")}
+            placeholder={t("plan.why_example")}
             value={why}
             maxLength={500}
             onChange={(event) => setWhy(event.currentTarget.value)}
@@ -72,7 +72,7 @@ export default function ApplyBody(props: ApplyDialogProps) {
         </Group>
         {busy ? (
           <Text size="sm" c="dimmed" role="status">
-            {t("review.saving")}
+            {t("plan.saving")}
           </Text>
         ) : null}
       </Stack>

@@ -6,8 +6,9 @@
 import { lazy, Suspense } from "react";
 import type { Declared, Done, Removed } from "../api/changes";
 import type { Plan } from "../api/types";
+import { texts } from "../app/i18n";
 
-const ApplyBody = lazy(() => import("./ApplyBody"));
+const ApplyBody = lazy(async () => (await Promise.all([import("./ApplyBody"), texts("plan")]))[0]);
 
 export interface ApplyDialogProps {
   title: string;

@@ -23,7 +23,7 @@ export function PlanView({ plan, words }: { plan: Plan; words?: readonly string[
   const named =
     words ??
     changes.slice(0, NAMED).map((change) =>
-      t(`review.${change.action as "create" | "update" | "delete"}`, {
+      t(`plan.${change.action as "create" | "update" | "delete"}`, {
         object: called(change.kind, change.name),
       }),
     );
@@ -32,7 +32,7 @@ export function PlanView({ plan, words }: { plan: Plan; words?: readonly string[
     <Stack gap="sm">
       <Refused plan={plan} />
       <Unrouted plan={plan} />
-      {changes.length + plan.errors.length === 0 ? <Text c="dimmed">{t("review.nothing")}</Text> : null}
+      {changes.length + plan.errors.length === 0 ? <Text c="dimmed">{t("plan.nothing")}</Text> : null}
       {named.length > 0 && changes.length > 0 ? (
         <List size="sm">
           {named.map((line) => (
@@ -44,12 +44,12 @@ export function PlanView({ plan, words }: { plan: Plan; words?: readonly string[
       <Notified plan={plan} />
       <Effects plan={plan} />
       {changes.length > 0 ? (
-        <Fold title={t("review.objects", { count: changes.length })}>
+        <Fold title={t("plan.objects", { count: changes.length })}>
           {changes.slice(0, 100).map((change) => (
             <Diff
               key={`${change.kind}/${change.name}`}
               text={change.diff}
-              label={t("review.planned", { object: within(change.kind, change.name) })}
+              label={t("plan.planned", { object: within(change.kind, change.name) })}
             />
           ))}
         </Fold>
@@ -63,7 +63,7 @@ function Refused({ plan }: { plan: Plan }) {
   const { t } = useTranslation();
   if (plan.errors.length === 0) return null;
   return (
-    <Alert color="red" variant="outline" role="alert" title={t("review.refused")}>
+    <Alert color="red" variant="outline" role="alert" title={t("plan.refused")}>
       <FieldErrors errors={plan.errors.slice(0, 50)} />
     </Alert>
   );
@@ -76,14 +76,14 @@ function Notified({ plan }: { plan: Plan }) {
   return (
     <div>
       <Text size="sm" fw={600} mb={4}>
-        {t("review.notified.title")}
+        {t("plan.notified.title")}
       </Text>
       <List size="sm">
         {plan.notified.map((line) => {
           const { which, before, after, lost } = notifiedWords(t, i18n.language, line);
           return (
             <List.Item key={which} {...(lost ? { c: "var(--wk-critical)" } : {})}>
-              {t("review.notified.line", { which, before, after })}
+              {t("plan.notified.line", { which, before, after })}
             </List.Item>
           );
         })}
@@ -100,8 +100,8 @@ function Effects({ plan }: { plan: Plan }) {
     <List size="sm" c="dimmed">
       {byEffect(plan.affected).map(({ component, effect, nodes }) => (
         <List.Item key={`${component} ${effect}`}>
-          {t(`review.effect.${effect}`, { component })}{" "}
-          {nodes.length > 0 ? t("review.on_nodes", { nodes: nodes.join(", ") }) : null}
+          {t(`plan.effect.${effect}`, { component })}{" "}
+          {nodes.length > 0 ? t("plan.on_nodes", { nodes: nodes.join(", ") }) : null}
         </List.Item>
       ))}
       {plan.warnings.map((warning) => (
@@ -119,13 +119,13 @@ function Files({ plan }: { plan: Plan }) {
   const files = plan.affected.flatMap(({ node, node_name, component, files }) =>
     files.map((file) => ({
       key: `${node} ${component} ${file.path}`,
-      title: t("review.file", { node: node_name, component, path: file.path }),
+      title: t("plan.file", { node: node_name, component, path: file.path }),
       diff: file.diff,
     })),
   );
   if (files.length === 0) return null;
   return (
-    <Fold title={t("review.files", { count: files.length })}>
+    <Fold title={t("plan.files", { count: files.length })}>
       {files.map(({ key, title, diff }) => (
         <div key={key}>
           <Text size="xs" c="dimmed" mb={4}>

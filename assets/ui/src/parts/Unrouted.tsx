@@ -7,18 +7,18 @@ export function Unrouted({ plan }: { plan: Pick<Plan, "unrouted"> }) {
   const { t } = useTranslation();
   if (!plan.unrouted?.length) return null;
   return (
-    <Alert color="yellow" variant="outline" role="status" title={t("review.unrouted.title")}>
+    <Alert color="yellow" variant="outline" role="status" title={t("plan.unrouted.title")}>
       <List size="sm" mb="xs">
         {plan.unrouted.map(({ project, alerts }) => (
           <List.Item key={project}>
-            {t("review.notified.which", {
-              severities: alerts.join(", ") || t("review.unrouted.critical"),
-              of: project || t("review.notified.no_project"),
+            {t("plan.notified.which", {
+              severities: alerts.join(", ") || t("plan.unrouted.critical"),
+              of: project || t("plan.notified.no_project"),
             })}
           </List.Item>
         ))}
       </List>
-      {t("review.unrouted.advice")}
+      {t("plan.unrouted.advice")}
     </Alert>
   );
 }

@@ -20,9 +20,9 @@ export function notifiedWords(t: TFunction, language: string, line: NotifiedLine
   const join = (items: string[]) =>
     new Intl.ListFormat(language, { style: "narrow", type: "conjunction" }).format(items);
   const severities = all.every((severity) => line.severities.includes(severity))
-    ? t("review.notified.all")
+    ? t("plan.notified.all")
     : join(line.severities.map((severity) => severityWord(t, severity)));
-  const projects = line.projects.map((name) => name || t("review.notified.no_project"));
+  const projects = line.projects.map((name) => name || t("plan.notified.no_project"));
   const rest = projects.length - NAMED;
   const named = rest > 1 ? [...projects.slice(0, NAMED), t("review.more", { count: rest })] : projects;
   // Where the same receivers are notified, it is their channels that differ.
@@ -30,10 +30,10 @@ export function notifiedWords(t: TFunction, language: string, line: NotifiedLine
   const channels = titles(line.before) === titles(line.after);
   const side = (receivers: NotifiedReceiver[]) =>
     receivers.length === 0
-      ? t("review.notified.nobody")
+      ? t("plan.notified.nobody")
       : join(receivers.map((receiver) => receiverWords(t, join, receiver, channels)));
   return {
-    which: t("review.notified.which", { severities, of: join([...named, ...line.matchers]) }),
+    which: t("plan.notified.which", { severities, of: join([...named, ...line.matchers]) }),
     before: side(line.before),
     after: side(line.after),
     lost: line.after.length === 0,
@@ -53,8 +53,8 @@ function receiverWords(
 ): string {
   const more = [
     ...(withChannels && channels.length > 0 ? [join(channels)] : []),
-    ...(within.length > 0 ? [t("review.notified.within", { times: join(within) })] : []),
-    ...(except.length > 0 ? [t("review.notified.except", { times: join(except) })] : []),
+    ...(within.length > 0 ? [t("plan.notified.within", { times: join(within) })] : []),
+    ...(except.length > 0 ? [t("plan.notified.except", { times: join(except) })] : []),
   ];
-  return more.length === 0 ? title : t("review.notified.receiver", { title, more: more.join("; ") });
+  return more.length === 0 ? title : t("plan.notified.receiver", { title, more: more.join("; ") });
 }

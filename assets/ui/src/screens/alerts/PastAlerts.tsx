@@ -48,7 +48,7 @@ export function PastAlerts() {
   const items = query.data?.items ?? [];
   const apart = distinguishingLabels(items.map(({ labels }) => labels));
   return (
-    <Page title={t("alerts.past.title")} lead={t("alerts.past.lead")}>
+    <Page title={t("alerts.past.title")} lead={t("past.lead")}>
       <Group>
         <SearchBox
           label={t("alerts.search")}
@@ -77,8 +77,8 @@ export function PastAlerts() {
         ) : items.length === 0 ? (
           <Empty
             icon={IconHistory}
-            title={t(q ? "alerts.no_match" : from ? "alerts.past.none_then" : "alerts.past.none")}
-            text={q || from ? undefined : t("alerts.past.none_text")}
+            title={t(q ? "alerts.no_match" : from ? "past.none_then" : "past.none")}
+            text={q || from ? undefined : t("past.none_text")}
           />
         ) : (
           <Table
@@ -89,9 +89,9 @@ export function PastAlerts() {
                 <th>{t("alerts.column.severity")}</th>
                 <th>{t("alerts.column.alert")}</th>
                 <th data-wide>{t("alerts.column.where")}</th>
-                <th>{t("alerts.past.started")}</th>
-                <th data-wide>{t("alerts.past.lasted")}</th>
-                <th data-wide>{t("alerts.past.handled")}</th>
+                <th>{t("past.started")}</th>
+                <th data-wide>{t("past.lasted")}</th>
+                <th data-wide>{t("past.handled")}</th>
               </tr>
             }
           >
@@ -107,7 +107,7 @@ export function PastAlerts() {
             variant="default"
             onClick={() => setLimit(Math.min(limit * 2, MOST))}
           >
-            {t("alerts.past.more")}
+            {t("past.more")}
           </Button>
         ) : null}
       </Card>

@@ -62,7 +62,7 @@ export function MonitorHistory({ monitor: { labels, project, source } }: { monit
     >
       <Stale query={query} title={t("alerts.failed")} />
       {query.isPending ? <Loading rows={2} /> : null}
-      {ended?.length === 0 ? <p className={style.quiet}>{t("alerts.past.none")}</p> : null}
+      {ended?.length === 0 ? <p className={style.quiet}>{t("monitors.no_history")}</p> : null}
       {ended?.map(({ id, fingerprint, alert, at }) => (
         <p key={id} className={style.ended}>
           <Link to="/alerts/$fingerprint" params={{ fingerprint }} search={{}}>
