@@ -5079,6 +5079,19 @@ export interface components {
              */
             value?: number | null;
         };
+        /** @description The result of a check. */
+        MonitorCheckResult: {
+            /**
+             * Format: double
+             * @description How long the check took.
+             */
+            duration_ms?: number | null;
+            /** @description The check began after this request. If none does within 28 seconds, the result is that of the last one. */
+            fresh: boolean;
+            /** @description In the language of the request. */
+            reason: string;
+            up: boolean;
+        };
         /** @description The maintenance that a monitor is in. */
         MonitorMaintenance: {
             name: string;
@@ -15897,7 +15910,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["MonitorCheck"];
+                    "application/json": components["schemas"]["MonitorCheckResult"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
