@@ -177,6 +177,11 @@ fn notifier(now: &notify::metrics::Snapshot) -> Vec<Family> {
                 .collect(),
         },
         counter("watchkeep_notify_failed", "Deliveries that ended as failed", now.failed),
+        counter(
+            "watchkeep_notify_unreported",
+            "Failed deliveries without a fallback or a notice",
+            now.unreported,
+        ),
         Family::single(
             "watchkeep_notify_pending",
             "Deliveries waiting, on the leader",

@@ -20,6 +20,7 @@ pub struct Metrics {
     enqueued: AtomicU64,
     attempts: Mutex<BTreeMap<(&'static str, Class), u64>>,
     failed: AtomicU64,
+    unreported: AtomicU64,
     oldest_pending_ms: AtomicU64,
     pending: AtomicU64,
     next_due_ms: AtomicU64,
@@ -66,6 +67,8 @@ pub struct Snapshot {
     pub attempts: BTreeMap<(&'static str, &'static str), u64>,
     /// Deliveries that ended as failed.
     pub failed: u64,
+    /// Those of them that no fallback took over, and of which nobody could be sent a notice.
+    pub unreported: u64,
     /// Deliveries waiting, while this node leads.
     pub pending: u64,
     /// When the oldest waiting delivery came in, ms since 1970; 0 = none waits.
@@ -125,6 +128,10 @@ impl Metrics {
         self.failed.fetch_add(1, Ordering::Relaxed);
     }
 
+    pub(super) fn unreported(&self) {
+        self.unreported.fetch_add(1, Ordering::Relaxed);
+    }
+
     pub(super) fn queue(&self, pending: usize, oldest: Option<DeliveryId>) {
         self.pending.store(pending as u64, Ordering::Relaxed);
         let oldest = oldest.map_or(0, |id| u64::try_from(id.0 >> 80).unwrap_or(0));
@@ -168,6 +175,7 @@ impl Metrics {
                 })
                 .collect(),
             failed: load(&self.failed),
+            unreported: load(&self.unreported),
             pending: load(&self.pending),
             oldest_pending_ms: load(&self.oldest_pending_ms),
         }

@@ -99,13 +99,14 @@ groups:
             one did not.
 
       - alert: WatchkeepNotificationsFailing
-        expr: sum by (job) (increase(watchkeep_notify_failed_total{job="watchkeep"}[15m])) > 0
+        # Other failures have had their own notice, and this alert would ring the failing channel again.
+        expr: sum by (job) (increase(watchkeep_notify_unreported_total{job="watchkeep"}[15m])) > 0
         labels: {severity: critical}
         annotations:
           summary: "Notifications could not be delivered"
           description: >-
-            Within the last 15 minutes at least one was given up. `watchkeep receipts` and the
-            page Notifications say which, over which channel and why.
+            Within the last 15 minutes at least one was given up, and no notice of that could be sent.
+            `watchkeep receipts` and the page Notifications say which, over which channel and why.
 
       - alert: WatchkeepNotificationsLate
         expr: >-

@@ -17,7 +17,7 @@ tests:
       - {series: 'watchkeep_data_disk_size_bytes{job="watchkeep",node="a"}', values: 1000x60}
       - {series: 'watchkeep_data_disk_available_bytes{job="watchkeep",node="a"}', values: 400-1x60}
       - {series: 'watchkeep_certificate_expiry_timestamp_seconds{job="watchkeep",certificate="node"}', values: 2592000x60}
-      - {series: 'watchkeep_notify_failed_total{job="watchkeep",node="a"}', values: 7x60}
+      - {series: 'watchkeep_notify_unreported_total{job="watchkeep",node="a"}', values: 7x60}
       - {series: 'watchkeep_notify_oldest_pending_timestamp_seconds{job="watchkeep",node="a"}', values: 0x60}
       - {series: 'prometheus_remote_storage_queue_highest_sent_timestamp_seconds{job="watchkeep",node="a",remote_name="far"}', values: 0+30x60}
       - {series: 'prometheus_remote_storage_samples_pending{job="watchkeep",node="a",remote_name="far"}', values: 40x60}
@@ -131,8 +131,8 @@ tests:
   - name: notifications that were given up, on whatever node leads, are one alert
     interval: 30s
     input_series:
-      - {series: 'watchkeep_notify_failed_total{job="watchkeep",node="a"}', values: 0x4 1x60}
-      - {series: 'watchkeep_notify_failed_total{job="watchkeep",node="b"}', values: 0x5 2x60}
+      - {series: 'watchkeep_notify_unreported_total{job="watchkeep",node="a"}', values: 0x4 1x60}
+      - {series: 'watchkeep_notify_unreported_total{job="watchkeep",node="b"}', values: 0x5 2x60}
     promql_expr_test:
       - {expr: 'ALERTS', eval_time: 1m, exp_samples: []}
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'

@@ -128,6 +128,12 @@ async fn fail_over(
             noted = undelivered::report(cluster, failed, reason, &next, &mut whole);
         }
     }
+    if final_reason.is_some()
+        && !has_fallback
+        && !undelivered::can_report(&*sending.cluster, failed)
+    {
+        sending.metrics.unreported();
+    }
     if let Err(error) = noted {
         tracing::warn!(%error, "what follows a failed delivery is incomplete");
     }

@@ -68,6 +68,17 @@ pub(super) fn forward(
     admins::ways(state, now, &usable).into_iter().flat_map(over).collect()
 }
 
+fn notice_ways(state: &DeclaredState, failed: &Delivery, now: UnixMs) -> Vec<Destination> {
+    admins::notice_ways(state, &[&failed.receiver], now, &|way| is_way_of(failed, way))
+}
+
+/// Whether [`report`] reaches anyone, or has done so today.
+pub(super) fn can_report(cluster: &dyn Cluster, failed: &Delivery) -> bool {
+    failed.receiver != ADMINS
+        && cluster.below().is_none()
+        && !notice_ways(&cluster.state(), failed, UnixMs(now_unix_ms())).is_empty()
+}
+
 /// Adds to `write` that the admins are notified when the `forwarded` alerts end, and the notice about the channel.
 pub(super) fn report(
     cluster: &dyn Cluster,
@@ -103,7 +114,7 @@ pub(super) fn report(
             return Ok(());
         }
     }
-    let ways = admins::notice_ways(&state, &[&failed.receiver], now, &|way| is_way_of(failed, way));
+    let ways = notice_ways(&state, failed, now);
     let receiver = state.get(Kind::Receiver, &failed.receiver);
     let notice = Notice {
         receiver: ADMINS,

@@ -45,8 +45,8 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     site.disk.fill_but(20);
     site.fires("WatchkeepDiskFilling", &format!(r#""node":"{NET}.3""#)).await;
     site.disk.free();
-    // The alerts so far went to a channel that takes them, one that refuses them and one that is
-    // out of order.
+    // The alerts so far went to a channel that takes them, two that refuse them and the notices about each
+    // other, and one that is out of order.
     site.the_default_receiver_was_told_of("WatchkeepCertificateEnding").await;
     site.fires("WatchkeepNotificationsFailing", "").await;
     site.fires("WatchkeepNotificationsLate", "").await;
@@ -227,9 +227,9 @@ impl Site {
             json!({"outgoing": {"allow": [address]}, "prometheus": timing}),
         )
         .await;
-        let names = ["works", "refuses", "broken"];
+        let names = ["works", "refuses", "refuses-notices", "broken"];
         for name in names {
-            let url = format!("http://{address}/{name}");
+            let url = format!("http://{address}/{}", name.trim_end_matches("-notices"));
             self.put(
                 &format!("channels/{name}"),
                 json!({"type": "webhook", "title": name, "url": url}),
