@@ -140,7 +140,7 @@ function Row({ over, apart }: { over: Transition; apart: readonly string[] }) {
       <td data-wide>
         <LabelChips labels={over.labels} without={shown} first={apart} most={3} />
       </td>
-      <td data-nowrap>
+      <td>
         {started ? clock(started, i18n.language) : "–"}
         <span className={cells.sub} data-narrow>
           {[lasted, handled_by].filter(Boolean).join(" · ")}

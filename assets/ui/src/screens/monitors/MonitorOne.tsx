@@ -40,7 +40,7 @@ export function MonitorOne() {
   const isGone = query.error instanceof Problem && query.error.status === 404;
   if (query.data && !isGone) {
     return (
-      <MonitorPage key={id} monitor={query.data} setRemoving={setRemoving}>
+      <MonitorPage key={id} monitor={query.data} removing={removing} setRemoving={setRemoving}>
         <Stale query={query} title={t("monitors.one_failed")} />
       </MonitorPage>
     );
@@ -70,11 +70,12 @@ export function MonitorOne() {
 
 interface MonitorPageProps {
   monitor: Monitor;
+  removing: boolean;
   setRemoving: (removing: boolean) => void;
   children: ReactNode;
 }
 
-function MonitorPage({ monitor, setRemoving, children }: MonitorPageProps) {
+function MonitorPage({ monitor, removing, setRemoving, children }: MonitorPageProps) {
   const { t } = useTranslation();
   const { id, name, address, type, labels, source } = monitor;
   const search = route.useSearch();
@@ -122,7 +123,7 @@ function MonitorPage({ monitor, setRemoving, children }: MonitorPageProps) {
         <div className={style.stack}>
           <MonitorAlerts monitor={monitor} />
           <Availability monitor={monitor} />
-          <MonitorChecks monitor={monitor} />
+          <MonitorChecks monitor={monitor} paused={removing} />
           <MonitorHistory monitor={monitor} />
         </div>
         <div className={style.stack}>

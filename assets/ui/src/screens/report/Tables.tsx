@@ -75,15 +75,12 @@ export function AvailabilityTable({ groups, by, file }: { groups: Group[]; by: G
           <Fragment key={group.projects[0]?.name}>
             <tr className={style.department}>
               <td>
-                <b>
-                  {group.title ||
-                    t(by === "owner" ? "projects.home.no_owner" : "projects.home.no_department")}
-                </b>
+                {group.title || t(by === "owner" ? "projects.home.no_owner" : "projects.home.no_department")}
               </td>
               {numbers(group)}
             </tr>
             {group.projects.map((project) => (
-              <tr key={project.name}>
+              <tr key={project.name} className={style.of}>
                 <td className={style.indented}>{project.title || t("report.no_project")}</td>
                 {numbers(project)}
               </tr>

@@ -15,9 +15,9 @@ import { Table } from "../../parts/Table";
 
 const ThresholdDialog = lazy(async () => ({ default: (await import("./ThresholdDialog")).ThresholdDialog }));
 
-export function MonitorChecks({ monitor }: { monitor: MonitorRef }) {
+export function MonitorChecks({ monitor, paused = false }: { monitor: MonitorRef; paused?: boolean }) {
   const { t } = useTranslation();
-  const query = useQuery(monitorChecks(monitor.id));
+  const query = useQuery({ ...monitorChecks(monitor.id), enabled: !paused });
   const may = useMayChangeThis("threshold", monitor);
   const [open, setOpen] = useState<MonitorCheck>();
   const head = (
