@@ -3,6 +3,7 @@
 
 use super::{Context, File, RenderError, rules, yaml};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
@@ -19,8 +20,6 @@ const FOR: &str = "1m";
 const RECOVERY_MINUTES: usize = 3;
 /// Prometheus sends a firing alert again with the first evaluation after this time.
 const RESEND_SECONDS: u64 = 60;
-/// Gauges of the packs that are 0 while the monitored thing is down.
-const HEALTH: &str = "up|probe_success|apache_up|mysql_up|nginx_up|pg_up|redis_up";
 
 /// The matchers of one inhibition: source and target.
 pub(super) type Inhibition = (Vec<String>, Vec<String>);
@@ -88,9 +87,15 @@ fn ancestors<'a, 'm>(
 }
 
 fn is_down(monitor: &Monitor) -> String {
+    let own =
+        watchkeep_pack::of_job(monitor.label("job")).and_then(|pack| pack.monitor.up.as_deref());
+    let mut metrics = BTreeSet::from(["probe_success"]);
     // For a probe, `up` is about the prober.
-    let is_probe = monitor.label("job").starts_with("blackbox-");
-    let name = Matcher::new("__name__", Op::Regex, if is_probe { "probe_success" } else { HEALTH });
+    if own != Some("probe_success") {
+        metrics.insert("up");
+        metrics.extend(watchkeep_pack::all().iter().filter_map(|pack| pack.monitor.up.as_deref()));
+    }
+    let name = Matcher::any_of("__name__", &metrics.into_iter().collect::<Vec<_>>());
     let matchers = texts([name].into_iter().chain(matcher_sets([monitor]).into_iter().flatten()));
     format!("min without () ({{{}}}) == 0", matchers.join(","))
 }

@@ -146,3 +146,33 @@ fn a_machine_that_an_exporter_asks_is_a_target_of_its_own() {
     }});
     assert_eq!(*of("switches:asked"), asked);
 }
+
+#[test]
+fn every_monitor_has_the_labels_of_a_rendered_target() {
+    let mut state = fixture::cluster(1);
+    fixture::put(&mut state, Kind::Project, "shop", json!({"environment": "production"}));
+    fixture::put(
+        &mut state,
+        Kind::Host,
+        "db-1",
+        json!({"agent": "0".repeat(32), "address": "10.0.1.1"}),
+    );
+    let redis =
+        json!({"program": "redis_exporter", "hosts": ["db-1"], "central": true, "project": "shop"});
+    fixture::put(&mut state, Kind::Exporter, "redis", redis);
+    let snmp = json!({"program": "snmp_exporter", "hosts": ["db-1"], "central": true,
+        "labels": {"site": "a"}, "asks": {"path": "/snmp", "targets": ["sw1"]}});
+    fixture::put(&mut state, Kind::Exporter, "switches", snmp);
+    let rendered = render(&state, NodeId(1), &fixture::facts()).unwrap();
+    let files = rendered.components["prometheus"].live_files.values();
+    let entries = files.flat_map(|file| serde_json::from_slice::<Vec<Value>>(&file.bytes).unwrap());
+    let mut labels: Vec<Value> = entries.map(|mut entry| entry["labels"].take()).collect();
+    for labels in &mut labels {
+        labels.as_object_mut().unwrap().retain(|name, _| !name.starts_with("__"));
+    }
+    let monitors = watchkeep_model::monitor::all(&state);
+    assert_eq!(monitors.len(), 5);
+    for monitor in monitors {
+        assert!(labels.contains(&json!(monitor.labels)), "{monitor:?} is not among {labels:?}");
+    }
+}

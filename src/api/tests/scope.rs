@@ -102,6 +102,33 @@ async fn what_is_in_scope_is_there() {
 }
 
 #[tokio::test]
+async fn a_monitor_of_another_project_does_not_exist_on_any_route() {
+    let tenants = Tenants::new().await;
+    let admin = tenants.site.cookie("admin").await;
+    let all =
+        tenants.site.call(&admin, "GET", "/api/v1/monitors?project=bank", Value::Null).await.json();
+    let id = all["items"][0]["id"].as_str().unwrap();
+    for (method, end) in [("GET", ""), ("GET", "/checks"), ("POST", "/check")] {
+        let path = format!("/api/v1/monitors/{id}{end}");
+        let response = tenants.site.bearer(&tenants.developer, method, &path, Value::Null).await;
+        assert_eq!(response.status, StatusCode::NOT_FOUND, "{path}");
+    }
+    let empty = json!({"status": "success", "data": {"result": []}}).to_string();
+    tenants.site.cluster.component(
+        1,
+        "prometheus",
+        watchkeep_model::observed::ProcessState::Ready,
+        Some((200, empty)),
+    );
+    let report = tenants.get("/api/v1/availability?machines=true&day=true").await.json();
+    assert_eq!(
+        (report["items"].as_array().map(Vec::len), &report["items"][0]["project"]),
+        (Some(1), &json!("shop")),
+        "{report}"
+    );
+}
+
+#[tokio::test]
 async fn what_is_for_everybody_together_needs_a_role_everywhere() {
     let tenants = Tenants::new().await;
     let operator = made_token(&tenants.site, "op", RoleName::Admin, &[MATCHER]).await;
