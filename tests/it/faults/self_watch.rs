@@ -42,6 +42,15 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
 
     site.fires("WatchkeepCertificateEnding", r#""certificate":"public""#).await;
 
+    // The node on the small disk unpacks its programs there, which would take the space that is left.
+    eventually("the programs of all nodes", PATIENCE, || async {
+        let status = site.get("/api/v1/status").await;
+        let components = status["components"].as_array().unwrap();
+        let is_whole = components.iter().filter(|it| it["name"] == "alertmanager").count() == 3;
+        let is_ready = is_whole && components.iter().all(|it| it["state"] == "ready");
+        if is_ready { Ok(()) } else { Err(status.to_string()) }
+    })
+    .await;
     site.disk.fill_but(20);
     site.fires("WatchkeepDiskFilling", &format!(r#""node":"{NET}.3""#)).await;
     site.disk.free();
