@@ -18,7 +18,8 @@ use std::{
     path::{Path, PathBuf},
     process::Command,
 };
-use watchkeep_model::level::FEATURE_LEVEL;
+use watchkeep_base::clock::now;
+use watchkeep_model::{UnixMs, level::FEATURE_LEVEL};
 
 /// A release whose data is kept as a fixture.
 struct Release {
@@ -105,12 +106,15 @@ async fn opens_data_directory(release: &Release) {
         .arg(&home)
         .status();
     assert!(unpacked.unwrap().success());
+    let started = now();
     let node = alone(&home).start();
     has_what_was_exported(&node, &release.file("export-of-node.yaml")).await;
     let audit = said(&node.plan, &["audit", "verify"]).unwrap();
     assert!(audit.contains("verified, from 1;"), "{audit}");
     let receipts = json(&node.plan, &["receipts"]).unwrap();
-    let receipts = receipts["items"].as_array().unwrap().len();
+    // Deliveries that waited in the data have expired by now, and their failures cause new notices.
+    let is_stored = |it: &&Value| UnixMs::parse(it["at"].as_str().unwrap()).unwrap() < started;
+    let receipts = receipts["items"].as_array().unwrap().iter().filter(is_stored).count();
     assert_eq!(receipts, release.n_receipts, "what became of notifications is kept");
 
     let level = json(&node.plan, &["members", "level"]).unwrap();
