@@ -65,7 +65,7 @@ dashboard: probes
 
 # For clusters that declared this pack with an earlier release.
 updates:
-  - edition: 8
+  - edition: 9
     replaces:
       - {old: 'avg_over_time(probe_success{job="blackbox-icmp"}[15m]) < 0.9 > 0', new: *ping_loss}
 
