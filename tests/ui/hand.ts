@@ -17,13 +17,16 @@ interface Counts {
   keys: number;
 }
 
-/** Counts what reaches the page; a load of the page starts anew. */
+/**
+ * Counts what reaches the document; a load of the page starts anew. Playwright stops a click at the window if its target
+ * has just moved, and repeats it: that is still one click.
+ */
 export async function counting(page: Page): Promise<() => Promise<Counts>> {
   await page.addInitScript(() => {
     const counted = { pointer: 0, keys: 0 };
     Object.assign(window, { counted });
-    window.addEventListener("pointerdown", () => (counted.pointer += 1), true);
-    window.addEventListener("keydown", () => (counted.keys += 1), true);
+    document.addEventListener("pointerdown", () => (counted.pointer += 1), true);
+    document.addEventListener("keydown", () => (counted.keys += 1), true);
   });
   return () => page.evaluate(() => (window as unknown as { counted: Counts }).counted);
 }
