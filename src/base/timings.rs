@@ -23,11 +23,6 @@ pub struct Timings {
     pub level_steady: Duration,
     /// A lease that is not renewed for so long is free: longer than an election takes.
     pub lease_lapse: Duration,
-    /// What a drop of targets must outlast when another replica does not see it. It may be a node that lost its
-    /// network, which its other targets show only after their next scrape.
-    pub drop_doubt: Duration,
-    /// After an undo, older revisions of the same jobs are not judged until its effect can be seen.
-    pub drop_recovery: Duration,
     /// By then a new Alertmanager has every alert: Prometheus resends each minute, at its next evaluation.
     pub alerts_resent: Duration,
 }
@@ -41,8 +36,6 @@ impl Timings {
         quorum_lost: Duration::from_secs(60),
         level_steady: Duration::from_secs(60),
         lease_lapse: Duration::from_secs(20),
-        drop_doubt: Duration::from_secs(20),
-        drop_recovery: Duration::from_secs(40),
         alerts_resent: Duration::from_secs(90),
     };
 
@@ -71,8 +64,6 @@ impl Timings {
                 "quorum_lost" => &mut timings.quorum_lost,
                 "level_steady" => &mut timings.level_steady,
                 "lease_lapse" => &mut timings.lease_lapse,
-                "drop_doubt" => &mut timings.drop_doubt,
-                "drop_recovery" => &mut timings.drop_recovery,
                 "alerts_resent" => &mut timings.alerts_resent,
                 _ => return Err(format!("there is no timer `{name}`")),
             };

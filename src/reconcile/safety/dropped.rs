@@ -22,7 +22,7 @@ use std::{
     time::Duration,
 };
 use tokio::time::Instant;
-use watchkeep_base::{error_chain::ErrorChain, timings::Timings};
+use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_model::{
     NodeId, Revision,
     cluster::DeclaredState,
@@ -37,6 +37,11 @@ type Replica = (NodeId, Shard);
 
 /// Between two looks at targets; longer where there are very many.
 const LOOK: Duration = Duration::from_secs(2);
+/// What a drop must outlast when another replica does not see it. It may be a node that lost its network, which its
+/// other targets show only after their next scrape.
+const DOUBT: Duration = Duration::from_secs(20);
+/// After an undo, older revisions of the same jobs are not judged until its effect can be seen.
+const RECOVERY: Duration = Duration::from_secs(40);
 /// The past begins this much before a revision, in seconds.
 const JUST_BEFORE: f64 = 1.0;
 /// How far back a new leader looks for revisions it must watch.
@@ -163,8 +168,7 @@ impl Watches {
     async fn look(&mut self, safety: &Safety, settings: &SafetySettings) {
         let now = Instant::now();
         self.all.retain(|watch| watch.until > now);
-        let window =
-            Duration::from_secs(settings.watch_seconds.into()) + Timings::get().drop_recovery;
+        let window = Duration::from_secs(settings.watch_seconds.into()) + RECOVERY;
         self.taken_out.retain(|(since, _)| since.elapsed() < window);
         if self.all.is_empty() || self.next_look.is_some_and(|at| at > now) {
             return;
@@ -210,10 +214,10 @@ impl Watches {
     /// One was undone: the older ones on the same jobs are judged again once that can be seen.
     fn leave_alone(&mut self, undone: usize) {
         let undone = self.all.remove(undone);
-        let until = Instant::now() + Timings::get().drop_recovery;
+        let until = Instant::now() + RECOVERY;
         for watch in self.all.iter_mut().filter(|watch| watch.scope.overlaps(&undone.scope)) {
             watch.held = Some(until);
-            watch.until += Timings::get().drop_recovery;
+            watch.until += RECOVERY;
             watch.fallen_since = None;
         }
     }
@@ -258,7 +262,7 @@ impl Watch {
         let first = *self.fallen_since.get_or_insert_with(Instant::now);
         let lasts = first.elapsed();
         // Seen twice at least; longer where the replicas disagree.
-        let enough = if testimony.unanimous { LOOK / 2 } else { Timings::get().drop_doubt };
+        let enough = if testimony.unanimous { LOOK / 2 } else { DOUBT };
         (lasts >= enough).then(|| self.reason(&testimony.fallen))
     }
 
