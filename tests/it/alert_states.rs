@@ -3,6 +3,7 @@
 mod story;
 mod unseen;
 
+use crate::harness::node::PATIENCE;
 use crate::harness::{
     nodes::Nodes,
     wait::{always, eventually},
@@ -16,8 +17,8 @@ use std::{
 use tokio::{net::TcpListener, task::JoinHandle};
 
 const NET: &str = "127.0.7";
-const SOON: Duration = Duration::from_secs(300);
-const LATER: Duration = Duration::from_secs(300);
+/// For an alert to pass its `for`, and its end to be resent.
+const LATER: Duration = Duration::from_mins(4);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_mysql_that_restarts_is_pending_then_firing_then_resolved() {
@@ -76,7 +77,7 @@ impl Mysql {
     async fn restart(&mut self) {
         self.server.abort();
         let _ = (&mut self.server).await;
-        let listener = eventually("the port to be free again", SOON, || async {
+        let listener = eventually("the port to be free again", PATIENCE, || async {
             TcpListener::bind(self.address).await.map_err(|error| error.to_string())
         })
         .await;

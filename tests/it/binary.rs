@@ -32,7 +32,7 @@ use std::{
 const NET: &str = "127.0.63";
 const PROGRAMS: [&str; 4] = ["prometheus", "alertmanager", "node_exporter", "blackbox_exporter"];
 /// Three nodes, one after the other, each with a start.
-const UPGRADE: Duration = Duration::from_secs(600);
+const UPGRADE: Duration = Duration::from_mins(5);
 /// A binary that does not get healthy is taken back within 30 s; as much again for a slow machine.
 const AWAY: Duration = Duration::from_secs(60);
 

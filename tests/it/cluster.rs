@@ -4,6 +4,7 @@
 mod killed;
 mod missed;
 
+use crate::harness::node::PATIENCE;
 use crate::{
     harness::{
         demo::Demo,
@@ -14,9 +15,6 @@ use crate::{
 use base64::Engine as _;
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, time::Duration};
-
-const SOON: Duration = Duration::from_secs(300);
-const LATER: Duration = Duration::from_secs(300);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn three_nodes_keep_the_promises() {
@@ -55,7 +53,7 @@ impl Promises {
         assert_eq!(replicas.len(), 2, "{replicas:?}");
         let wanted = [("payments", "retail", "sam-ortiz"), ("web-shop", "retail", "li-na")];
         // A scrape on a busy machine may take longer than it may: the next one counts.
-        eventually("both Prometheus to see both hosts up", SOON, || async {
+        eventually("both Prometheus to see both hosts up", PATIENCE, || async {
             let mut n_right = 0;
             for n in 1..=3 {
                 let query = "up%7Bjob%3D%22node%22%7D%20%3D%3D%201";
@@ -82,11 +80,11 @@ impl Promises {
     }
 
     async fn one_alert_reaches_the_inbox_exactly_once(&self) {
-        eventually("the ready file to say that the inbox is ready", LATER, || async {
+        eventually("the ready file to say that the inbox is ready", PATIENCE, || async {
             if self.demo.ready_now().inbox_ready { Ok(()) } else { Err("not yet".into()) }
         })
         .await;
-        eventually("all three Alertmanagers to know the alert", LATER, || async {
+        eventually("all three Alertmanagers to know the alert", PATIENCE, || async {
             for n in 1..=3 {
                 let url = format!(
                     "http://127.0.0.{n}:9093/api/v2/alerts?filter=alertname%3D%22DemoHostIsUp%22"
@@ -161,7 +159,7 @@ impl Promises {
             assert_eq!((status, &object["action"]), (200, &json!(action)), "{done}");
         }
         let wanted = [("payments", "platform"), ("web-shop", "retail")];
-        eventually("the people of both hosts to be told", LATER, || async {
+        eventually("the people of both hosts to be told", PATIENCE, || async {
             let mut told = Vec::new();
             for message in self.notifications("EveryHost").await {
                 let alerts = message["body"]["data"]["alerts"].as_array().into_iter().flatten();
@@ -200,7 +198,7 @@ impl Promises {
 
     async fn any_node_answers_the_query_entry(&self) {
         for n in 0..3 {
-            eventually("an answer through every node", SOON, || async {
+            eventually("an answer through every node", PATIENCE, || async {
                 let answer = self.demo.get(n, "/prometheus/api/v1/query?query=count(up)").await?;
                 if answer["status"] == "success" { Ok(()) } else { Err(answer.to_string()) }
             })
@@ -240,7 +238,7 @@ impl Promises {
         let (status, answer) =
             self.demo.put(0, "scrape-jobs", "node", "scrape-job", spec).await.unwrap();
         assert!(status < 300, "{status} {answer}");
-        let faults = eventually("the refusal to be shown as a fault", SOON, || async {
+        let faults = eventually("the refusal to be shown as a fault", PATIENCE, || async {
             let status = self.demo.get(2, "/api/v1/status").await?;
             let faults: Vec<Value> = status["faults"].as_array().ok_or("no faults")?.clone();
             let refused = |fault: &&Value| fault["code"] == "WK-3012";
@@ -260,7 +258,7 @@ impl Promises {
             let config = config.to_string();
             assert!(!config.contains("watchkeep.toml"), "the refused config is still active");
         }
-        let metrics = eventually("the metric to say so", SOON, || async {
+        let metrics = eventually("the metric to say so", PATIENCE, || async {
             for n in 0..3 {
                 let (_, text) = self.demo.call(n, "GET", "/metrics", None).await?;
                 let text = text.as_str().unwrap_or_default().to_owned();
@@ -277,7 +275,7 @@ impl Promises {
         let (status, answer) =
             self.demo.put(1, "scrape-jobs", "node", "scrape-job", json!({})).await.unwrap();
         assert!(status < 300, "{status} {answer}");
-        eventually("the fault to go with its cause", SOON, || async {
+        eventually("the fault to go with its cause", PATIENCE, || async {
             let status = self.demo.get(2, "/api/v1/status").await?;
             let faults = status["faults"].as_array().ok_or("no faults")?.clone();
             if faults.iter().any(|fault| fault["code"] == "WK-3012") {

@@ -1,5 +1,6 @@
 //! Signing in by a directory: a real `slapd` of Debian, over TLS and StartTLS.
 
+use crate::harness::node::PATIENCE;
 use crate::harness::{
     needs,
     node::{Node, Plan, admin_token},
@@ -14,7 +15,6 @@ use std::{
     time::Duration,
 };
 
-const SOON: Duration = Duration::from_secs(300);
 /// Where slapd listens: nobody else does there.
 const ADDRESS: &str = "127.0.42.9";
 /// For TLS, and for what begins without it.
@@ -134,7 +134,7 @@ impl Directory {
         let ldif = dir.join("people.ldif");
         fs::write(&ldif, PEOPLE).unwrap();
         let [uri, _] = urls();
-        eventually("slapd to take its people", SOON, || async {
+        eventually("slapd to take its people", PATIENCE, || async {
             let mut add = Command::new("ldapadd");
             add.args(["-c", "-x", "-H", &uri, "-D", "cn=root,dc=example", "-w", "root-password"]);
             let done = add.arg("-f").arg(&ldif).output().map_err(|error| error.to_string())?;
@@ -206,7 +206,7 @@ impl Case {
 
     /// Status, answer and session cookie.
     async fn sign_in(&self, user: &str, password: &str) -> (u16, Value, Option<String>) {
-        let client = crate::harness::http().timeout(SOON);
+        let client = crate::harness::http().timeout(PATIENCE);
         let client = client.local_address(IpAddr::V4(DESKS[self.desk])).build().unwrap();
         let url = format!("{}/api/v1/session", self.node.plan.url());
         let body = json!({"user": user, "password": password});
@@ -282,7 +282,7 @@ async fn people_of_a_directory_sign_in_with_the_roles_of_their_groups() {
     }
     // Those tries were counted like all others: soon this address has none left.
     let (asked, mut n_guesses) = (&case, 0);
-    eventually("the tries of a minute to be used up", 2 * SOON, || {
+    eventually("the tries of a minute to be used up", PATIENCE, || {
         n_guesses += 1;
         let name = format!("guess-{n_guesses}");
         async move {

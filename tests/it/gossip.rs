@@ -1,6 +1,7 @@
 //! Alertmanagers that tell each other what was sent go on with a renewed certificate: nobody
 //! restarts them for it.
 
+use crate::harness::node::PATIENCE;
 use crate::harness::{component::Component, wait::eventually};
 use serde_json::{Value, json};
 use std::{
@@ -18,7 +19,6 @@ use watchkeep_peer::{
 const CLUSTER: &str = "it";
 /// For two programs to start and to find each other: a busy machine needs the second one.
 const LIVES: [Duration; 2] = [Duration::from_secs(20), Duration::from_secs(180)];
-const PATIENCE: Duration = Duration::from_secs(300);
 
 /// Of the two, where nobody else listens.
 const ADDRESSES: [&str; 2] = ["127.0.34.1", "127.0.34.2"];

@@ -125,7 +125,7 @@ impl Site {
 
     /// Which it does once a heartbeat has come all the way.
     async fn calls_outside_while_all_is_well(&self) {
-        eventually("a call to the address outside", 2 * PATIENCE, || async {
+        eventually("a call to the address outside", PATIENCE, || async {
             let messages = self.inbox.messages(0);
             let is_there = messages.iter().any(|message| message.receiver == "outside");
             if is_there { Ok(()) } else { Err(format!("{messages:?}")) }

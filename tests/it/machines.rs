@@ -1,6 +1,7 @@
 //! Three machines in network namespaces of their own, each with a cable to the others and one to
 //! the rest of the world.
 
+use crate::harness::node::PATIENCE;
 use crate::{
     chaos::net::{Middle, N_NODES, Net},
     harness::{
@@ -26,7 +27,6 @@ use watchkeep_base::clock::now_unix_ms;
 use watchkeep_demo::api::Api;
 
 pub const N_MACHINES: usize = N_NODES;
-const PATIENCE: Duration = Duration::from_secs(300);
 
 pub struct Machines {
     // Dropped in this order: processes first, then their cables, then their files.

@@ -122,7 +122,7 @@ impl Past {
         for (n, node) in self.site.nodes.iter().enumerate().filter(|(_, node)| data(node).is_dir())
         {
             let url = format!("http://{NET}.{}:9090/api/v1/status/flags", n + 1);
-            eventually("Prometheus to leave merging to Compact", PATIENCE * 4, || async {
+            eventually("Prometheus to leave merging to Compact", PATIENCE * 10, || async {
                 let asked = ask(&http, &node.plan.data(), &url).send().await;
                 let answer = asked.map_err(|error| error.to_string())?.json::<Value>().await;
                 let answer = answer.map_err(|error| error.to_string())?;
@@ -161,7 +161,7 @@ impl Past {
     }
 
     async fn has_uploaded(&self, n_blocks: usize) {
-        eventually("blocks to be uploaded", PATIENCE * 4, || async {
+        eventually("blocks to be uploaded", PATIENCE * 10, || async {
             let n_there = self.known().len();
             if n_there >= n_blocks { Ok(()) } else { Err(format!("{n_there} of {n_blocks}")) }
         })
@@ -189,7 +189,7 @@ impl Past {
         );
         let n_samples = SPAN_S / STEP_S;
         let sum = (n_samples * (n_samples - 1) / 2).to_string();
-        eventually("the sum of all samples", PATIENCE * 4, || async {
+        eventually("the sum of all samples", PATIENCE * 10, || async {
             let answer = self.site.asks(n, &self.site.admin, &path).await?;
             let is_it = answer["data"]["result"][0]["value"][1] == sum.as_str();
             if is_it { Ok(()) } else { Err(answer.to_string()) }
@@ -235,7 +235,7 @@ impl Past {
         let path = format!(
             "/prometheus/api/v1/query_range?query=past&start={begin}&end={end}&step={step}"
         );
-        eventually("a graph without a hole", PATIENCE * 4, || async {
+        eventually("a graph without a hole", PATIENCE * 10, || async {
             let answer = self.site.asks(n, &self.site.admin, &path).await?;
             let points = answer["data"]["result"][0]["values"].as_array().map_or(0, Vec::len);
             if points >= n_points { Ok(()) } else { Err(answer.to_string()) }

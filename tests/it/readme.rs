@@ -1,5 +1,6 @@
 //! The lines of the README and the manual, as they stand there, on machines of their own.
 
+use crate::harness::node::PATIENCE;
 use crate::harness::{
     QUICK,
     machine::{Machine, Running, Wire},
@@ -11,7 +12,6 @@ use std::{
     fs,
     os::unix::fs::{PermissionsExt as _, symlink},
     path::{Path, PathBuf},
-    time::Duration,
 };
 
 /// In the order in which their samples are applied: later ones build on earlier ones.
@@ -30,7 +30,6 @@ const PAGES: [&str; 13] = [
     include_str!("../../assets/manual/channel.md"),
     include_str!("../../assets/manual/measure.md"),
 ];
-const PATIENCE: Duration = Duration::from_secs(300);
 
 /// A fenced block: its language, and its text.
 struct Block {

@@ -96,7 +96,7 @@ impl Trio {
             "scrape_timeout": "1s", "evaluation_interval": "2s"}});
         self.nodes[0].put(&self.token, "settings/default", change).await;
         let mut failures = Vec::new();
-        eventually("both to run with the new flag", 2 * PATIENCE, || {
+        eventually("both to run with the new flag", PATIENCE, || {
             let renewed = with.iter().zip(&before).all(|(n, old)| {
                 let now = running(n);
                 let flag = now.first().is_some_and(|pid| {

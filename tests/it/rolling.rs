@@ -27,7 +27,7 @@ use watchkeep_demo::inbox::Inbox;
 
 const NET: &str = "127.0.62";
 /// Three restarts, each with its evaluations.
-const ROLLING: Duration = Duration::from_secs(600);
+const ROLLING: Duration = Duration::from_mins(5);
 const ALERT: &str = "AlwaysThere";
 /// Seconds after which people are told again that it fires.
 const REPEAT_S: u64 = 60;

@@ -19,7 +19,7 @@ async fn a_bundle_on_one_node_serves_all() {
     for n in 1..=3 {
         let url = format!("http://127.0.9.{n}:9093/-/ready");
         let data = nodes.dir().join(format!("n{n}/data"));
-        eventually("Alertmanager on every node", PATIENCE * 2, || async {
+        eventually("Alertmanager on every node", PATIENCE, || async {
             let answer =
                 ask(&nodes.http, &data, &url).send().await.map_err(|error| error.to_string())?;
             if answer.status().is_success() { Ok(()) } else { Err(answer.status().to_string()) }

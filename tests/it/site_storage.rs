@@ -82,7 +82,7 @@ async fn never_two_compacts(dir: &Path) {
 
 /// Waits until so many nodes keep their part, as `n` sees it.
 async fn keeps(site: &Site, n: usize, n_keeping: usize) {
-    eventually(&format!("{n_keeping} nodes to keep their part"), PATIENCE * 2, || async {
+    eventually(&format!("{n_keeping} nodes to keep their part"), PATIENCE, || async {
         let state = site.asks(n, &site.admin, "/api/v1/storage").await?;
         let nodes = state["nodes"].as_array().into_iter().flatten();
         let n_ready = nodes.filter(|node| node["state"] == "ready").count();
@@ -122,7 +122,7 @@ async fn takes_more(site: &Site, n: usize) {
 
 async fn answers(site: &Site, n: usize, at: u64) {
     let path = format!("/prometheus/api/v1/query?query=long_ago&time={}", at + 60);
-    eventually("an answer from the nodes' own store", PATIENCE * 2, || async {
+    eventually("an answer from the nodes' own store", PATIENCE, || async {
         let answer: Value = site.asks(n, &site.admin, &path).await?;
         let is_it = answer["data"]["result"][0]["value"][1] == "42";
         if is_it { Ok(()) } else { Err(answer.to_string()) }

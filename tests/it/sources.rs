@@ -75,7 +75,7 @@ async fn one_file_starts_three_nodes_and_its_bundle_is_checked_like_any_other() 
         .arg(nodes[1].plan.data())
         .output();
     assert!(trust.as_ref().is_ok_and(|run| run.status.success()), "{trust:?}");
-    eventually("every program on every node", 2 * PATIENCE, || async {
+    eventually("every program on every node", PATIENCE, || async {
         let (_, status) = nodes[2].call(&token, "GET", "/api/v1/status", Value::Null).await?;
         let all = status["components"].as_array().ok_or("no components")?;
         let n_ready = all.iter().filter(|it| it["state"] == "ready").count();

@@ -6,11 +6,11 @@ mod http;
 mod tables;
 mod wire;
 
+use crate::harness::node::PATIENCE;
 use crate::harness::{demo::Demo, wait::eventually};
 use serde_json::{Value, json};
-use std::{collections::BTreeSet, time::Duration};
+use std::collections::BTreeSet;
 
-const SOON: Duration = Duration::from_secs(300);
 const OWN: &str = "web-shop";
 const OWN_ADDRESS: &str = "127.0.0.11";
 /// What marks the other one: its name, and the address and host of its target.
@@ -56,7 +56,7 @@ impl Developer<'_> {
 
     /// Until it has something: a replica may not have scraped yet.
     async fn finds_its_own(&self, n: usize, path: &str) -> String {
-        let found = eventually("something of its own", SOON, || async {
+        let found = eventually("something of its own", PATIENCE, || async {
             let (status, text) = self.ask(n, "GET", path, None).await;
             if status == 200 && text.contains(OWN) {
                 Ok(text)
@@ -179,7 +179,7 @@ impl Developer<'_> {
         let put = self.demo.http.put(url).bearer_auth(&self.token).json(&json!({ "spec": spec }));
         let answer = put.send().await.unwrap();
         assert_eq!(answer.status(), 201, "{}", answer.text().await.unwrap());
-        let hosts = eventually("the rule to run", SOON, || async {
+        let hosts = eventually("the rule to run", PATIENCE, || async {
             let path = "/api/v1/label/host/values?match%5B%5D=tenants:up:count";
             let mut hosts = BTreeSet::new();
             for n in 1..=3 {

@@ -164,7 +164,7 @@ impl Site {
     }
 
     async fn runs_thanos_everywhere(&self) {
-        eventually("two sidecars and Query on every node", PATIENCE * 2, || async {
+        eventually("two sidecars and Query on every node", PATIENCE, || async {
             let asked = self.nodes[0].call(&self.admin, "GET", "/api/v1/status", Value::Null);
             let (_, status) = asked.await?;
             let ready = |name: &str| {

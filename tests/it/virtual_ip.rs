@@ -1,6 +1,7 @@
 //! One address for people and hosts: the leader has it, and when the leader is killed another node answers there.
 //! The three machines have no route to anywhere, and one file alone: all programs come out of it.
 
+use crate::harness::node::PATIENCE;
 use crate::harness::{
     bundle, grafana,
     machine::{Machine, Running, Wire},
@@ -20,7 +21,6 @@ use std::{
 const ADDRESS: &str = "10.0.0.100";
 /// No lease lasts for longer.
 const LEASE: Duration = Duration::from_secs(10);
-const PATIENCE: Duration = Duration::from_secs(300);
 
 struct Site {
     programs: PathBuf,
@@ -88,7 +88,7 @@ async fn the_portal_answers_at_one_address_whoever_leads() {
         site.holder_that_leads().map(drop)
     })
     .await;
-    eventually("every program on every node", PATIENCE * 2, || async {
+    eventually("every program on every node", PATIENCE, || async {
         let status = site.status(first).ok_or("no status")?;
         let all = status["components"].as_array().into_iter().flatten();
         let ready = all.filter(|it| it["state"] == "ready" && it["name"] != "grafana");

@@ -14,7 +14,7 @@ impl Promises {
         let alertmanagers = self.demo.processes(n, "alertmanager");
         assert!(!before.is_empty() && !alertmanagers.is_empty());
         self.kill_and_await_return(n).await;
-        eventually("the same processes to be supervised again", LATER, || async {
+        eventually("the same processes to be supervised again", PATIENCE, || async {
             let other = (n + 1) % 3;
             let status = self.demo.get(other, "/api/v1/status").await?;
             let components = status["components"].as_array().ok_or("no components")?;
@@ -33,12 +33,12 @@ impl Promises {
     }
 
     async fn kill_and_await_return(&self, n: usize) {
-        let pid = eventually("a process id", SOON, || async {
+        let pid = eventually("a process id", PATIENCE, || async {
             self.demo.node_pid(n).ok_or_else(|| "none".into())
         })
         .await;
         kill(pid);
-        eventually("the node to be back", LATER, || async {
+        eventually("the node to be back", PATIENCE, || async {
             match self.demo.node_pid(n) {
                 Some(now) if now != pid => self.demo.get(n, "/api/v1/status").await.map(|_| ()),
                 _ => Err("still the old one or none".into()),
@@ -72,7 +72,7 @@ impl Promises {
                 self.an_alert_arrives(n).await;
             }
             // Once more with all its children.
-            let pid = eventually("a process id", SOON, || async {
+            let pid = eventually("a process id", PATIENCE, || async {
                 self.demo.node_pid(0).ok_or_else(|| "none".into())
             })
             .await;
@@ -82,7 +82,7 @@ impl Promises {
             kill(pid);
             children.into_iter().for_each(kill);
             self.an_alert_arrives(3).await;
-            eventually("the node to be back with its programs", LATER, || async {
+            eventually("the node to be back with its programs", PATIENCE, || async {
                 self.demo.get(0, "/api/v1/status").await?;
                 if self.demo.processes(0, "alertmanager").len() == 1 {
                     Ok(())
@@ -99,7 +99,7 @@ impl Promises {
         println!("{} writes acknowledged, {n_refused} not, four kills", acknowledged.len());
         assert!(acknowledged.len() > 50, "only {} writes were acknowledged", acknowledged.len());
         for n in 0..3 {
-            eventually("every acknowledged write on every node", LATER, || async {
+            eventually("every acknowledged write on every node", PATIENCE, || async {
                 let there = self.departments(n).await?;
                 let lost: Vec<_> =
                     acknowledged.iter().filter(|name| !there.contains(*name)).collect();
@@ -130,7 +130,7 @@ impl Promises {
     async fn an_alert_arrives(&self, number: usize) {
         let alert = format!("Arrives{number}");
         let spec = json!({"project": "web-shop", "rules": [{"alert": alert, "expr": "vector(1)"}]});
-        eventually("the rule to be accepted", LATER, || async {
+        eventually("the rule to be accepted", PATIENCE, || async {
             let answer = self
                 .demo
                 .put(
@@ -144,7 +144,7 @@ impl Promises {
             if answer.0 < 300 { Ok(()) } else { Err(answer.1.to_string()) }
         })
         .await;
-        eventually("its notification", LATER, || async {
+        eventually("its notification", PATIENCE, || async {
             if self.notifications(&alert).await.is_empty() { Err(alert.clone()) } else { Ok(()) }
         })
         .await;

@@ -7,15 +7,16 @@ const ALERT: &str = "Missed";
 impl Promises {
     /// The one that speaks last knows one of two alerts of a group. When that ends it says that nothing fires.
     pub(super) async fn an_alertmanager_that_missed_a_beginning_does_not_swallow_the_end(&self) {
-        let last = eventually("an Alertmanager that is third in turn", LATER, || self.last()).await;
+        let last =
+            eventually("an Alertmanager that is third in turn", PATIENCE, || self.last()).await;
         let others: Vec<usize> = (1..=3).filter(|n| *n != last).collect();
         let began = jiff::Timestamp::now();
         let alert = |of: &str, ended: Option<jiff::Timestamp>| {
-            let ends = ended.unwrap_or(began + 2 * LATER);
+            let ends = ended.unwrap_or(began + 5 * PATIENCE);
             json!({"labels": {"alertname": ALERT, "project": "web-shop", "severity": "info", "of": of},
                    "startsAt": began.to_string(), "endsAt": ends.to_string()})
         };
-        eventually("both beginnings to be told", LATER, || async {
+        eventually("both beginnings to be told", PATIENCE, || async {
             self.post(&others, json!([alert("known", None), alert("missed", None)])).await?;
             self.post(&[last], json!([alert("known", None)])).await?;
             self.was_told("missed", "firing").await?;
@@ -23,12 +24,12 @@ impl Promises {
         })
         .await;
         let ended = Some(jiff::Timestamp::now());
-        eventually("the end of the one that all know", LATER, || async {
+        eventually("the end of the one that all know", PATIENCE, || async {
             self.post(&[last], json!([alert("known", ended)])).await?;
             self.was_told("known", "resolved").await
         })
         .await;
-        eventually("the end of the other", LATER, || async {
+        eventually("the end of the other", PATIENCE, || async {
             self.post(&others, json!([alert("known", ended), alert("missed", ended)])).await?;
             self.was_told("missed", "resolved").await
         })

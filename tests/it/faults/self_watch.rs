@@ -25,6 +25,7 @@ use watchkeep_demo::api::Api;
 use watchkeep_peer::ca::{Authority, LEAF_LIFE, Role};
 
 const NET: &str = "127.0.28";
+/// The longest `for` of a built-in rule that is tried here, and a margin.
 const SOON: Duration = Duration::from_secs(300);
 const DAY: Duration = Duration::from_secs(24 * 3600);
 const GROUP: &str = "/api/v1/rule-groups/watchkeep";

@@ -71,7 +71,7 @@ impl Demo {
             .unwrap();
         let read_ready =
             || -> Option<Ready> { serde_json::from_slice(&fs::read(&ready_file).ok()?).ok() };
-        let ready = eventually("the demo to be ready", Duration::from_secs(300), || {
+        let ready = eventually("the demo to be ready", super::node::PATIENCE, || {
             let found = match child.try_wait().unwrap() {
                 Some(status) => panic!(
                     "the demo ended with {status}:\n{}",

@@ -1,6 +1,7 @@
 //! Plain nodes on NET.1 and up, without components unless the first one is given a bundle.
 
 use super::{bundle, processes::end_with_the_test, program, service, wait::eventually};
+use crate::harness::node::PATIENCE;
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs,
@@ -12,9 +13,6 @@ use std::{
 use tempfile::TempDir;
 use watchkeep_demo::api::Api;
 
-const PATIENCE: Duration = Duration::from_secs(300);
-/// For ending in order, with all that a node runs.
-const TO_END: Duration = Duration::from_secs(300);
 /// Of what a node has said, when something went wrong.
 const LAST_LINES: usize = 60;
 
@@ -186,8 +184,8 @@ pub fn end_all(children: &mut [Child]) {
 pub fn await_end(child: &mut Child) {
     let began = Instant::now();
     while let Ok(None) = child.try_wait() {
-        if began.elapsed() > TO_END {
-            eprintln!("process {} has not ended after {TO_END:?}, and is killed", child.id());
+        if began.elapsed() > PATIENCE {
+            eprintln!("process {} has not ended after {PATIENCE:?}, and is killed", child.id());
             let _ = child.kill();
             let _ = child.wait();
             return;

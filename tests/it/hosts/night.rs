@@ -1,7 +1,7 @@
 //! One bad night with real programs and real timers: a node joins, a disk under `/mnt` fills, a host with three
 //! exporters dies and returns, and the phone is off. The chat gets exactly the messages that a person would want.
 
-use super::site::{PATIENCE, Site, run};
+use super::site::{NOTIFIED, PATIENCE, Site, run};
 use crate::harness::{
     bundle,
     machine::Machine,
@@ -97,7 +97,7 @@ fn the_chat_gets_exactly_the_messages_that_a_person_would_want() {
 async fn night(site: &Site, chat: &Inbox, phone: &Faulty) {
     let on_node = |script: &str| run(&site.node, &site.programs, script);
     let gets =
-        |n: usize| eventually(MESSAGES[n - 1], PATIENCE, move || async move { has(chat, n) });
+        |n: usize| eventually(MESSAGES[n - 1], NOTIFIED, move || async move { has(chat, n) });
     let web1 = site.host("web1", "10.0.0.11");
     run(&web1, &site.programs, &format!("set -e; {}", DISK.replace("@PID@", &web1.pid())));
     on_node("watchkeep host add --ssh root@web1");

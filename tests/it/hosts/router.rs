@@ -3,7 +3,7 @@
 
 use super::{
     night::runtime_on,
-    site::{PATIENCE, Site, run},
+    site::{NOTIFIED, PATIENCE, Site, run},
 };
 use crate::harness::{
     bundle,
@@ -59,7 +59,7 @@ fn has(chat: &Inbox, n: usize) -> Result<(), String> {
 }
 
 async fn receives(chat: &Inbox, n: usize) {
-    eventually(MESSAGES[n - 1], PATIENCE, || async { has(chat, n) }).await;
+    eventually(MESSAGES[n - 1], NOTIFIED, || async { has(chat, n) }).await;
 }
 
 fn on_node(site: &Site, script: &str) -> String {

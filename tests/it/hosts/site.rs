@@ -1,6 +1,7 @@
 //! One node and machines around it. What stands in for the service manager and for ssh are scripts that
 //! do the same between namespaces.
 
+pub use crate::harness::node::PATIENCE;
 use crate::harness::{
     QUICK, bundle, copy_program,
     demo::kill,
@@ -18,7 +19,8 @@ use std::{
     time::Duration,
 };
 
-pub const PATIENCE: Duration = Duration::from_secs(300);
+/// For a message about a dead host: the two minutes of `HostDown`, the group wait, and a margin.
+pub const NOTIFIED: Duration = Duration::from_mins(4);
 
 /// For tests without alerts: an upgrade waits until an Alertmanager knows its alerts again.
 const NO_ALERTMANAGER: &str = "[components]\noff = [\"alertmanager\"]\n";

@@ -16,7 +16,7 @@ impl Site {
         let taken = TcpListener::bind((self.node.plan.address.as_str(), 10906)).unwrap();
         let settings = json!({"spec": settings});
         self.asks("PUT", "/api/v1/settings/default", settings).await.unwrap();
-        eventually("Store to say that its port is taken", PATIENCE * 2, || async {
+        eventually("Store to say that its port is taken", PATIENCE, || async {
             let status = self.asks("GET", "/api/v1/status", Value::Null).await?;
             let all = || status["components"].as_array().into_iter().flatten();
             let is_ready =
