@@ -46,6 +46,9 @@ export function Alerts() {
     const known = severityOf(value);
     return value === "" ? t("severity.none") : known === value ? t(`severity.${known}`) : value;
   };
+  const shownStates = states.filter(
+    (value) => value === "firing" || facets.state?.[value] || list(state).includes(value),
+  );
   const filtered = [q, state, severity, acknowledged].some((each) => each !== undefined);
   const severities = [...new Set([...Object.keys(facets.severity ?? {}), ...list(severity)])].sort(
     (a, b) => severityRank(a) - severityRank(b) || a.localeCompare(b),
@@ -72,7 +75,7 @@ export function Alerts() {
           label={t("alerts.filter_state")}
           chosen={list<AlertState>(state)}
           choose={(values) => filter({ state: values.join(",") })}
-          values={states.map((value) => ({
+          values={shownStates.map((value) => ({
             value,
             text: t(`alerts.state.${value}`),
             count: facets.state?.[value] ?? 0,

@@ -112,11 +112,7 @@ function Freshness({ rules }: { rules: ObservedRules | undefined }) {
   const { t } = useTranslation();
   if (rules === undefined) return t("rules.about");
   if (!rules.as_of) return t("rules.no_prometheus");
-  return (
-    <>
-      {t("rules.as_of", { count: rules.total })} <Ago at={rules.as_of} focusable />
-    </>
-  );
+  return <Ago at={rules.as_of} focusable phrase={(time) => t("rules.as_of", { count: rules.total, time })} />;
 }
 
 function Actions() {
