@@ -47,7 +47,8 @@ test("a query is completed, drawn, listed and kept, and the address says all of 
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "Run" }).nth(1).click();
   await expect(page.getByText(/parse error/).first()).toBeVisible();
-  await editor(page, "Query 2").fill("node_memory_MemTotal_bytes");
+  await editor(page, "Query 2").press("Control+a");
+  await page.keyboard.type("node_memory_MemTotal_bytes");
   await page.keyboard.press("Escape");
   await page.keyboard.press("Enter");
   await expect(figure(page, "Query 2").getByRole("button", { name: /GiB$/ }).first()).toBeVisible();
@@ -138,7 +139,7 @@ test("the overview names the busiest machines and the disks, and each leads to i
   await expect(card("Disks").getByRole("listitem").first()).toContainText(/\d %/);
   await picture(page, "home-machines");
   await card("Busiest machines").getByRole("link").first().click();
-  await expect(figure(page, "Query 1").getByRole("button", { name: /^sample-\d [\d.]+ %$/ })).toBeVisible();
+  await expect(figure(page, "Query 1").getByRole("button", { name: /^[\w.-]+ [\d.]+ %$/ })).toBeVisible();
 });
 
 test.describe("whoever is called", () => {

@@ -128,9 +128,10 @@ test("the time is chosen by a press, a pull or a key, stands in the address, and
   await plot.scrollIntoViewIfNeeded();
   const box = await plot.boundingBox();
   if (box === null) throw new Error("the graph has no place");
-  await page.mouse.move(box.x + box.width * 0.5, box.y + 40);
+  // Up to the end, where even a demo that has just started has data.
+  await page.mouse.move(box.x + box.width * 0.595, box.y + 40);
   await page.mouse.down();
-  await page.mouse.move(box.x + box.width * 0.9, box.y + 60, { steps: 5 });
+  await page.mouse.move(box.x + box.width * 0.995, box.y + 60, { steps: 5 });
   await page.mouse.up();
   await expect(page).toHaveURL(/from=20\d\d-.*Z&to=20\d\d-.*Z/);
   const { searchParams } = new URL(page.url());

@@ -10,7 +10,7 @@ describe("the unit of an expression", () => {
       ["max(up) without (job)", "number"],
       ['1 - avg by (instance) (rate(node_cpu_seconds_total{mode="idle"}[5m]))', "ratio"],
       ['1 - free_bytes{mountpoint="/"} / size_bytes', "ratio"],
-      ["a_bytes or b_bytes", "bytes"],
+      ["rate(node_cpu_seconds_total[5m]) or rate(windows_cpu_time_total[5m])", "ratio"],
       ["sum(a_bytes) / sum(b_bytes)", "ratio"],
       ["node_cpu_seconds_total", "seconds"],
       ["rate(http_requests_total[5m])", "per_second"],
