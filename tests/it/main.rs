@@ -56,6 +56,7 @@ mod service;
 mod shards;
 mod shards_read;
 mod share;
+mod showcase;
 mod site_storage;
 mod sources;
 mod start;
