@@ -8,6 +8,8 @@ interface About {
 
 /** Its monitor's name, or else what its labels say. */
 export function subjectOf({ monitor, labels }: About) {
+  // The cluster's own programs go by their node.
+  if (!monitor && labels.component && labels.node) return labels.node;
   // The `host` of a probe is the machine that it is sent from.
   return monitor?.name ?? (labels.via ? undefined : labels.host) ?? labels.instance;
 }
