@@ -139,7 +139,7 @@ test("the overview names the busiest machines and the disks, and each leads to i
   await expect(card("Disks").getByRole("listitem").first()).toContainText(/\d %/);
   await picture(page, "home-machines");
   await card("Busiest machines").getByRole("link").first().click();
-  await expect(figure(page, "Query 1").getByRole("button", { name: /^[\w.-]+ [\d.]+ %$/ })).toBeVisible();
+  await expect(figure(page, "Query 1").getByRole("button", { name: /^\S+ [\d.]+ %$/ })).toBeVisible();
 });
 
 test.describe("whoever is called", () => {
