@@ -14,6 +14,7 @@
 
 mod alert_states;
 mod alert_storm;
+mod audiences;
 mod binary;
 mod bundle;
 mod canary;
