@@ -23,8 +23,8 @@ const SERVER: &str = "127.0.131.2";
 const METRICS: &str = "node_memory_MemAvailable_bytes 250\nnode_memory_MemTotal_bytes 1000\n";
 /// Fires for every machine.
 const FIRING: &str = "node_memory_MemAvailable_bytes < 500 and up == 1";
-/// Watches every machine, and never fires.
-const QUIET: &str = "node_memory_MemAvailable_bytes < 1 and up == 0";
+/// Watches every machine but the node itself, and never fires.
+const QUIET: &str = r#"node_memory_MemAvailable_bytes{project!=""} < 1 and up == 0"#;
 
 struct Site {
     node: Node,
@@ -107,7 +107,7 @@ impl Site {
     async fn list_form_and_command_line_agree(&self) {
         let rules = json!([{"alert": "Quiet", "expr": QUIET},
             {"alert": "OnlyLab", "expr": "up{project=\"lab\"} == 0"},
-            {"alert": "Gone", "expr": "absent(up{project=\"shop\"})"}]);
+            {"alert": "Gone", "expr": "absent(up{project=\"shop\",department=\"retail\"})"}]);
         self.node.put(&self.token, "rule-groups/quiet", json!({ "rules": rules })).await;
         let list = self.get(&self.token, "/api/v1/observed/rules?group=quiet&sort=name").await;
         let [gone, only_lab, quiet] = [0, 1, 2].map(|at| &list["items"][at]);

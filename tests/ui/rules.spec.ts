@@ -179,7 +179,7 @@ test("what the server finds wrong stands at the field, with its place", LONG, as
 
 test("a rule for all projects names the receivers of its series in the list, its page and its form", async ({ page, api }) => {
   const name = fresh("everywhere");
-  const rule = { alert: "Everywhere", expr: 'up{job="node"} < 0', labels: { severity: "critical" } };
+  const rule = { alert: "Everywhere", expr: "up < 0", labels: { severity: "critical" } };
   await put(api, name, { rules: [rule] });
   const { items } = await (await api.get(`/api/v1/observed/rules?group=${name}`)).json();
   const [audiences, words] = [items[0].audiences, items[0].receivers_words];
