@@ -55,9 +55,9 @@ pub(super) fn check(
     }
     for (at, report) in settings.reports.iter().enumerate() {
         let time = wall_clock::time(&report.time).ok_or_else(|| "write it like 08:00".to_owned());
-        findings.check(&format!("reports/{at}/time"), Code::BadValue, time.map(|_| ()));
+        findings.check(format!("reports/{at}/time"), Code::BadValue, time.map(|_| ()));
         let zone = wall_clock::zone(&report.location);
-        findings.check(&format!("reports/{at}/location"), Code::BadValue, zone.map(|_| ()));
+        findings.check(format!("reports/{at}/location"), Code::BadValue, zone.map(|_| ()));
     }
     sign_in::check(settings, findings);
     if let Some(virtual_ip) = &settings.virtual_ip {
