@@ -254,8 +254,7 @@ mod tests {
             settled: None,
         };
         let (members, resources) = Default::default();
-        let whole =
-            DeclaredState { index: 1, meta, members, resources, derived: Default::default() };
+        let whole = DeclaredState { index: 1, meta, members, resources };
         Visibility::new(Access::everywhere(role), whole.into(), Parts::default())
     }
 

@@ -39,13 +39,7 @@ pub fn nothing() -> DeclaredState {
         feature_level: 0,
         settled: None,
     };
-    DeclaredState {
-        index: 0,
-        meta,
-        members: BTreeMap::new(),
-        resources: BTreeMap::new(),
-        derived: Default::default(),
-    }
+    DeclaredState { index: 0, meta, members: BTreeMap::new(), resources: BTreeMap::new() }
 }
 
 /// Everything wrong with a text, and how many objects it declares. A Prometheus rule file is

@@ -1,9 +1,13 @@
 //! What the demo runs besides its inbox.
 
-use super::{error::DemoError, plan::DemoNode, run};
+use super::{
+    error::DemoError,
+    plan::{self, DemoNode},
+    run,
+};
 use std::{
     collections::BTreeMap,
-    net::{IpAddr, SocketAddr},
+    net::{Ipv4Addr, SocketAddr},
     path::{Path, PathBuf},
     time::Duration,
 };
@@ -15,10 +19,10 @@ use watchkeep_render::node_exporter::{self, Sources};
 pub(super) fn sample_hosts(
     build: &Installed,
     dir: &Path,
-    addresses: impl Iterator<Item = IpAddr>,
+    network: Ipv4Addr,
 ) -> Result<Vec<ProcessSpec>, DemoError> {
     let exe = build.programs.get("node_exporter").cloned().unwrap_or_default();
-    addresses
+    plan::hosts(network)
         .enumerate()
         .map(|(number, address)| {
             let name = format!("sample-host-{}", number + 1);

@@ -99,13 +99,7 @@ fn empty(index: u64) -> DeclaredState {
         feature_level: 0,
         settled: None,
     };
-    DeclaredState {
-        index,
-        meta,
-        members: BTreeMap::new(),
-        resources: BTreeMap::new(),
-        derived: Default::default(),
-    }
+    DeclaredState { index, meta, members: BTreeMap::new(), resources: BTreeMap::new() }
 }
 
 /// Reads all of it from the state file. Blocking.

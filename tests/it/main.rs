@@ -14,7 +14,6 @@
 
 mod alert_states;
 mod alert_storm;
-mod audiences;
 mod binary;
 mod bundle;
 mod canary;
@@ -57,7 +56,6 @@ mod service;
 mod shards;
 mod shards_read;
 mod share;
-mod showcase;
 mod site_storage;
 mod sources;
 mod start;

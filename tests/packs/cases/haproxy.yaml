@@ -36,4 +36,4 @@ faults:
   - fires: [HaproxyBackendDown, HaproxyErrors]
     do: kill "$(cat 1.pid)"
   - fires: [HaproxyDown]
-    do: stop "$(cat pid)"
+    do: kill "$(cat pid)"

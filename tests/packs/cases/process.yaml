@@ -14,4 +14,4 @@ faults:
       ulimit -n 16
       run ./wk-reads -f file{1..12}
   - fires: [ProcessGone]
-    do: stop "$(cat pid)"
+    do: kill "$(cat pid)"

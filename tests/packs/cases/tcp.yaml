@@ -6,4 +6,4 @@ monitor:
   - {set: {targets: "${host}:6379"}}
 faults:
   - fires: [PortClosed]
-    do: stop "$(cat pid)"
+    do: kill "$(cat pid)"

@@ -183,7 +183,6 @@ export type RuleTestPage = Schemas["RuleTestPage"];
 
 export type RuleState = "firing" | "pending" | "unknown" | "inactive" | "disabled";
 export type ActiveSeries = Of<"ActiveAlert", { state: "pending" | "firing" }>;
-export type RuleAudience = Schemas["RuleAudience"];
 export type ObservedRule = Narrow<
   Schemas["Page_ObservedRule"]["items"][number],
   {
@@ -191,7 +190,6 @@ export type ObservedRule = Narrow<
     state: RuleState;
     active: ActiveSeries[];
     built_in?: "original" | "changed" | null;
-    shared?: Rule;
   }
 >;
 export type ObservedRules = ListOf<"ObservedRules", ObservedRule>;

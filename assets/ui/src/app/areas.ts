@@ -32,7 +32,6 @@ import type report from "../locales/en/report.json";
 import type routes from "../locales/en/routes.json";
 import type rules from "../locales/en/rules.json";
 import type settings from "../locales/en/settings.json";
-import type signin from "../locales/en/signin.json";
 import type silences from "../locales/en/silences.json";
 import type sources from "../locales/en/sources.json";
 import type targets from "../locales/en/targets.json";
@@ -74,7 +73,6 @@ export interface Areas {
   report: typeof report;
   routes: typeof routes;
   settings: typeof settings;
-  signin: typeof signin;
   silences: typeof silences;
   sources: typeof sources;
   thresholds: typeof thresholds;

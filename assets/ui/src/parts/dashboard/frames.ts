@@ -1,7 +1,7 @@
 /** What queries answer, as columns: the form in which a panel transforms and shows it. */
 import { numberOf } from "../../api/sample";
 import type { Labels } from "../../api/types";
-import { type InstanceNames, namesOf, withNames } from "../chart/names";
+import { namesOf } from "../chart/names";
 import type { Query } from "./panel";
 
 /** Times are milliseconds since the epoch. */
@@ -47,13 +47,7 @@ export function isoTime(millis: number): string {
 }
 
 /** A frame a series, or one with all rows where a table is asked for. */
-export function framesOf(
-  query: Query,
-  answered: Answered,
-  several: boolean,
-  unnamed: string,
-  names: InstanceNames = new Map(),
-): Frame[] {
+export function framesOf(query: Query, answered: Answered, several: boolean, unnamed: string): Frame[] {
   const rows = rowsOf(answered);
   if (query.table) {
     // A gap over time is no row; what has no number at its one instant is one.
@@ -62,10 +56,7 @@ export function framesOf(
   }
   const titles = titlesOf(
     query.legend,
-    withNames(
-      rows.map(({ labels }) => labels),
-      names,
-    ),
+    rows.map(({ labels }) => labels),
     unnamed,
   );
   return rows.map(({ labels, points }, at) => ({

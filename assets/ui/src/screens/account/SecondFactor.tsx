@@ -154,7 +154,7 @@ function Password({ value, change }: FieldProps) {
       autoComplete="current-password"
       data-autofocus
       value={value}
-      visibilityToggleButtonProps={{ "aria-label": t("form.show_password") }}
+      visibilityToggleButtonProps={{ "aria-label": t("signin.show") }}
       onChange={(event) => change(event.currentTarget.value)}
     />
   );
@@ -164,7 +164,7 @@ function Code({ value, change }: FieldProps) {
   const { t } = useTranslation();
   return (
     <TextInput
-      label={t("form.code")}
+      label={t("signin.code")}
       inputMode="numeric"
       autoComplete="one-time-code"
       maxLength={10}

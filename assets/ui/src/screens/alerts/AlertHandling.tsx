@@ -1,5 +1,4 @@
 /** Who has an alert, and the buttons that change it. Two taps on a phone: the alert, and the first one. */
-
 import { Button, Group, Text } from "@mantine/core";
 import { IconArrowBackUp, IconUserCheck, IconUserShare } from "@tabler/icons-react";
 import { lazy, type ReactNode, Suspense, useState } from "react";
@@ -8,7 +7,6 @@ import { acknowledge, assign, release } from "../../api/alertActions";
 import type { Alert } from "../../api/types";
 import { useMayChange, useSession } from "../../app/session";
 import { Ago } from "../../parts/Ago";
-import { handlerWords } from "../../parts/handlerWords";
 import { ProblemBox } from "../../parts/Problem";
 import style from "./Alerts.module.css";
 import { useAlertAction } from "./useAlertAction";
@@ -38,7 +36,7 @@ export function AlertHandling({ alert, children }: CareProps) {
         ) : (
           <>
             <IconUserCheck size={18} className={style.mark} aria-hidden />
-            <span>{mine ? t("alerts.care.mine") : handlerWords(t, holder)}</span>
+            <span>{mine ? t("alerts.care.mine") : t("alerts.care.theirs", { name: holder.name })}</span>
             <Text span size="sm" c="dimmed">
               <Ago at={holder.since} focusable />
             </Text>

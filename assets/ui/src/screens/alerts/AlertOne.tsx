@@ -22,7 +22,6 @@ import { Panel } from "../../parts/Panel";
 import panel from "../../parts/Panel.module.css";
 import { Stale } from "../../parts/Stale";
 import { safeLink } from "../../parts/safeLink";
-import { withSubject } from "../../parts/subjectOf";
 import { AlertHandling } from "./AlertHandling";
 import style from "./Alerts.module.css";
 import { Comment } from "./Comment";
@@ -71,21 +70,11 @@ function Details({ alert: one }: { alert: Alert }) {
         <SeverityChip severity={one.severity} />
         <AlertStateChip state={one.state} maintenance={one.maintenance} />
         <Text span size="sm" c="dimmed">
-          <Ago
-            at={over ? one.updated_at : one.starts_at}
-            focusable
-            phrase={(time) => t(over ? "alerts.over_since" : "alerts.since", { time })}
-          />
+          {over ? t("alerts.over_since") : t("alerts.since")}{" "}
+          <Ago at={over ? one.updated_at : one.starts_at} focusable />
         </Text>
       </div>
-      {one.monitor ? (
-        <p className={style.more}>
-          <TextLink to="/monitors/$id" params={{ id: one.monitor.id }} search={{}} fw={650}>
-            {one.monitor.name}
-          </TextLink>
-        </p>
-      ) : null}
-      {summary ? <p className={style.lead}>{withSubject(summary, one)}</p> : null}
+      {summary ? <p className={style.lead}>{summary}</p> : null}
       {description ? (
         <Text size="sm" c="dimmed" mt={4}>
           {description}
@@ -111,13 +100,9 @@ function Details({ alert: one }: { alert: Alert }) {
               {t("alerts.silence")}
             </ButtonLink>
           ) : null}
-          {mayTune && one.monitor ? (
+          {mayTune ? (
             <Suspense>
-              <AlertThreshold
-                alert={one.name}
-                labels={one.labels}
-                monitor={{ ...one.monitor, project: one.project }}
-              />
+              <AlertThreshold alert={one.name} labels={one.labels} />
             </Suspense>
           ) : null}
         </AlertHandling>

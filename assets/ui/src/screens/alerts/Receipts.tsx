@@ -1,5 +1,4 @@
 /** What happened to one alert, who was told and how it ended: from the first sign to the last. */
-
 import {
   IconAlertTriangle,
   IconBellOff,
@@ -20,11 +19,9 @@ import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import type { Alert, TimelineEntry, TimelineEvent } from "../../api/types";
 import { Ago } from "../../parts/Ago";
-import { humanNumber } from "../../parts/number";
 import { answerWords, receiverWords } from "../../parts/receipt";
 import style from "./Alerts.module.css";
 import { NotNotified } from "./NotNotified";
-import { withoutPassedSteps } from "./timeline";
 
 const looks: Record<TimelineEvent, [TablerIcon, "ok" | "bad" | "wait" | undefined]> = {
   pending: [IconHourglass, "wait"],
@@ -46,7 +43,7 @@ const ofDelivery: readonly TimelineEvent[] = ["queued", "sent", "delivered", "fa
 
 export function Receipts({ alert }: { alert: Alert }) {
   const { t } = useTranslation();
-  const entries = withoutPassedSteps(alert.timeline ?? []);
+  const entries = alert.timeline ?? [];
   const told = entries.some(({ what }) => ofDelivery.includes(what));
   return (
     <ol className={style.steps}>
@@ -98,9 +95,7 @@ function One({ entry }: { entry: TimelineEntry }) {
       {entry.text === "" || entry.attempt != null ? null : (
         <div className={entry.what === "failed" ? style.reason : undefined}>
           {entry.what === "pending" || entry.what === "firing"
-            ? t("timeline.value", {
-                value: Number.isFinite(Number(entry.text)) ? humanNumber(Number(entry.text)) : entry.text,
-              })
+            ? t("timeline.value", { value: entry.text })
             : answer}
         </div>
       )}

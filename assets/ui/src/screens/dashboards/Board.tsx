@@ -2,12 +2,10 @@
  * A dashboard as it is read: its choices and its time, then its panels. Both stand in the address, so a
  * link shows the same.
  */
-
 import { useComputedColorScheme } from "@mantine/core";
 import { type ReactNode, useCallback, useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { Model } from "../../api/dashboards";
-import { useInstanceNames } from "../../api/instanceNames";
 import { type Scope, scopeKeys } from "../../api/queries";
 import { boot } from "../../app/boot";
 import { fixed, intervalOf, type TimeSearch, usualRanges } from "../../app/timeRange";
@@ -35,21 +33,11 @@ interface BoardProps {
   isWhole?: boolean;
   /** Nobody is there to choose. */
   isWall?: boolean;
-  /** Calls machines by their names. Other dashboards may match their legends by address, as in Grafana. */
-  isBuiltIn?: boolean;
   /** In place of the panels as they are read: while they are edited. */
   children?: (variables: Variables) => ReactNode;
 }
 
-export function Board({
-  model,
-  search,
-  show,
-  isWhole = false,
-  isWall = false,
-  isBuiltIn = false,
-  children,
-}: BoardProps) {
+export function Board({ model, search, show, isWhole = false, isWall = false, children }: BoardProps) {
   const { t, i18n } = useTranslation();
   const scope = useScope();
   const { from, to } = search;
@@ -60,7 +48,6 @@ export function Board({
   );
   const found = useVariables(variables, picked, time, boot.scrapeSeconds);
   const problem = useProblemText(found.error);
-  const names = useInstanceNames(isBuiltIn);
   const plugins = useMemo(() => pluginsOf(model), [model]);
   const zoom = useCallback(
     (start: number, end: number) => {
@@ -82,16 +69,12 @@ export function Board({
       isWhole,
       isWall,
       scheme,
-      names,
     }),
-    [time, variables, found, plugins, zoom, isWhole, isWall, scheme, names],
+    [time, variables, found, plugins, zoom, isWhole, isWall, scheme],
   );
   const chosen = variables
     .filter(({ hidden }) => !hidden)
-    .map(
-      ({ name, label }) =>
-        `${label}: ${found.chosens[name]?.texts.map((text) => names.get(text) ?? text).join(", ") ?? "–"}`,
-    );
+    .map(({ name, label }) => `${label}: ${found.chosens[name]?.texts.join(", ") ?? "–"}`);
   // The usual hour is said here: nothing would mean the dashboard's own time.
   const change = ({ from = `now-${usualRanges[0]}`, to }: TimeSearch) => show({ from, to });
   return (

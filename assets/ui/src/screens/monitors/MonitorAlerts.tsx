@@ -1,5 +1,4 @@
 /** A monitor's alerts: those that are active, and those that ended. */
-
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -11,7 +10,6 @@ import { SeverityChip } from "../../parts/Chip";
 import { Loading } from "../../parts/Loading";
 import { TextLink } from "../../parts/links";
 import { Stale } from "../../parts/Stale";
-import { withSubject } from "../../parts/subjectOf";
 import rows from "../home/Home.module.css";
 import style from "./Monitors.module.css";
 
@@ -19,8 +17,7 @@ const SHOWN = 8;
 /** The history is searched by words, which also finds `web-30` for `web-3`; those are dropped here. */
 const SEARCHED = 200;
 
-export function MonitorAlerts({ monitor }: { monitor: Monitor }) {
-  const { alerts, labels } = monitor;
+export function MonitorAlerts({ monitor: { alerts } }: { monitor: Monitor }) {
   const { t } = useTranslation();
   if (alerts.length === 0) return null;
   return (
@@ -35,7 +32,7 @@ export function MonitorAlerts({ monitor }: { monitor: Monitor }) {
                 {`${t(`alerts.state.${state}`)} · `}
                 <Ago at={starts_at} />
               </span>
-              <span className={rows.why}>{withSubject(summary ?? "", { monitor, labels })}</span>
+              <span className={rows.why}>{summary}</span>
             </Link>
           </li>
         ))}
@@ -72,7 +69,7 @@ export function MonitorHistory({ monitor: { labels, project, source } }: { monit
             {alert}
           </Link>
           <span className={style.quiet}>
-            <Ago at={at} phrase={(time) => t("alerts.over_since", { time })} />
+            {t("alerts.over_since")} <Ago at={at} />
           </span>
         </p>
       ))}

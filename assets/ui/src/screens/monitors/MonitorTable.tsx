@@ -1,18 +1,15 @@
 /** The rows of monitors, one line each; only those in sight exist. */
-
 import { useMediaQuery } from "@mantine/hooks";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import type { Monitor, monitors } from "../../api/monitors";
 import { MonitorChip } from "../../parts/Chip";
 import { LongTable } from "../../parts/LongTable";
-import { ProjectTitle } from "../../parts/ProjectTitle";
 import cells from "../../parts/Table.module.css";
 import { percent } from "../projects/words";
 import { DayBar } from "./DayBar";
 import style from "./Monitors.module.css";
 import { Notifies } from "./Notifies";
-import { reasonOf } from "./reasonOf";
 import { typeIcons } from "./typeIcons";
 import { Usage } from "./Usage";
 import type { MonitorSelection } from "./useMonitorSelection";
@@ -82,8 +79,7 @@ interface CellsProps {
 
 function Cells({ monitor, selection, isNarrow }: CellsProps) {
   const { t, i18n } = useTranslation();
-  const { id, name, state, type, availability, usage } = monitor;
-  const reason = reasonOf(monitor);
+  const { id, name, state, reason, type, availability, usage } = monitor;
   const Icon = typeIcons[type];
   return (
     <>
@@ -120,7 +116,7 @@ function Cells({ monitor, selection, isNarrow }: CellsProps) {
         )}
       </td>
       <td data-wide data-quiet data-nowrap>
-        <ProjectTitle name={monitor.project} />
+        {monitor.project}
       </td>
       <td data-wide data-quiet data-nowrap>
         <Notifies monitor={monitor} />

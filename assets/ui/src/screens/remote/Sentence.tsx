@@ -5,14 +5,12 @@ import { duration } from "../../parts/number";
 import { sentenceOf } from "./draft";
 
 export function Sentence({ of }: { of: ObservedStorage }) {
-  const { t, i18n } = useTranslation();
+  const { t } = useTranslation();
   const sentence = sentenceOf(of);
   switch (sentence.key) {
     case "behind":
     case "too_late":
-      return (
-        <span>{t(`remote.says.${sentence.key}`, { time: duration(sentence.seconds, i18n.language) })}</span>
-      );
+      return <span>{t(`remote.says.${sentence.key}`, { time: duration(sentence.seconds) })}</span>;
     case "lost":
       return <span>{t("remote.says.lost", { count: sentence.count })}</span>;
     default:

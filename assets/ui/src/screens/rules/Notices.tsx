@@ -21,11 +21,7 @@ export default function Notices({ restored, discard, error }: NoticesProps) {
         <Alert color="blue" variant="outline" py="xs" icon={<IconHistory aria-hidden />} role="status">
           <Group justify="space-between" gap="xs">
             <span>
-              <Ago
-                at={new Date(restored).toISOString()}
-                focusable
-                phrase={(time) => t("rules.draft.restored", { time })}
-              />
+              {t("rules.draft.restored")} <Ago at={new Date(restored).toISOString()} focusable />
             </span>
             <Button size="compact-sm" variant="default" onClick={discard}>
               {t("rules.draft.discard")}

@@ -1,5 +1,4 @@
 /** What a silence would hide right now, with a warning where it may be too much. */
-
 import { Alert } from "@mantine/core";
 import { IconAlertTriangle } from "@tabler/icons-react";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
@@ -7,7 +6,6 @@ import { useTranslation } from "react-i18next";
 import { type SilenceMatcher, wouldHide } from "../../api/notifications";
 import { SeverityChip } from "../../parts/Chip";
 import { ProblemBox } from "../../parts/Problem";
-import { subjectOf } from "../../parts/subjectOf";
 import style from "./Silences.module.css";
 
 /** Hiding more than this at once is rarely meant. */
@@ -38,7 +36,7 @@ export function WouldHide({ matchers }: { matchers: SilenceMatcher[] }) {
               {/* No link: it would leave the form. */}
               <b>{alert.name}</b>
               <span className={style.quiet}>
-                {[alert.project, subjectOf(alert)].filter(Boolean).join(" · ")}
+                {[alert.project, alert.labels.instance].filter(Boolean).join(" · ")}
               </span>
             </li>
           ))}

@@ -1,5 +1,5 @@
 /** Many targets at once: paste or choose a file, see every row, correct the bad ones, apply the good. */
-import { Autocomplete, Button, FileButton, Group, List, Textarea, TextInput } from "@mantine/core";
+import { Button, FileButton, Group, List, Textarea, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { IconDownload, IconUpload } from "@tabler/icons-react";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
@@ -188,20 +188,22 @@ function UsualFields({ usual, change, jobs, projects }: UsualFieldsProps) {
   const { t } = useTranslation();
   return (
     <div className={style.usual}>
-      <Autocomplete
+      <TextInput
         label={t("targets.form.job")}
         description={t("targets.many.usual")}
-        data={jobs}
+        list="many-job"
         value={usual.job}
-        onChange={(job) => change({ ...usual, job: job.trim() })}
+        onChange={(event) => change({ ...usual, job: event.currentTarget.value.trim() })}
       />
-      <Autocomplete
+      <Suggestions id="many-job" names={jobs} />
+      <TextInput
         label={t("dimension.project")}
         description={t("targets.many.usual")}
-        data={projects}
+        list="many-project"
         value={usual.project}
-        onChange={(project) => change({ ...usual, project: project.trim() })}
+        onChange={(event) => change({ ...usual, project: event.currentTarget.value.trim() })}
       />
+      <Suggestions id="many-project" names={projects} />
       <TextInput
         label={t("targets.many.port")}
         description={t("targets.many.port_help")}
@@ -212,6 +214,14 @@ function UsualFields({ usual, change, jobs, projects }: UsualFieldsProps) {
     </div>
   );
 }
+
+const Suggestions = ({ id, names }: { id: string; names: string[] }) => (
+  <datalist id={id}>
+    {names.map((name) => (
+      <option key={name} value={name} />
+    ))}
+  </datalist>
+);
 
 interface FilesProps {
   take: (chosen: File | null) => Promise<void>;

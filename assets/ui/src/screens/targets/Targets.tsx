@@ -88,7 +88,9 @@ function Freshness({ targets }: { targets: ObservedTargets | undefined }) {
   if (targets === undefined) return t("targets.lead");
   if (!targets.as_of) return t("targets.no_prometheus");
   return (
-    <Ago at={targets.as_of} focusable phrase={(time) => t("targets.as_of", { count: targets.total, time })} />
+    <>
+      {t("targets.as_of", { count: targets.total })} <Ago at={targets.as_of} focusable />
+    </>
   );
 }
 
