@@ -17,8 +17,8 @@ use std::{
 use watchkeep_base::timings::{self, Timings};
 use watchkeep_demo::api::Api;
 
-/// The time-out of a wait. Starts, elections and rollouts take at most 45 s on two busy cores, and Prometheus resends
-/// an alert within 70 s. A wait for a longer timer of the product names that timer in a limit of its own.
+/// The time-out of a wait. Starts, elections and rollouts take up to a minute on two busy cores, and so does the
+/// resending of an alert by Prometheus. A wait for a longer timer of the product has a limit of its own.
 pub const PATIENCE: Duration = Duration::from_secs(120);
 
 /// How a node is started; the same again after it ended.
