@@ -1,7 +1,7 @@
 # Metrics: process-exporter.
 name: process
 title: {en: Programs, zh: 进程}
-monitor: {type: service, alert: ProcessGone}
+monitor: {type: service, up: namedprocess_namegroup_num_procs, program_label: groupname, alert: ProcessGone}
 about:
   en: Whether programs run, and what they use of processor, memory, threads and files.
   zh: 进程是否在运行，以及占用的 CPU、内存、线程和文件。
@@ -169,7 +169,7 @@ manual:
 
     The names are those that `ps -e` shows; they have at most 15 characters. `ProcessGone` fires for programs
     that have ended, and for those that did not come back when the machine was started again. One that has
-    never run is not known.
+    never run is not known. The monitor is down while one of the programs has no process.
 
     For services of systemd, [systemd](systemd.md) knows more: whether they failed, and how often they started
     again.
@@ -183,7 +183,7 @@ manual:
     watchkeep monitor process --host web-1,web-2 --set names=nginx,java
     ```
 
-    进程名以 `ps -e` 显示的为准，最多 15 个字符。进程退出，或主机重启后进程没有恢复运行时，`ProcessGone` 会告警。从未运行过的进程无法识别。
+    进程名以 `ps -e` 显示的为准，最多 15 个字符。进程退出，或主机重启后进程没有恢复运行时，`ProcessGone` 会告警。从未运行过的进程无法识别。只要有一个程序没有进程在运行，该监控对象的状态就是 `down`。
 
     由 systemd 管理的服务请使用 [systemd](systemd.md) 监控包，它还能反映服务是否失败以及重启次数。
 

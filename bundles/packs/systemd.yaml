@@ -157,6 +157,7 @@ manual:
     watchkeep monitor systemd --host web-1 --set 'units=(nginx|shop-.+)\.service'
     ```
 
+    A failed unit makes the monitor `degraded`; it is `down` only while the exporter or its host does not respond.
     `systemctl reset-failed NAME` says that a failure is dealt with.
   zh: |
     # systemd 服务
@@ -171,4 +172,4 @@ manual:
     watchkeep monitor systemd --host web-1 --set 'units=(nginx|shop-.+)\.service'
     ```
 
-    失败处理完后，运行 `systemctl reset-failed NAME` 清除失败状态。
+    单元失败时，监控对象的状态是 `degraded`；只有采集器或其所在主机没有响应时才是 `down`。失败处理完后，运行 `systemctl reset-failed NAME` 清除失败状态。

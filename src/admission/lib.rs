@@ -23,6 +23,7 @@ pub mod field_error;
 pub mod kept_fault;
 pub mod plan;
 pub mod programs;
+mod project_hint;
 pub mod request;
 pub mod rules;
 #[cfg(any(test, feature = "test-util"))]
@@ -52,6 +53,7 @@ pub use checker::{CheckFailure, Checker};
 pub use code::Code;
 pub use field_error::FieldError;
 pub use plan::{Action, Conflict, ObjectPlan, Plan, no_role, plan};
+pub use project_hint::project_hint;
 pub use validate::{check_promql, check_storage, steers_scrape, template_asks};
 
 pub use request::{Delete, Expect, Put, Request};

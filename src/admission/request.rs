@@ -6,6 +6,7 @@ use watchkeep_model::{
     Kind, Name, Revision, UnixMs,
     resource::{Declared, Key},
 };
+use watchkeep_scope::Projects;
 use watchkeep_store::command::Change;
 
 /// What must be true of an object before it is changed.
@@ -61,6 +62,8 @@ pub struct Request {
     pub is_undo: bool,
     /// Its author may change the settings. Filled in by [`super::authorize`].
     pub by_admin: bool,
+    /// The projects that errors may name: those that its author sees. Filled in by [`super::authorize`].
+    pub visible_projects: Option<Projects>,
     /// Account, `system`, or `node/ID`.
     pub actor: String,
     /// Shown in the history; may be empty.

@@ -1,5 +1,6 @@
 //! `/api/v1/alert-history`: changes of alert states, kept in the store and searchable.
 
+use super::alerts::monitor::{AlertMonitor, Monitors};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::Policy;
@@ -36,6 +37,9 @@ pub(crate) struct AlertChange {
     alert: String,
     /// The label `project`; may be empty.
     project: String,
+    /// The monitor that it is about, if that still exists.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    monitor: Option<AlertMonitor>,
     labels: Labels,
     /// `inactive`, `pending` or `firing`.
     from_state: &'static str,
@@ -105,8 +109,10 @@ async fn alert_history(
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     let before: Option<EntryId> = given("before", query.before.as_deref(), str::parse)?;
     let filter = Filter { projects: deps.seen.names(), ..filter(query)? };
-    let read = move || page(&deps.store, &filter, before, limit);
-    Ok(axum::Json(off_runtime(read).await??))
+    let monitors = Monitors::current(&deps).await?;
+    let mut page = off_runtime(move || page(&deps.store, &filter, before, limit)).await??;
+    page.items.iter_mut().for_each(|item| item.monitor = monitors.of_alert(&item.labels));
+    Ok(axum::Json(page))
 }
 
 fn page(
@@ -213,6 +219,7 @@ impl From<Entry> for AlertChange {
             value: it.value,
             started: None,
             handled_by: None,
+            monitor: None,
             labels: it.labels,
         }
     }

@@ -1,6 +1,7 @@
 //! `/api/v1/alerts`: what all reachable Alertmanagers hold, merged, with what became of it.
 
 mod filter;
+pub(crate) mod monitor;
 
 use super::{
     handling::{self, Acknowledged},
@@ -9,8 +10,11 @@ use super::{
 };
 use axum::extract::State as AxumState;
 use filter::AlertFilter;
+use monitor::{AlertMonitor, Monitors};
 use serde::{Deserialize, Serialize};
-use std::{borrow::Borrow, cell::LazyCell, collections::BTreeMap, ops::Deref, sync::Arc};
+use std::{
+    borrow::Borrow, cell::LazyCell, collections::BTreeMap, ops::Deref, sync::Arc, time::Duration,
+};
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
 use watchkeep_channel::alert::Fingerprint;
@@ -35,7 +39,7 @@ use watchkeep_web::{
     list::{self, Page, Scope},
     router::GuardedRouter,
     routes,
-    single_flight::SingleFlight,
+    single_flight::{SingleFlight, Staleness},
 };
 
 /// Receipts of a single alert.
@@ -61,6 +65,9 @@ pub struct Alert {
     pub severity: String,
     /// The label `project`; may be empty.
     pub project: String,
+    /// The monitor that it is about, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub monitor: Option<AlertMonitor>,
     /// All labels.
     pub labels: Labels,
     /// Texts.
@@ -117,10 +124,11 @@ impl AlertMaintenance {
     }
 }
 
-impl From<KnownAlert> for Alert {
-    /// Nobody has it, and nothing has become of it yet.
-    fn from(alert: KnownAlert) -> Self {
+impl Alert {
+    /// Without maintenance, acknowledgement, receipts and timeline.
+    pub(crate) fn new(alert: KnownAlert, monitors: &Monitors) -> Self {
         Self {
+            monitor: monitors.of_alert(&alert.labels),
             fingerprint: alert.fingerprint,
             name: alert.name,
             state: alert.state,
@@ -172,7 +180,7 @@ pub(crate) struct AlertQuery {
     state: Option<String>,
     /// Comma-separated: `critical,warning`.
     severity: Option<String>,
-    /// `false`: only those that nobody has; `true`: only those that somebody has.
+    /// `true`: only acknowledged ones; `false`: only the others that are not pending.
     acknowledged: Option<String>,
     /// Only this department.
     department: Option<String>,
@@ -220,12 +228,13 @@ async fn alerts(
     if is_by_need(query.sort.as_deref()) {
         chosen.nobodys_first(&mut items);
     }
+    let monitors = Monitors::current(&deps).await?;
     let state = deps.whole();
     let open = LazyCell::new(|| OpenWindows::at(&state, now()));
     let shown = |alert: &KnownAlert| {
         let acknowledged = hands.get(&alert.fingerprint).cloned();
         let maintenance = AlertMaintenance::of(alert, &open, &deps);
-        Alert { maintenance, acknowledged, ..alert.clone().into() }
+        Alert { maintenance, acknowledged, ..Alert::new(alert.clone(), &monitors) }
     };
     let mut page = Page::cut(items, window).map(shown);
     page.facets = facets;
@@ -244,6 +253,7 @@ async fn alert(
 ) -> Result<axum::Json<Alert>, Problem> {
     let wanted = parse(&fingerprint)?;
     let AlertSources { alert, episodes, states } = find(&front, &deps, wanted).await?;
+    let monitors = Monitors::current(&deps).await?;
     let filter = Filter { fingerprint: Some(wanted), ..Filter::default() };
     let receipts =
         deps.notify.receipts(&filter, None, RECEIPTS).map_err(Problem::internal)?.receipts;
@@ -269,7 +279,7 @@ async fn alert(
         receipts,
         timeline,
         generator_url,
-        ..alert.into()
+        ..Alert::new(alert, &monitors)
     }))
 }
 
@@ -333,14 +343,16 @@ pub async fn everywhere(
     strong: bool,
 ) -> Result<Arc<AllAlerts>, Problem> {
     let (replicas, state) = (deps.replicas(), deps.whole());
-    let look = move || async move {
+    let staleness =
+        if strong { Staleness::None } else { Staleness::bounded(Duration::ZERO, &state) };
+    let query = async move {
         let (gathered, waiting) =
             tokio::join!(gather(&replicas), pending::pending(&replicas, &state));
         let (mut alerts, missing) = gathered?;
         pending::add(&mut alerts, waiting);
         Ok((alerts, missing))
     };
-    front.cache::<Cache>().get(strong, look).await
+    front.cache::<Cache>().get(staleness, query).await
 }
 
 /// The usual severities from worst on; others after them.

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use watchkeep_access::Policy;
 use watchkeep_model::{
     Kind, Resource, dependency,
-    monitor::{self, Monitor},
+    monitor::Monitors,
     spec::{Dependency, RoleName},
 };
 use watchkeep_web::{
@@ -69,28 +69,22 @@ async fn observed_dependencies(
 }
 
 /// `None` unless it concerns the monitor `wanted`.
-fn describe(object: &Resource, all: &[Monitor], wanted: Option<&str>) -> Option<DependencyState> {
+fn describe(object: &Resource, all: &Monitors, wanted: Option<&str>) -> Option<DependencyState> {
     let spec: Dependency = object.spec_as().ok()?;
     let (project, parent) = (spec.project.as_deref(), dependency::parent(all, &spec));
     let concerns = |id: &str| {
-        monitor::covered(all, project, &spec.monitors)
-            .into_iter()
-            .chain(parent)
-            .any(|it| it.id == id)
+        all.covered(project, &spec.monitors).into_iter().chain(parent).any(|it| it.id == id)
     };
     if !wanted.is_none_or(concerns) {
         return None;
     }
-    let mut unmatched = monitor::unmatched(all, project, &spec.monitors);
+    let mut unmatched = all.unmatched(project, &spec.monitors);
     unmatched.extend(parent.is_none().then_some(spec.parent.as_str()));
     Some(DependencyState {
         name: object.name.to_string(),
         project: project.unwrap_or_default().to_owned(),
         parent: parent.map(Into::into),
-        monitors: monitor::select(all, project, &spec.monitors)
-            .into_iter()
-            .map(Into::into)
-            .collect(),
+        monitors: all.select(project, &spec.monitors).into_iter().map(Into::into).collect(),
         unmatched: unmatched.into_iter().map(Into::into).collect(),
     })
 }

@@ -9,6 +9,7 @@ mod maintenance;
 mod messages;
 mod on_call;
 pub mod receipts;
+mod report;
 mod routing;
 pub mod silences;
 mod test_send;
@@ -30,6 +31,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         messages::routes,
         on_call::routes,
         receipts::routes,
+        report::routes,
         routing::routes,
         silences::routes,
         test_send::routes,

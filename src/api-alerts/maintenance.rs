@@ -14,7 +14,7 @@ use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
     maintenance::{DeclaredMaintenance, Schedule, Window},
-    monitor::{self, Monitor},
+    monitor::{self, Monitor, Monitors},
     resource::Declared,
     spec::{Maintenance, RoleName},
 };
@@ -70,10 +70,8 @@ impl From<Window> for TimeWindow {
 }
 
 /// The monitors that the caller may see.
-pub(super) fn visible_monitors(deps: &Deps) -> Vec<Monitor> {
-    let mut all = monitor::all(&deps.whole());
-    all.retain(|monitor| deps.seen.holds_labels(&monitor.labels));
-    all
+pub(super) fn visible_monitors(deps: &Deps) -> Monitors {
+    monitor::all(&deps.whole()).filtered(|monitor| deps.seen.holds_labels(&monitor.labels))
 }
 
 #[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
@@ -168,7 +166,7 @@ fn listed<'s>(
 fn describe(
     maintenance: &DeclaredMaintenance<'_>,
     window: Option<Window>,
-    all: &[Monitor],
+    all: &Monitors,
     held: &HeldBy,
     now: UnixMs,
 ) -> MaintenanceState {
@@ -191,8 +189,8 @@ fn describe(
         },
         window: open.or(window).map(TimeWindow::from),
         repeats: spec.repeat.is_some(),
-        monitors: monitor::select(all, project, names).into_iter().map(Into::into).collect(),
-        unmatched: monitor::unmatched(all, project, names).into_iter().map(Into::into).collect(),
+        monitors: all.select(project, names).into_iter().map(Into::into).collect(),
+        unmatched: all.unmatched(project, names).into_iter().map(Into::into).collect(),
         in_effect: !held.is_empty() && open.is_some_and(is_posted),
         by: maintenance.object.by.clone(),
     }
@@ -239,17 +237,13 @@ async fn preview_maintenance(
     let may_cross =
         policy::writable(&identity.access, Kind::Maintenance, Belonging::Shared).is_all();
     // An operator's maintenance of a machine also covers other projects' probes of it.
-    let meant = if may_cross {
-        monitor::covered(&all, None, names)
-    } else {
-        monitor::select(&all, None, names)
-    };
+    let meant = if may_cross { all.covered(None, names) } else { all.select(None, names) };
     let project = spec.project.as_deref().or_else(|| sole_project(&meant));
     let windows = schedule.windows(now(), UnixMs(u64::MAX)).take(PREVIEW_WINDOWS);
     Ok(axum::Json(MaintenancePreview {
         windows: windows.map(TimeWindow::from).collect(),
-        covered: monitor::covered(&all, project, names).len(),
-        unmatched: monitor::unmatched(&all, project, names).into_iter().map(Into::into).collect(),
+        covered: all.covered(project, names).len(),
+        unmatched: all.unmatched(project, names).into_iter().map(Into::into).collect(),
         project: project.map(str::to_owned),
     }))
 }

@@ -81,9 +81,9 @@ pub(crate) struct MessageLink {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct PushedMessage {
     /// `GET /api/v1/receipts?fingerprint=ID` tells what became of it.
-    id: String,
+    pub(crate) id: String,
     /// It was taken before under its key, and is not told again.
-    repeated: bool,
+    pub(crate) repeated: bool,
 }
 
 /// Tell a receiver something, over all of its channels.
@@ -235,7 +235,7 @@ fn check(form: &NewMessage) -> Vec<ProblemItem> {
     errors
 }
 
-fn refused(error: PushError) -> Problem {
+pub(crate) fn refused(error: PushError) -> Problem {
     let said = error.to_string();
     match error {
         PushError::Missing(name) => Problem::missing(format!("receiver `{name}`")),

@@ -1,6 +1,6 @@
 //! Silences: what one would hide, where each stands, ending one now.
 
-use super::alerts::{self, Alert};
+use super::alerts::{self, Alert, monitor::Monitors};
 use axum::{extract::Request, http::StatusCode};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -102,7 +102,8 @@ async fn preview_silence(
         |alert: &&KnownAlert| alert.severity == "critical" && Some(&alert.project) != home.as_ref();
     let critical_elsewhere = hidden.iter().filter(elsewhere).count();
     let total = hidden.len();
-    let alerts = hidden.into_iter().take(SHOWN).map(Alert::from).collect();
+    let monitors = Monitors::current(&deps).await?;
+    let alerts = hidden.into_iter().take(SHOWN).map(|it| Alert::new(it, &monitors)).collect();
     Ok(axum::Json(Preview { total, alerts, critical_elsewhere }))
 }
 

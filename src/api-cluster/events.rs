@@ -254,7 +254,8 @@ mod tests {
             settled: None,
         };
         let (members, resources) = Default::default();
-        let whole = DeclaredState { index: 1, meta, members, resources };
+        let whole =
+            DeclaredState { index: 1, meta, members, resources, derived: Default::default() };
         Visibility::new(Access::everywhere(role), whole.into(), Parts::default())
     }
 

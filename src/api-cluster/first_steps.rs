@@ -90,13 +90,13 @@ fn first_receiver(branch: &Branch) -> Option<&str> {
 /// Whether a critical alert about each monitor can reach a receiver.
 fn routes_all(state: &DeclaredState, tree: &Branch) -> bool {
     let Ok(matching) = routing::Matching::of(tree) else { return false };
-    let is_routed = |monitor: monitor::Monitor| {
-        let mut labels = monitor.labels;
+    let is_routed = |monitor: &monitor::Monitor| {
+        let mut labels = monitor.labels.clone();
         labels.insert("severity".to_owned(), "critical".to_owned());
         !matching.possible_receivers(&labels, &|name| name == "alertname").is_empty()
     };
     // The default receiver takes whatever is left.
-    tree.receiver.is_some() || monitor::all(state).into_iter().all(is_routed)
+    tree.receiver.is_some() || monitor::all(state).iter().all(is_routed)
 }
 
 /// Whether somebody still gets in when one administrator's password is lost.

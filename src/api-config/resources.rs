@@ -23,7 +23,7 @@ use serde_json::Value;
 use std::sync::Arc;
 use utoipa::openapi::HttpMethod;
 use watchkeep_access::{Identity, Policy};
-use watchkeep_admission::{Action, Expect, Outcome, Put};
+use watchkeep_admission::{Action, Expect, Outcome, Put, project_hint};
 use watchkeep_api_hosts::hosts;
 use watchkeep_model::{
     Kind, Resource, Revision,
@@ -109,6 +109,13 @@ fn has_words(object: &Resource, q: Option<&str>) -> bool {
     list::matches_words(q, [object.name.as_str(), &spec].into_iter().chain(labels))
 }
 
+/// 404; for a project, with those that the client sees.
+pub(super) fn missing(deps: &Deps, kind: Kind, name: &str) -> Problem {
+    let hint = (kind == Kind::Project).then(|| project_hint(name, &deps.state(), &deps.seen));
+    let hint = hint.map(|hint| format!("; {hint}")).unwrap_or_default();
+    Problem::missing(format!("{kind} {name}{hint}"))
+}
+
 async fn read_object(
     kind: Kind,
     State(front): State<AppState>,
@@ -120,7 +127,7 @@ async fn read_object(
     let state = deps.sight(&identity).part(kind);
     let name = parse_name(kind, &name)?;
     let object =
-        state.get(kind, name.as_str()).ok_or_else(|| Problem::missing(format!("{kind} {name}")))?;
+        state.get(kind, name.as_str()).ok_or_else(|| missing(&deps, kind, name.as_str()))?;
     let index = state.index.to_string();
     let known = headers.get(header::IF_NONE_MATCH).and_then(|value| value.to_str().ok());
     let tag = etag(object);

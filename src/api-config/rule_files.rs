@@ -1,5 +1,6 @@
 //! `/api/v1/rules/import` and `/export`: Prometheus' own rule files in and out.
 
+use super::resources::missing;
 use axum::{
     extract::State,
     http::header,
@@ -7,7 +8,7 @@ use axum::{
 };
 use serde::Deserialize;
 use watchkeep_access::{Identity, Policy};
-use watchkeep_admission::{Request, document::Parsed, rules};
+use watchkeep_admission::{Request, document::Parsed, project_hint, rules};
 use watchkeep_model::{
     Kind,
     spec::{RoleName, RuleTest},
@@ -61,8 +62,9 @@ async fn import_rules(
     let state = deps.state();
     if state.get(Kind::Project, &query.project).is_none() {
         let detail = format!(
-            "`project` must name the owner of the groups; there is no project `{}`",
-            query.project
+            "`project` must name the owner of the groups; there is no project `{}`; {}",
+            query.project,
+            project_hint(&query.project, &state, &deps.seen)
         );
         return Err(Problem::bad_query(detail));
     }
@@ -99,9 +101,7 @@ async fn export_rules(
 ) -> Result<Response, Problem> {
     let state = deps.state();
     let there = |kind: Kind, name: &Option<String>| match name {
-        Some(name) if state.get(kind, name).is_none() => {
-            Err(Problem::missing(format!("{kind}/{name}")))
-        }
+        Some(name) if state.get(kind, name).is_none() => Err(missing(&deps, kind, name)),
         _ => Ok(()),
     };
     there(Kind::Project, &query.project)?;

@@ -10,6 +10,7 @@ mod overview;
 mod posted_silences;
 mod preview;
 mod proxy;
+mod rule_audiences;
 mod rule_help;
 pub mod shard_series;
 mod targets;
@@ -29,6 +30,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         posted_silences::routes,
         preview::routes,
         proxy::routes,
+        rule_audiences::routes,
         rule_help::routes,
         targets::routes,
     ])

@@ -83,7 +83,7 @@ async fn monitor_checks(
     let state = deps.whole();
     let found = blocking({
         let (state, id) = (state.clone(), id.clone());
-        move || monitor::all(&state).into_iter().find(|monitor| monitor.id == id)
+        move || monitor::all(&state).iter().find(|monitor| monitor.id == id).cloned()
     });
     let Some(monitor) = found.await?.filter(|it| deps.seen.holds(it.project())) else {
         let shown: String = id.chars().take(80).collect();

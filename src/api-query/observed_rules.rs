@@ -2,13 +2,14 @@
 
 mod order;
 
+use super::rule_audiences::{RuleAudience, is_within};
 use axum::extract::State as AxumState;
 use serde::{Deserialize, Serialize};
 use std::{borrow::Cow, sync::Arc, time::Duration};
 use watchkeep_access::Policy;
 use watchkeep_admission::built_in::BuiltIn;
 use watchkeep_base::clock::now;
-use watchkeep_health::receivers::receivers;
+use watchkeep_health::receivers::{AlertingRule, AudienceCache};
 use watchkeep_model::{
     Kind, Resource, UnixMs,
     cluster::DeclaredState,
@@ -24,13 +25,14 @@ use watchkeep_scope::Projects;
 use watchkeep_store::StoreError;
 use watchkeep_web::{
     AppState,
-    cache::TimedCache,
+    cache::FRESH,
     deps::Deps,
     error::Problem,
     extract::{Query, ScopedDeps},
     list::{self, Page, Scope},
     router::GuardedRouter,
     routes,
+    single_flight::{SingleFlight, Staleness},
 };
 
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -83,9 +85,18 @@ pub(crate) struct ObservedRule {
     /// Of a rule that came with Watchkeep: `original`, or `changed` by somebody here. None for all
     /// others.
     built_in: Option<&'static str>,
-    /// Who is told, by the labels that the rule itself sets: titles of receivers; empty = nobody;
-    /// none for a recording rule.
+    /// Titles of the receivers in `audiences`; empty = nobody; none for a recording rule.
     receivers_words: Option<String>,
+    /// Who is notified, by the series that the rule watches in your projects: at most 50, the one that reaches nobody
+    /// first.
+    audiences: Vec<RuleAudience>,
+    /// Only of a rule for all projects that is listed because it watches yours: its definition, as in a `rule-group`.
+    /// You cannot read or change its group.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Object>)]
+    shared: Option<spec::Rule>,
+    #[serde(skip)]
+    alerting: Option<AlertingRule>,
     /// RFC 3339: when its group was changed.
     updated: String,
     /// Who changed it.
@@ -157,6 +168,17 @@ pub(crate) struct RuleQuery {
     consistency: Option<String>,
 }
 
+impl RuleQuery {
+    fn scope(&self) -> Scope {
+        Scope {
+            department: self.department.clone(),
+            project: self.project.clone(),
+            owner: self.owner.clone(),
+            environment: self.environment.clone(),
+        }
+    }
+}
+
 /// What the replicas said last.
 #[derive(Debug, Default)]
 pub(crate) struct Observation {
@@ -166,7 +188,7 @@ pub(crate) struct Observation {
 }
 
 /// The last observation.
-pub(crate) type Cache = TimedCache<Observation>;
+pub(crate) type Cache = SingleFlight<Observation>;
 
 /// Declared rules with their state, merged over both replicas.
 #[utoipa::path(get, path = "/api/v1/observed/rules", tag = "observed", params(RuleQuery),
@@ -179,19 +201,21 @@ async fn observed_rules(
     let window =
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
     let observation = observe(&front, &deps).await?;
-    let state = deps.state();
-    let all = join(&state, &observation, &query, &deps.seen);
+    let (whole, cache) = (deps.whole(), front.cache::<AudienceCache>());
+    let mut all = join(&deps.state(), &observation, &query, &deps.seen);
+    all.extend(shared(&deps, &cache, &observation, &query).await);
     let facets = order::facets(&all, &query);
     let mut items: Vec<ObservedRule> =
         all.into_iter().filter(|rule| order::holds(rule, &query)).collect();
     order::sort(&mut items, query.sort.as_deref())?;
     let mut page = Page::cut(items, window);
     page.facets = facets;
-    let told: Vec<_> = page.items.iter().map(|item| (item.group.as_str(), item.index)).collect();
-    // Who is told is decided by all routes, also by those that may not be seen.
-    let told = receivers(&deps.whole(), told.into_iter());
-    for (item, words) in page.items.iter_mut().zip(told) {
-        item.receivers_words = words;
+    // All routes decide who is notified, also those that the client may not see.
+    let audiences = cache.get(&deps.replicas(), &whole, alerting(&page.items)).await;
+    for item in &mut page.items {
+        let Some(all) = item.alerting.as_ref().and_then(|it| audiences.get(it)) else { continue };
+        item.audiences = RuleAudience::list(&whole, all, &deps.seen);
+        item.receivers_words = Some(RuleAudience::titles(&item.audiences));
     }
     Ok(axum::Json(ObservedRules {
         page,
@@ -205,7 +229,8 @@ async fn observed_rules(
 /// # Errors
 /// The store cannot be read.
 pub(super) async fn observe(front: &AppState, deps: &Deps) -> Result<Arc<Observation>, Problem> {
-    front.cache::<Cache>().get(fetch(deps)).await
+    let (staleness, deps) = (Staleness::bounded(FRESH, &deps.whole()), deps.clone());
+    front.cache::<Cache>().get(staleness, async move { fetch(&deps).await }).await
 }
 
 impl Observation {
@@ -232,33 +257,70 @@ async fn fired(deps: &Deps) -> Result<[FiredByRule; 2], Problem> {
         .map_err(|error: StoreError| error.into())
 }
 
+fn alerting(items: &[ObservedRule]) -> Vec<AlertingRule> {
+    items.iter().filter_map(|item| item.alerting.clone()).collect()
+}
+
+/// For a client that is confined to projects: the rules of all projects that watch series of its own.
+async fn shared(
+    deps: &Deps,
+    cache: &AudienceCache,
+    observation: &Observation,
+    query: &RuleQuery,
+) -> Vec<ObservedRule> {
+    let (Some(names), whole) = (deps.seen.names(), deps.whole()) else { return Vec::new() };
+    let scope = query.scope();
+    let projects = Projects::only(names.iter().filter(|it| scope.holds(&whole.project_labels(it))));
+    let mut items = Vec::new();
+    for (object, group) in groups(&whole, query).filter(|(_, group)| group.project.is_empty()) {
+        for item in items_of(object, &group, observation, query, &projects) {
+            // An error can quote the series of any project.
+            let (last_error, by) = Default::default();
+            let shared = Some(group.rules[item.index].clone());
+            items.push(ObservedRule { last_error, by, shared, ..item });
+        }
+    }
+    items.retain(|item| !item.disabled);
+    let audiences = cache.get(&deps.replicas(), &whole, alerting(&items)).await;
+    items.retain(|item| {
+        let all = item.alerting.as_ref().and_then(|rule| audiences.get(rule));
+        let watches = all.is_some_and(|all| all.iter().any(|it| is_within(it, &projects)));
+        watches || item.n_active > 0 || item.fired_30d > 0
+    });
+    items
+}
+
 fn join(
     state: &DeclaredState,
     seen: &Observation,
     query: &RuleQuery,
     projects: &Projects,
 ) -> Vec<ObservedRule> {
-    let scope = Scope {
-        department: query.department.clone(),
-        project: query.project.clone(),
-        owner: query.owner.clone(),
-        environment: query.environment.clone(),
-    };
-    let mut items = Vec::new();
-    for object in state.of(Kind::RuleGroup) {
-        let name = object.name.as_str();
-        if query.group.as_deref().is_some_and(|wanted| wanted != name) {
-            continue;
-        }
-        let Ok(group) = object.spec_as::<spec::RuleGroup>() else { continue };
-        if !scope.holds(&state.project_labels(&group.project)) {
-            continue;
-        }
-        let rules = group.rules.iter().enumerate();
-        let found = rules.map(|(index, rule)| item(object, &group, index, rule, seen, projects));
-        items.extend(found.filter(|item| has_words(item, &group.rules[item.index], query)));
-    }
-    items
+    let scope = query.scope();
+    let groups = groups(state, query);
+    let within = groups.filter(|(_, group)| scope.holds(&state.project_labels(&group.project)));
+    within.flat_map(|(object, group)| items_of(object, &group, seen, query, projects)).collect()
+}
+
+fn groups<'s>(
+    state: &'s DeclaredState,
+    query: &'s RuleQuery,
+) -> impl Iterator<Item = (&'s Resource, spec::RuleGroup)> {
+    let is_wanted =
+        move |it: &&Resource| query.group.as_deref().is_none_or(|name| name == it.name.as_str());
+    state.of(Kind::RuleGroup).filter(is_wanted).filter_map(|it| Some((it, it.spec_as().ok()?)))
+}
+
+fn items_of(
+    object: &Resource,
+    group: &spec::RuleGroup,
+    seen: &Observation,
+    query: &RuleQuery,
+    projects: &Projects,
+) -> Vec<ObservedRule> {
+    let rules = group.rules.iter().enumerate();
+    let items = rules.map(|(index, rule)| item(object, group, index, rule, seen, projects));
+    items.filter(|item| has_words(item, &group.rules[item.index], query)).collect()
 }
 
 fn has_words(item: &ObservedRule, rule: &spec::Rule, query: &RuleQuery) -> bool {
@@ -284,12 +346,19 @@ fn item(
     let seen = seen.as_deref();
     let absent = if rule.disabled { "disabled" } else { "unknown" };
     let of = (group.to_owned(), name.to_owned());
-    let [week, month] =
-        [0, 1].map(|span| observation.fired[span].get(&of).copied().unwrap_or_default());
-    let severity = rule.labels.get("severity").or_else(|| spec.labels.get("severity"));
     // Such a group has alerts of other projects, too.
-    let is_visible =
-        |alert: &SeenAlert| !spec.read_all_projects || projects.holds_labels(&alert.labels);
+    let is_confined = !projects.is_all() && (spec.read_all_projects || spec.project.is_empty());
+    let fired = observation.fired.each_ref().map(|by_rule| by_rule.get(&of));
+    let [fired_7d, fired_30d]: [u64; 2] = fired.map(|fired| {
+        let times = fired.into_iter().flat_map(|it| it.by_project(&spec.project));
+        times.filter(|(name, _)| !is_confined || projects.holds(name)).map(|it| it.1).sum()
+    });
+    let severity = rule.labels.get("severity").or_else(|| spec.labels.get("severity"));
+    let is_visible = |alert: &SeenAlert| !is_confined || projects.holds_labels(&alert.labels);
+    let state = |seen: &SeenRule| {
+        let visible = seen.active.values().filter(|alert| is_visible(alert));
+        visible.map(|alert| alert.state).max().unwrap_or(State::Inactive).as_str()
+    };
     ObservedRule {
         group: group.to_owned(),
         index,
@@ -297,7 +366,7 @@ fn item(
         kind: if rule.alert.is_some() { "alerting" } else { "recording" },
         project: spec.project.clone(),
         severity: severity.cloned().unwrap_or_default(),
-        state: seen.map_or(absent, |seen| seen.state().as_str()),
+        state: seen.map_or(absent, state),
         disabled: rule.disabled,
         health: seen.map_or_else(|| "unknown".to_owned(), |seen| seen.health.clone()),
         last_error: seen.map_or_else(String::new, |seen| seen.last_error.clone()),
@@ -307,11 +376,14 @@ fn item(
             .map(|seen| seen.evaluation_seconds),
         active: seen.map_or_else(Vec::new, |seen| active(seen, is_visible)),
         n_active: seen.map_or(0, |seen| seen.active.values().filter(|it| is_visible(it)).count()),
-        fired_7d: week.times,
-        fired_30d: month.times,
-        noisy: is_noisy(week),
+        fired_7d,
+        fired_30d,
+        noisy: !is_confined && fired[0].is_some_and(is_noisy),
         built_in: BuiltIn::of(group, rule).map(BuiltIn::as_str),
         receivers_words: None,
+        audiences: Vec::new(),
+        shared: None,
+        alerting: AlertingRule::of(spec, rule),
         updated: object.updated.to_string(),
         by: object.by.clone(),
         revision: object.revision.to_string(),
@@ -336,7 +408,7 @@ fn with_copies<'r>(
     rule
 }
 
-fn is_noisy(week: Fired) -> bool {
+fn is_noisy(week: &Fired) -> bool {
     const OFTEN: u64 = 10;
     const SHORT_MS: u64 = 600_000;
     week.times >= OFTEN && week.ended > 0 && week.lasted_ms / week.ended < SHORT_MS

@@ -185,8 +185,7 @@ async fn preview_rule(
 
 fn with_threshold(deps: &Deps, expr: &str, threshold: PreviewOverride) -> Result<String, Problem> {
     let PreviewOverride { monitors, matchers, value } = threshold;
-    let mut all = monitor::all(&deps.whole());
-    all.retain(|monitor| deps.seen.holds(monitor.project()));
+    let all = monitor::all(&deps.whole()).filtered(|monitor| deps.seen.holds(monitor.project()));
     let (title, alert, never) = (String::new(), String::new(), value.is_none());
     let spec = Threshold { title, project: None, alert, monitors, matchers, value, never };
     let parsed = Override::new("", spec, &all).zip(AlertRule::of_expression(expr));

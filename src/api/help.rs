@@ -98,9 +98,18 @@ fn body(page: &codes::Page, language: Language) -> String {
         "<h1>{}{colon}{}</h1><h2>{means}</h2><p>{}</p><h2>{to_do}</h2><p>{}</p>",
         page.code,
         escape(title),
-        escape(meaning),
-        escape(advice)
+        with_code(meaning),
+        with_code(advice)
     )
+}
+
+/// Escaped, with what is between backticks set as code.
+fn with_code(text: &str) -> String {
+    let part = |(at, part): (usize, &str)| match at % 2 {
+        0 => escape(part),
+        _ => format!("<code>{}</code>", escape(part)),
+    };
+    text.split('`').enumerate().map(part).collect()
 }
 
 fn document(title: &str, body: &str, product: &str, language: Language) -> Response {

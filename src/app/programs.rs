@@ -145,6 +145,8 @@ pub fn demo(args: DemoArgs) -> Outcome {
             network: args.network,
             inbox: SocketAddr::new(demo::plan::address(args.network, 1), demo::run::INBOX.port()),
             program: std::env::current_exe()?,
+            is_minimal: args.minimal,
+            component_user: super::machine::plain_user(),
         };
         Ok(demo::run::run(options, asked.to_end).await?)
     })

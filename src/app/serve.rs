@@ -249,6 +249,7 @@ impl Node {
         tasks.spawn(settler.run(self.shutdown.clone()));
         let summaries = Summaries {
             store: self.store.clone(),
+            replicas: Replicas { cluster: Arc::new(view.clone()), me: self.me.id },
             pushes: self.notify.pushes.clone(),
             sender: Arc::clone(&self.front.settings().brand.name),
         };

@@ -9,7 +9,7 @@ use crate::{
     alert::Status,
     message::{AlertView, Notification},
 };
-use watchkeep_model::language::Language;
+use watchkeep_model::{language::Language, monitor};
 
 /// Longest name of an alert or a host, in characters.
 const NAME: usize = 60;
@@ -136,10 +136,8 @@ pub(super) fn summary(alert: &AlertView) -> Option<&str> {
     alert.annotations.get("summary").map(|text| text.trim()).filter(|text| !text.is_empty())
 }
 
-/// The label `host`, or else `instance`.
 pub(super) fn place(alert: &AlertView) -> Option<&str> {
-    let label = |name| alert.labels.get(name).map(|text| text.trim());
-    ["host", "instance"].into_iter().filter_map(label).find(|text| !text.is_empty())
+    monitor::place(&alert.labels)
 }
 
 /// The same without a port.
@@ -191,6 +189,15 @@ mod tests {
             alert.annotations.insert("summary".into(), summary.into());
             assert_eq!(line(vec![alert]), format!("CRITICAL {wanted}"));
         }
+    }
+
+    #[test]
+    fn a_probe_is_named_by_its_target_and_not_by_the_host_that_sends_it() {
+        let mut alert = alert("SwitchDown", "critical");
+        let labels = [("instance", "switch-1"), ("host", "prober"), ("via", "switches")];
+        alert.labels.extend(labels.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        alert.annotations.clear();
+        assert_eq!(line(vec![alert]), "CRITICAL SwitchDown on switch-1");
     }
 
     #[test]

@@ -91,8 +91,7 @@ fn fill_with(
         }
         TemplateWord::Severity => words::severity(language, alert).unwrap_or_default(),
         TemplateWord::Instance => {
-            let instance = alert.labels.get("instance").map(|text| without_port(text));
-            let host = clean(instance.or_else(|| host(alert)).unwrap_or_default());
+            let host = clean(host(alert).unwrap_or_default());
             // Hosts that end with a number differ there.
             let is_numbered = host.ends_with(|c: char| c.is_ascii_digit());
             let excess = if is_numbered { host.chars().count().saturating_sub(room) } else { 0 };

@@ -39,7 +39,13 @@ pub fn nothing() -> DeclaredState {
         feature_level: 0,
         settled: None,
     };
-    DeclaredState { index: 0, meta, members: BTreeMap::new(), resources: BTreeMap::new() }
+    DeclaredState {
+        index: 0,
+        meta,
+        members: BTreeMap::new(),
+        resources: BTreeMap::new(),
+        derived: Default::default(),
+    }
 }
 
 /// Everything wrong with a text, and how many objects it declares. A Prometheus rule file is

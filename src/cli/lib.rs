@@ -95,7 +95,7 @@ pub(crate) struct Common {
 enum Command {
     /// Run a node
     Up(Box<up::UpArgs>),
-    /// Run three nodes, two sample hosts and an inbox on this machine
+    /// Run three nodes, sample monitors and an inbox on this machine
     Demo(DemoArgs),
     /// Run on a monitored machine: its exporters, and the connection to them
     Agent(agent::AgentArgs),
@@ -204,6 +204,9 @@ pub struct DemoArgs {
     /// Loopback network of all its addresses, where another demo runs beside it
     #[arg(long, hide = true, value_name = "ADDRESS", default_value = "127.0.0.0")]
     pub network: Ipv4Addr,
+    /// Two sample hosts and no website, service or history, for tests
+    #[arg(long, hide = true)]
+    pub minimal: bool,
 }
 
 /// The long-running programs behind the command line.

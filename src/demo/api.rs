@@ -118,6 +118,18 @@ impl Api {
         self.send(self.client.get(&url), url).await
     }
 
+    /// `POST path` with JSON.
+    pub(super) async fn post(&self, path: &str, body: &Value) -> Result<Value, ApiError> {
+        let url = format!("{}{path}", self.base);
+        self.send(self.client.post(&url).json(body), url).await
+    }
+
+    /// `GET path` as text, without signing in.
+    pub(super) async fn text(&self, path: &str) -> reqwest::Result<String> {
+        let response = self.client.get(format!("{}{path}", self.base)).send().await?;
+        response.error_for_status()?.text().await
+    }
+
     /// Applies a YAML document stream.
     ///
     /// # Errors

@@ -16,9 +16,9 @@ pub enum DemoError {
         /// Why.
         source: io::Error,
     },
-    /// The inbox.
-    #[error("the inbox cannot listen on {address}: is another demo running?")]
-    Inbox {
+    /// The inbox or the shop.
+    #[error("cannot listen on {address}: is another demo running?")]
+    Listen {
         /// Where.
         address: SocketAddr,
         /// Why.
@@ -28,10 +28,11 @@ pub enum DemoError {
     #[error(transparent)]
     Bundle(#[from] BundleError),
     /// The bundle is not for demos.
-    #[error(
-        "the bundle {0} has no node_exporter for the sample hosts: `scripts/demo` makes one that has"
-    )]
-    NoExporter(PathBuf),
+    #[error("the bundle {0} has no {1}: `scripts/demo` makes one that has")]
+    NoProgram(PathBuf, &'static str),
+    /// What promtool or the parser says.
+    #[error("cannot make the sample data: {0}")]
+    SampleData(String),
     /// Processes.
     #[error(transparent)]
     Supervise(#[from] SuperviseError),

@@ -8,7 +8,7 @@ use std::{
 };
 
 /// Names the demo makes in its folder besides the nodes' own.
-const MADE: [&str; 5] = ["hosts", "run", "logs", "library", "formation.token"];
+const MADE: [&str; 6] = ["hosts", "run", "logs", "library", "history", "formation.token"];
 
 /// The paths of one demo, each removed by [`Footprint::remove`].
 pub(super) struct Footprint {

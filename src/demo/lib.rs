@@ -3,9 +3,12 @@
 pub mod api;
 pub mod error;
 mod footprint;
+mod history;
 pub mod inbox;
 pub mod plan;
 mod processes;
 mod ready;
 pub mod run;
+mod shop;
+mod showcase;
 mod told;

@@ -9,8 +9,10 @@ use std::{
 pub const NETWORK: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 0);
 /// First of the addresses of the sample hosts: 127.0.0.11.
 const FIRST_HOST: u8 = 11;
-/// How many sample hosts there are.
-const N_HOSTS: u8 = 2;
+/// The website and the service: 127.0.0.21.
+const SHOP: u8 = 21;
+/// What every demo declares.
+pub(super) const SAMPLE: &str = include_str!("sample.yaml");
 
 /// One node of the demo.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -85,17 +87,20 @@ pub fn nodes(n: u8, dir: &Path, network: Ipv4Addr) -> Vec<DemoNode> {
 }
 
 /// Addresses of the sample hosts.
-pub fn hosts(network: Ipv4Addr) -> impl Iterator<Item = IpAddr> {
-    (FIRST_HOST..FIRST_HOST + N_HOSTS).map(move |last| address(network, last))
+pub(super) fn hosts(network: Ipv4Addr, is_minimal: bool) -> impl Iterator<Item = IpAddr> {
+    let count = if is_minimal { 2 } else { 3 };
+    (FIRST_HOST..FIRST_HOST + count).map(move |last| address(network, last))
 }
 
-/// What the demo declares.
-#[must_use]
-pub fn sample(network: Ipv4Addr, inbox: SocketAddr) -> String {
-    let text = include_str!("sample.yaml").replace("INBOX", &inbox.to_string());
-    hosts(NETWORK)
-        .zip(hosts(network))
-        .fold(text, |text, (usual, here)| text.replace(&format!("{usual}:"), &format!("{here}:")))
+/// Where the website and the service listen.
+pub(super) const fn shop(network: Ipv4Addr) -> SocketAddr {
+    SocketAddr::new(address(network, SHOP), 8080)
+}
+
+/// Documents with the addresses of this demo.
+pub(super) fn filled(documents: &str, network: Ipv4Addr, inbox: SocketAddr) -> String {
+    let [a, b, c, _] = network.octets();
+    documents.replace("127.0.0.", &format!("{a}.{b}.{c}.")).replace("INBOX", &inbox.to_string())
 }
 
 fn quoted(path: &Path) -> String {
@@ -112,7 +117,7 @@ mod tests {
         let inbox = SocketAddr::new(address(network, 1), 8480);
         let all = nodes(3, Path::new("/tmp/x"), network);
         let conf = all[0].conf(&all, Path::new("/t"), Path::new("/b"));
-        let text = sample(network, inbox) + &conf;
+        let text = filled(SAMPLE, network, inbox) + &conf;
         assert!(text.contains("127.0.1.12:9100") && text.contains("127.0.1.1:8480/hook"), "{text}");
         assert!(!text.contains("127.0.0."), "{text}");
     }

@@ -1,13 +1,9 @@
 //! What the demo runs besides its inbox.
 
-use super::{
-    error::DemoError,
-    plan::{self, DemoNode},
-    run,
-};
+use super::{error::DemoError, plan::DemoNode, run};
 use std::{
     collections::BTreeMap,
-    net::{Ipv4Addr, SocketAddr},
+    net::{IpAddr, SocketAddr},
     path::{Path, PathBuf},
     time::Duration,
 };
@@ -19,10 +15,10 @@ use watchkeep_render::node_exporter::{self, Sources};
 pub(super) fn sample_hosts(
     build: &Installed,
     dir: &Path,
-    network: Ipv4Addr,
+    addresses: impl Iterator<Item = IpAddr>,
 ) -> Result<Vec<ProcessSpec>, DemoError> {
     let exe = build.programs.get("node_exporter").cloned().unwrap_or_default();
-    plan::hosts(network)
+    addresses
         .enumerate()
         .map(|(number, address)| {
             let name = format!("sample-host-{}", number + 1);

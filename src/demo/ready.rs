@@ -87,7 +87,7 @@ impl Demo {
     }
 
     pub(super) async fn scraped(&self, api: &Api) -> Result<Option<()>, DemoError> {
-        let n_hosts = plan::hosts(self.options.network).count();
+        let n_hosts = plan::hosts(self.options.network, self.options.is_minimal).count();
         let n_replicas = 2.min(self.nodes.len());
         let mut seen = 0;
         for node in &self.nodes {

@@ -7,7 +7,7 @@ use super::{
     footprint::Footprint,
     inbox::Inbox,
     plan::{self, DemoNode},
-    processes,
+    processes, shop,
     told::{Programs, say},
 };
 use serde_json::Value;
@@ -19,6 +19,7 @@ use std::{
 };
 use watchkeep_base::{atomic_file, error_chain::ErrorChain, shutdown::Shutdown};
 use watchkeep_bundle::{Installed, Library, Trust};
+use watchkeep_model::process::RunAs;
 use watchkeep_supervise::{self as supervise, Supervisor};
 
 /// Where the inbox listens.
@@ -42,12 +43,15 @@ pub struct Options {
     pub formation_token: watchkeep_base::redact::Secret<String>,
     /// This program.
     pub program: PathBuf,
+    /// Only `sample.yaml` and two hosts: nothing fails, and there is no history. For tests.
+    pub is_minimal: bool,
+    /// The user that nodes run their programs as.
+    pub component_user: Option<RunAs>,
 }
 
 pub(super) struct Demo {
     pub(super) options: Options,
     pub(super) nodes: Vec<DemoNode>,
-    node_exporter: Installed,
     pub(super) supervisor: Supervisor,
     pub(super) inbox: Inbox,
     pub(super) shutdown: Shutdown,
@@ -61,7 +65,7 @@ pub async fn run(options: Options, shutdown: Shutdown) -> Result<(), DemoError> 
     // First of all: who holds this port holds the folder too, should another demo be running.
     let address = options.inbox;
     let started = Inbox::start(address).await;
-    let inbox = started.map_err(|source| DemoError::Inbox { address, source })?;
+    let inbox = started.map_err(|source| DemoError::Listen { address, source })?;
     let nodes = plan::nodes(options.nodes, &options.dir, options.network);
     let footprint = Footprint::begin(&options.dir, &nodes, options.ready_file.as_deref())?;
     let outcome = live(options, nodes, inbox, shutdown).await;
@@ -75,12 +79,19 @@ async fn live(
     inbox: Inbox,
     shutdown: Shutdown,
 ) -> Result<(), DemoError> {
-    let node_exporter = node_exporter(options.bundle.clone(), options.dir.join("library")).await?;
+    let address = plan::shop(options.network);
+    let shop = if options.is_minimal { None } else { Some(shop::start(address).await) };
+    let _shop = shop.transpose().map_err(|source| DemoError::Listen { address, source })?;
+    let (bundle, library) = (options.bundle.clone(), options.dir.join("library"));
+    let is_minimal = options.is_minimal;
+    let unpacked = tokio::task::spawn_blocking(move || unpack(&bundle, &library, is_minimal)).await;
+    let unpacked =
+        unpacked.unwrap_or_else(|ended| std::panic::resume_unwind(ended.into_panic()))?;
     let config = supervise::Config::new(demo_owner(&options.dir), &options.dir);
     let supervisor = Supervisor::open(config).await?;
-    let demo = Demo { options, nodes, node_exporter, supervisor, inbox, shutdown };
+    let demo = Demo { options, nodes, supervisor, inbox, shutdown };
     let outcome = tokio::select! {
-        started = demo.start() => match started {
+        started = demo.start(&unpacked) => match started {
             Ok(()) => { demo.shutdown.cancelled().await; Ok(()) }
             Err(error) => Err(error),
         },
@@ -90,23 +101,39 @@ async fn live(
     outcome
 }
 
-/// The exporter of the sample hosts, unpacked into a library of the demo's own.
-async fn node_exporter(bundle: PathBuf, library: PathBuf) -> Result<Installed, DemoError> {
-    let unpacked = tokio::task::spawn_blocking(move || {
-        make_dir(&library)?;
-        let library = Library::open(&library, Trust::release_and(Vec::new(), true))?;
-        library.import(&bundle, false)?;
-        library.install("node_exporter")?.ok_or(DemoError::NoExporter(bundle))
-    });
-    unpacked.await.unwrap_or_else(|ended| std::panic::resume_unwind(ended.into_panic()))
+/// What the demo runs itself.
+struct Unpacked {
+    node_exporter: Installed,
+    /// For its promtool; a minimal demo needs none.
+    prometheus: Option<Installed>,
+}
+
+/// Unpacks into a library of the demo's own.
+fn unpack(bundle: &Path, library: &Path, is_minimal: bool) -> Result<Unpacked, DemoError> {
+    make_dir(library)?;
+    let library = Library::open(library, Trust::release_and(Vec::new(), true))?;
+    library.import(bundle, false)?;
+    let install = |name: &'static str| {
+        library.install(name)?.ok_or_else(|| DemoError::NoProgram(bundle.to_owned(), name))
+    };
+    Ok(Unpacked {
+        node_exporter: install("node_exporter")?,
+        prometheus: (!is_minimal).then(|| install("prometheus")).transpose()?,
+    })
 }
 
 impl Demo {
-    async fn start(&self) -> Result<(), DemoError> {
+    async fn start(&self, unpacked: &Unpacked) -> Result<(), DemoError> {
+        let Options { network, is_minimal, .. } = self.options;
         let token_file = self.options.dir.join("formation.token");
         write(&token_file, self.options.formation_token.expose().as_bytes(), 0o600)?;
-        let mut specs =
-            processes::sample_hosts(&self.node_exporter, &self.options.dir, self.options.network)?;
+        let hosts = plan::hosts(network, is_minimal);
+        let mut specs = processes::sample_hosts(&unpacked.node_exporter, &self.options.dir, hosts)?;
+        if let Some(prometheus) = &unpacked.prometheus {
+            say("making up a day of sample data");
+            self.supervisor.apply(specs.clone())?;
+            self.backfill(prometheus).await?;
+        }
         for node in &self.nodes {
             make_dir(&node.data_dir())?;
             let conf = node.conf(&self.nodes, &token_file, &self.options.bundle);
@@ -118,7 +145,11 @@ impl Demo {
         let ready = self.nodes_ready().await?;
         let (password, api) = self.sign_in(&ready).await?;
         say("declaring the sample projects, targets, rules and routes");
-        api.apply(plan::sample(self.options.network, self.inbox.addr)).await?;
+        if is_minimal {
+            api.apply(plan::filled(plan::SAMPLE, network, self.inbox.addr)).await?;
+        } else {
+            self.declare_showcase(&api).await?;
+        }
         self.wait("all components to be ready", || self.components_ready(&api)).await?;
         self.wait("both Prometheus to have scraped the sample hosts", || self.scraped(&api))
             .await?;
@@ -188,6 +219,8 @@ mod tests {
             inbox: SocketAddr::new(INBOX.ip(), 0),
             formation_token: watchkeep_base::redact::Secret::new("unused".into()),
             program: "/nowhere".into(),
+            is_minimal: true,
+            component_user: None,
         };
         let error = run(options, Shutdown::new()).await.unwrap_err();
         assert!(error.to_string().contains("broken.wkb"), "{error}");

@@ -78,8 +78,14 @@ impl Demo {
 
     pub(super) fn print(&self, ready: &[Value], password: &str, programs: &Programs) {
         let urls: Vec<&str> = ready.iter().map(|node| url_of(Some(node))).collect();
+        let showcase = format!(
+            "  website   {}  fails for three minutes of every thirty, first in about two\n  \
+             history   the day before this start is made-up sample data\n",
+            self.website()
+        );
+        let showcase = if self.options.is_minimal { "" } else { &showcase };
         say(&format!(
-            "ready\n\n  portal    {}\n  sign in   admin / {password}\n  inbox     {}\n  data      {}\n{}\n  \
+            "ready\n\n  portal    {}\n  sign in   admin / {password}\n  inbox     {}\n  data      {}\n{showcase}{}\n  \
              Kill a node and watch nothing stop:  kill -9 {}\n  Ctrl-C stops everything and cleans up.\n",
             urls.join("  "),
             self.inbox.url(),

@@ -27,7 +27,7 @@ pub struct Observations<'s> {
     /// Of all Alertmanagers that answered; empty also when none did.
     pub alerts: &'s [KnownAlert],
     pub tally: &'s Tally,
-    /// Firings by rule group and day, today last.
+    /// Firings by project and day, today last.
     pub daily: &'s BTreeMap<String, Vec<u64>>,
     pub now: UnixMs,
 }
@@ -61,7 +61,7 @@ pub fn count(
             own_silences: silences(project, seen.now, true),
             rules: rules(project, seen.rules),
             notifications: notifications.copied().unwrap_or_default(),
-            fired: fired(project, seen.daily),
+            fired: seen.daily.get(&project.name).cloned().unwrap_or_else(|| vec![0; DAYS]),
             ..Counts::default()
         }
     };
@@ -125,16 +125,6 @@ fn rules(project: &Project, seen: &SeenRules) -> RuleCounts {
         }
     }
     counts
-}
-
-fn fired(project: &Project, daily: &BTreeMap<String, Vec<u64>>) -> Vec<u64> {
-    let mut sums = vec![0; DAYS];
-    for days in project.groups.iter().filter_map(|group| daily.get(&group.name)) {
-        for (sum, times) in sums.iter_mut().zip(days) {
-            *sum += times;
-        }
-    }
-    sums
 }
 
 fn add(

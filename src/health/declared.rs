@@ -1,7 +1,7 @@
 //! What is declared of every project, read once for each state: who it belongs to, its rules,
 //! and which silences name it. Pure.
 
-use super::receivers::receivers;
+use super::receivers::AlertingRule;
 use std::collections::{BTreeMap, HashMap};
 use watchkeep_model::{
     Kind, UnixMs,
@@ -9,6 +9,7 @@ use watchkeep_model::{
     label::{DIMENSIONS, Labels},
     spec,
 };
+use watchkeep_render::routing::{self, Matching};
 use watchkeep_scope::{Projects, declared::lies_within};
 use watchkeep_silence::{
     DeclaredSilence,
@@ -107,21 +108,22 @@ fn named(state: &DeclaredState, kind: Kind, name: String) -> TitledName {
 }
 
 fn rules(state: &DeclaredState, places: &HashMap<String, usize>, projects: &mut [Project]) {
-    let mut asked: Vec<(String, usize, usize)> = Vec::new();
+    let tree = routing::tree(state).ok();
+    let matching = tree.as_ref().and_then(|tree| Matching::of(tree).ok());
+    let reaches_nobody = |rule: &AlertingRule| {
+        let mut audiences = matching.iter().flat_map(|it| rule.audiences(state, it, &[]));
+        audiences.any(|audience| audience.receivers.is_empty())
+    };
     for object in state.of(Kind::RuleGroup) {
         let Ok(group) = object.spec_as::<spec::RuleGroup>() else { continue };
         let Some(at) = places.get(&group.project) else { continue };
         let name = object.name.to_string();
-        let alerting = group.rules.iter().enumerate().filter(|(_, rule)| !rule.disabled);
-        let alerting = alerting.filter(|(_, rule)| rule.alert.is_some());
-        asked.extend(alerting.map(|(index, _)| (name.clone(), index, *at)));
+        let enabled = group.rules.iter().filter(|rule| !rule.disabled);
+        let alerting = enabled.filter_map(|rule| AlertingRule::of(&group, rule));
+        projects[*at].rules_untold += alerting.filter(reaches_nobody).count();
         let rules = group.rules.into_iter();
         let rules = rules.map(|it| (it.alert.or(it.record).unwrap_or_default(), !it.disabled));
         projects[*at].groups.push(Group { name, rules: rules.collect() });
-    }
-    let told = receivers(state, asked.iter().map(|(group, index, _)| (group.as_str(), *index)));
-    for ((.., at), words) in asked.iter().zip(told) {
-        projects[*at].rules_untold += usize::from(words.is_some_and(|words| words.is_empty()));
     }
 }
 

@@ -6,7 +6,7 @@
 //!            │                 ├─► count ─► project_state   the same of a project
 //!            └─ pending ───────┤
 //! Alertmanager ─ alertmanagers ┴─► timeline                 the life of one alert
-//! notifier ── past_alert ──────┴─► daily                    what was critical, sent once a day
+//! notifier ── past_alert ──────┴─► daily                    what was critical, sent once a day; reports, weekly or monthly
 //! ```
 //!
 //! `replica` knows which instance of a program is asked, and `read` which Prometheus of a shard gives its
@@ -28,6 +28,7 @@ pub mod receivers;
 pub mod remote;
 pub mod replica;
 pub mod replicas;
+pub mod report;
 pub mod targets;
 pub mod timeline;
 pub mod topology;

@@ -2,6 +2,7 @@
 
 use super::{
     Kind, Name, NodeId, Resource, Revision, UnixMs,
+    derived::Derived,
     label::Labels,
     resource::{Declared, Key},
 };
@@ -190,6 +191,8 @@ pub struct DeclaredState {
     /// All resources, by kind and name. Persistent maps: a changed copy shares all but the path to
     /// what changed, so a write costs the same however many objects there are.
     pub resources: BTreeMap<Kind, OrdMap<Name, Arc<Resource>>>,
+    /// Caches of views over `resources`.
+    pub derived: Derived,
 }
 
 impl DeclaredState {

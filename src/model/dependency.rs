@@ -3,12 +3,13 @@
 use crate::{
     Kind, Name,
     cluster::DeclaredState,
-    monitor::{Monitor, covered, select},
+    monitor::{self, Monitor, Monitors},
     spec::Dependency,
 };
 use std::{
-    cell::OnceCell,
     collections::{BTreeMap, BTreeSet},
+    slice,
+    sync::Arc,
 };
 
 /// Name of the alert that fires while a parent is down.
@@ -17,21 +18,25 @@ pub const ALERT: &str = "DependencyDown";
 pub const PARENT_LABEL: &str = "parent_monitor";
 const PING_JOB: &str = "blackbox-icmp";
 
-type ById<'m> = BTreeMap<&'m str, &'m Monitor>;
-
 /// The monitor that decides whether the parent is down. Of several with its name or address, a ping says most
 /// about the way through it. A name that several projects use is no parent.
 #[must_use]
-pub fn parent<'m>(all: &'m [Monitor], spec: &Dependency) -> Option<&'m Monitor> {
-    let named = select(all, spec.project.as_deref(), std::slice::from_ref(&spec.parent));
-    if let Some(by_id) = named.iter().find(|it| it.id == spec.parent) {
-        return Some(by_id);
+pub fn parent<'m>(all: &'m Monitors, spec: &Dependency) -> Option<&'m Monitor> {
+    parent_position(all, spec).map(|at| all.at(at))
+}
+
+fn parent_position(all: &Monitors, spec: &Dependency) -> Option<usize> {
+    let named = all.named(spec.project.as_deref(), slice::from_ref(&spec.parent));
+    if let Some(by_id) = named.iter().find(|at| all.at(**at).id == spec.parent) {
+        return Some(*by_id);
     }
     // Otherwise any project could name a dead address like the parent, and hold back the alerts behind it.
-    if named.windows(2).any(|pair| pair[0].project() != pair[1].project()) {
+    let project = all.at(*named.first()?).project();
+    if named.iter().any(|at| all.at(*at).project() != project) {
         return None;
     }
-    named.into_iter().min_by_key(|it| (it.label("job") != PING_JOB, !it.is_machine()))
+    let rank = |it: &Monitor| (it.label("job") != PING_JOB, !it.is_machine());
+    named.into_iter().min_by_key(|at| rank(all.at(*at)))
 }
 
 /// A monitor that others depend on.
@@ -44,119 +49,116 @@ pub struct Parent<'m> {
     pub inhibited: Vec<&'m Monitor>,
 }
 
-struct Edge<'m> {
+/// One dependency. Monitors are positions in [`Graph::all`].
+struct Edge {
     name: Name,
-    spec: Dependency,
-    parent: &'m Monitor,
-    /// Resolved on demand: each takes a pass over all monitors.
-    children: OnceCell<Vec<&'m Monitor>>,
-    siblings: OnceCell<Vec<&'m Monitor>>,
+    project: Option<String>,
+    parent: usize,
+    children: BTreeSet<usize>,
+    /// The parent, and the other monitors of the same device.
+    siblings: BTreeSet<usize>,
+}
+
+impl Edge {
+    fn new(name: &Name, spec: Dependency, all: &Monitors) -> Option<Self> {
+        let (parent, project) = (parent_position(all, &spec)?, spec.project.as_deref());
+        let mut children = all.covered_positions(project, &spec.monitors);
+        // A machine may depend on the ping of its own address, which it covers.
+        if !all.named(project, &spec.monitors).contains(&parent) {
+            children.remove(&parent);
+        }
+        let mut device = vec![spec.parent];
+        if all.at(parent).label("job") == PING_JOB {
+            device.push(all.at(parent).address.clone());
+        }
+        let siblings = all.covered_positions(project, &device);
+        Some(Self { name: name.clone(), project: spec.project, parent, children, siblings })
+    }
 }
 
 /// All dependencies whose parent exists.
-pub struct Graph<'m> {
-    all: &'m [Monitor],
-    edges: Vec<Edge<'m>>,
+pub struct Graph {
+    all: Arc<Monitors>,
+    by_parent: BTreeMap<usize, Vec<Edge>>,
 }
 
-impl<'m> Graph<'m> {
-    /// `all` are the monitors of `state`.
+impl Graph {
     #[must_use]
-    pub fn new(state: &DeclaredState, all: &'m [Monitor]) -> Self {
-        let edges = state.of(Kind::Dependency).filter_map(|object| {
-            let spec: Dependency = object.spec_as().ok()?;
-            let (parent, name) = (parent(all, &spec)?, object.name.clone());
-            Some(Edge { name, spec, parent, children: OnceCell::new(), siblings: OnceCell::new() })
-        });
-        Self { all, edges: edges.collect() }
+    pub fn of(state: &DeclaredState) -> Arc<Self> {
+        let kinds = [&monitor::SOURCES[..], &[Kind::Dependency]].concat();
+        state.derived.dependencies.get(state, &kinds, || {
+            let (all, mut by_parent) = (monitor::all(state), BTreeMap::<_, Vec<_>>::new());
+            let edges = state.of(Kind::Dependency);
+            for edge in edges.filter_map(|it| Edge::new(&it.name, it.spec_as().ok()?, &all)) {
+                by_parent.entry(edge.parent).or_default().push(edge);
+            }
+            Self { all, by_parent }
+        })
     }
 
     /// Whether the dependency of this name puts its parent behind itself.
     #[must_use]
-    pub fn is_cycle(&self, name: &str) -> bool {
-        self.edges
-            .iter()
-            .filter(|edge| edge.name.as_str() == name)
-            .any(|edge| self.reach([edge], false).contains_key(edge.parent.id.as_str()))
+    pub fn is_cycle(&self, name: &str, spec: &Dependency) -> bool {
+        parent_position(&self.all, spec).is_some_and(|parent| {
+            let edges = self.edges_of(parent).filter(|edge| edge.name.as_str() == name);
+            self.reach(edges, false).contains(&parent)
+        })
     }
 
     /// All parents, by id. Renamed monitors can form a cycle that admission has not seen: its parents do not inhibit
     /// each other, or none of them would notify.
     #[must_use]
-    pub fn parents(&self) -> Vec<Parent<'m>> {
-        let parents: ById<'m> =
-            self.edges.iter().map(|edge| (edge.parent.id.as_str(), edge.parent)).collect();
-        let reached: BTreeMap<&str, ById<'m>> =
-            parents.keys().map(|id| (*id, self.reach(self.edges_of(id), true))).collect();
-        let describe = |(id, monitor): (&'m str, &'m Monitor)| {
-            let leads_back = |other: &str| {
-                other != id && reached.get(other).is_some_and(|it| it.contains_key(id))
-            };
-            let inhibited = reached.get(id).into_iter().flat_map(|it| it.values().copied());
-            let inhibited = inhibited.filter(|it| !leads_back(&it.id)).collect();
-            let behind = self.reach(self.edges_of(id), false);
-            let affected = behind.keys().filter(|other| **other != id).count();
-            Parent { monitor, affected, inhibited }
+    pub fn parents(&self) -> Vec<Parent<'_>> {
+        let reached: BTreeMap<usize, BTreeSet<usize>> =
+            self.by_parent.keys().map(|at| (*at, self.reach(self.edges_of(*at), true))).collect();
+        let describe = |(at, found): (&usize, &BTreeSet<usize>)| {
+            let leads_back =
+                |other: &usize| other != at && reached.get(other).is_some_and(|it| it.contains(at));
+            let inhibited = found.iter().filter(|it| !leads_back(it));
+            let mut inhibited: Vec<_> = inhibited.map(|it| self.all.at(*it)).collect();
+            inhibited.sort_by_key(|it| &it.id);
+            let behind = self.reach(self.edges_of(*at), false);
+            let affected = behind.iter().filter(|other| *other != at).count();
+            Parent { monitor: self.all.at(*at), affected, inhibited }
         };
-        parents.into_iter().map(describe).collect()
+        let mut parents: Vec<_> = reached.iter().map(describe).collect();
+        parents.sort_by_key(|it| &it.monitor.id);
+        parents
     }
 
-    fn edges_of(&self, id: &str) -> Vec<&Edge<'m>> {
-        self.edges.iter().filter(|edge| edge.parent.id == id).collect()
+    fn edges_of(&self, parent: usize) -> impl Iterator<Item = &Edge> {
+        self.by_parent.get(&parent).into_iter().flatten()
     }
 
     /// A way that has passed a project's dependency stays within that project.
     fn reach<'g>(
         &'g self,
-        first: impl IntoIterator<Item = &'g Edge<'m>>,
+        first: impl Iterator<Item = &'g Edge>,
         with_siblings: bool,
-    ) -> ById<'m> {
-        let (mut found, mut seen) = (ById::new(), BTreeSet::new());
-        let mut open: Vec<(&Edge<'m>, Option<&str>)> =
-            first.into_iter().map(|edge| (edge, None)).collect();
+    ) -> BTreeSet<usize> {
+        let (mut found, mut seen) = (BTreeSet::new(), BTreeSet::new());
+        let mut open: Vec<(&Edge, Option<&str>)> = first.map(|edge| (edge, None)).collect();
         while let Some((edge, project)) = open.pop() {
-            let project = project.or(edge.spec.project.as_deref());
+            let project = project.or(edge.project.as_deref());
             if !seen.insert((edge.name.as_str(), project)) {
                 continue;
             }
-            let siblings = if with_siblings { self.siblings(edge) } else { &[] };
-            for &monitor in self.children(edge).iter().chain(siblings) {
-                if project.is_none_or(|project| monitor.project() == project) {
-                    found.insert(monitor.id.as_str(), monitor);
-                    open.extend(self.edges_of(&monitor.id).into_iter().map(|next| (next, project)));
+            let siblings = edge.siblings.iter().filter(|_| with_siblings);
+            for &at in edge.children.iter().chain(siblings) {
+                if project.is_none_or(|project| self.all.at(at).project() == project) {
+                    found.insert(at);
+                    open.extend(self.edges_of(at).map(|next| (next, project)));
                 }
             }
         }
         found
-    }
-
-    /// A machine may depend on the ping of its own address, which it covers.
-    fn children<'g>(&self, edge: &'g Edge<'m>) -> &'g [&'m Monitor] {
-        edge.children.get_or_init(|| {
-            let (project, names) = (edge.spec.project.as_deref(), &edge.spec.monitors);
-            let is_named = !select(std::slice::from_ref(edge.parent), project, names).is_empty();
-            let mut children = covered(self.all, project, names);
-            children.retain(|it| is_named || it.id != edge.parent.id);
-            children
-        })
-    }
-
-    /// The parent, and the other monitors of the same device.
-    fn siblings<'g>(&self, edge: &'g Edge<'m>) -> &'g [&'m Monitor] {
-        edge.siblings.get_or_init(|| {
-            let mut names = vec![edge.spec.parent.clone()];
-            if edge.parent.label("job") == PING_JOB {
-                names.push(edge.parent.address.clone());
-            }
-            covered(self.all, edge.spec.project.as_deref(), &names)
-        })
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{fixture, monitor};
+    use crate::fixture;
     use serde_json::json;
 
     /// Pings of `core`, `edge`, `a` and `b` in the shop and of `vault` in the bank, with these dependencies.
@@ -178,8 +180,8 @@ mod tests {
 
     /// How many `name` affects, and whom it inhibits.
     fn summary(state: &DeclaredState, name: &str) -> (usize, String) {
-        let all = monitor::all(state);
-        let parents = Graph::new(state, &all).parents();
+        let graph = Graph::of(state);
+        let parents = graph.parents();
         let parent = parents.iter().find(|it| it.monitor.name == name).unwrap();
         let mut names: Vec<&str> = parent.inhibited.iter().map(|it| it.name.as_str()).collect();
         names.sort_unstable();
@@ -198,9 +200,11 @@ mod tests {
     #[test]
     fn parents_in_a_cycle_are_found_and_do_not_inhibit_each_other() {
         let state = site(&[(None, "core", "edge"), (None, "edge", "core a"), (None, "a", "b")]);
-        let all = monitor::all(&state);
-        let graph = Graph::new(&state, &all);
-        assert_eq!(["core", "edge", "a"].map(|name| graph.is_cycle(name)), [true, true, false]);
+        let is_cycle = |name| {
+            let spec = state.get(Kind::Dependency, name).unwrap().spec_as().unwrap();
+            Graph::of(&state).is_cycle(name, &spec)
+        };
+        assert_eq!(["core", "edge", "a"].map(is_cycle), [true, true, false]);
         assert_eq!(summary(&state, "core").1, "a b core");
         assert_eq!(summary(&state, "edge").1, "a b edge");
     }
@@ -227,8 +231,7 @@ mod tests {
         let mut state = site(&[(None, "core", "a")]);
         let snmp = json!({"job": "snmp", "project": "shop", "targets": ["core"]});
         fixture::put(&mut state, Kind::Target, "devices", snmp);
-        let all = monitor::all(&state);
-        assert_eq!(Graph::new(&state, &all).parents()[0].monitor.label("job"), PING_JOB);
+        assert_eq!(Graph::of(&state).parents()[0].monitor.label("job"), PING_JOB);
         assert_eq!(summary(&state, "core"), (1, "a core core".to_owned()));
     }
 }

@@ -15,6 +15,7 @@ use std::{
 /// A cluster without members and resources.
 pub fn empty() -> DeclaredState {
     DeclaredState {
+        derived: Default::default(),
         index: 1,
         meta: ClusterMeta {
             cluster_id: "0011223344556677".into(),
@@ -304,6 +305,7 @@ impl Declared {
     #[expect(clippy::new_without_default, reason = "one way to make it")]
     pub fn new() -> Self {
         Self(DeclaredState {
+            derived: Default::default(),
             index: 0,
             meta: ClusterMeta {
                 cluster_id: "c".into(),

@@ -7,7 +7,7 @@
 //! | 2 | audit records, declared roles; the first release |
 //! | 3 | what came after it: graphs, Grafana, Thanos, chat channels, hosts |
 //! | 4 | sources, topologies, regions |
-//! | 5 | daily limits of channels, rule groups that read all projects, thresholds, maintenance, dependencies, website checks, flexible on-call shifts |
+//! | 5 | daily limits of channels, rule groups that read all projects, thresholds, maintenance, dependencies, website checks, flexible on-call shifts, scheduled reports |
 //!
 //! Invariant: whatever came after a release names its level. Kinds and key spaces cannot be declared
 //! without one; fields and values of specs are listed in [`LATER`], and `store/tests/released.rs`
@@ -129,6 +129,7 @@ pub const LATER: &[Later] = &[
     Later { since: 5, kind: Kind::Rotation, path: "away/*/to_time" },
     Later { since: 5, kind: Kind::RuleGroup, path: "read_all_projects" },
     Later { since: 5, kind: Kind::Target, path: "check" },
+    Later { since: 5, kind: Kind::Settings, path: "reports" },
 ];
 
 impl fmt::Display for Later {

@@ -7,6 +7,7 @@ pub mod body;
 pub mod cluster;
 pub mod dependency;
 pub mod deployment;
+pub mod derived;
 pub mod duration;
 pub mod fingerprint;
 #[cfg(any(test, feature = "test-util"))]

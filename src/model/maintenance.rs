@@ -8,7 +8,7 @@ use super::{
     cluster::DeclaredState,
     duration::duration_ms,
     label::Labels,
-    monitor::{self, Monitor},
+    monitor::{self, Monitor, Monitors},
     spec::{Maintenance, Recurrence, Weekday},
     wall_clock,
 };
@@ -16,7 +16,7 @@ use jiff::{
     civil::{self, Date, DateTime},
     tz::TimeZone,
 };
-use std::cell::LazyCell;
+use std::collections::HashSet;
 
 const DAY_MS: u64 = 86_400_000;
 const MAX_DURATION_MS: u64 = 366 * DAY_MS;
@@ -155,32 +155,37 @@ impl<'s> DeclaredMaintenance<'s> {
     }
 
     #[must_use]
-    pub fn covered<'m>(&self, all: &'m [Monitor]) -> Vec<&'m Monitor> {
-        monitor::covered(all, self.spec.project.as_deref(), &self.spec.monitors)
+    pub fn covered<'m>(&self, all: &'m Monitors) -> Vec<&'m Monitor> {
+        all.covered(self.spec.project.as_deref(), &self.spec.monitors)
     }
 }
 
 /// The maintenances that are open at one instant, resolved once for many alerts.
 #[derive(Debug, Clone)]
-pub struct OpenWindows<'s>(Vec<(DeclaredMaintenance<'s>, Window, Vec<Monitor>)>);
+pub struct OpenWindows<'s> {
+    state: &'s DeclaredState,
+    /// Each with the ids of the monitors that it covers.
+    open: Vec<(DeclaredMaintenance<'s>, Window, HashSet<String>)>,
+}
 
 impl<'s> OpenWindows<'s> {
     #[must_use]
     pub fn at(state: &'s DeclaredState, at: UnixMs) -> Self {
-        let all = LazyCell::new(|| monitor::all(state));
         let open = DeclaredMaintenance::all(state).filter_map(|maintenance| {
-            let window = maintenance.open(at)?;
-            let monitors: Vec<Monitor> = maintenance.covered(&all).into_iter().cloned().collect();
-            Some((maintenance, window, monitors))
+            let (window, all) = (maintenance.open(at)?, monitor::all(state));
+            let ids = maintenance.covered(&all).into_iter().map(|it| it.id.clone()).collect();
+            Some((maintenance, window, ids))
         });
-        Self(open.collect())
+        Self { state, open: open.collect() }
     }
 
     /// The one that silences an alert with these labels for longest.
     #[must_use]
     pub fn covering(&self, alert: &Labels) -> Option<(&DeclaredMaintenance<'s>, Window)> {
+        self.open.first()?;
+        let all = monitor::all(self.state);
         let covering =
-            self.0.iter().filter(|(.., monitors)| monitors.iter().any(|it| it.owns(alert)));
+            self.open.iter().filter(|(.., ids)| all.of_alert(alert).any(|it| ids.contains(&it.id)));
         covering.map(|(maintenance, window, _)| (maintenance, *window)).max_by_key(|(_, it)| it.end)
     }
 }

@@ -91,6 +91,8 @@ const FIELDS: &[(Kind, &str, Kind)] = &[
     (Kind::Settings, "storage/place/secret_key", Kind::Secret),
     (Kind::Settings, "heartbeat/address_secret", Kind::Secret),
     (Kind::Settings, "daily_summary/receiver", Kind::Receiver),
+    (Kind::Settings, "reports/*/receiver", Kind::Receiver),
+    (Kind::Settings, "reports/*/projects/*", Kind::Project),
     (Kind::Settings, "sign_in/oidc/client_secret", Kind::Secret),
     (Kind::Settings, "sign_in/ldap/bind_password", Kind::Secret),
     (Kind::Settings, "sign_in/oidc/grants/*/role", Kind::Role),

@@ -11,7 +11,7 @@ use watchkeep_model::{
     duration::duration_ms,
     language::Language,
     matcher::{Matcher, Op},
-    monitor::{self, Monitor, matcher_sets},
+    monitor::{Monitor, matcher_sets},
 };
 
 /// Below the two minutes that the packs' alerts wait.
@@ -26,8 +26,8 @@ pub(super) type Inhibition = (Vec<String>, Vec<String>);
 
 fn with_parents<T>(state: &DeclaredState, read: impl FnOnce(&[Parent<'_>]) -> T) -> Option<T> {
     state.of(Kind::Dependency).next()?;
-    let all = monitor::all(state);
-    let parents = Graph::new(state, &all).parents();
+    let graph = Graph::of(state);
+    let parents = graph.parents();
     (!parents.is_empty()).then(|| read(&parents))
 }
 

@@ -171,8 +171,8 @@ fn every_monitor_has_the_labels_of_a_rendered_target() {
         labels.as_object_mut().unwrap().retain(|name, _| !name.starts_with("__"));
     }
     let monitors = watchkeep_model::monitor::all(&state);
-    assert_eq!(monitors.len(), 5);
-    for monitor in monitors {
+    assert_eq!(monitors.iter().count(), 5);
+    for monitor in monitors.iter() {
         assert!(labels.contains(&json!(monitor.labels)), "{monitor:?} is not among {labels:?}");
     }
 }

@@ -52,11 +52,11 @@ impl Parts {
         let at = all.iter().position(fits)?;
         let mut kept = all.remove(at);
         if !Arc::ptr_eq(&kept.whole, whole) {
-            let resources = kept.part.resources.clone();
+            let part = DeclaredState::clone(&kept.part);
             // Index, members and facts of the cluster are those of now.
             let DeclaredState { index, meta, members, .. } = &**whole;
             let (meta, members) = (meta.clone(), members.clone());
-            kept.part = Arc::new(DeclaredState { index: *index, meta, members, resources });
+            kept.part = Arc::new(DeclaredState { index: *index, meta, members, ..part });
             kept.whole = Arc::clone(whole);
         }
         let part = Arc::clone(&kept.part);

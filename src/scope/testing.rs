@@ -17,7 +17,8 @@ pub fn state(objects: &[(&str, &str)]) -> DeclaredState {
         settled: None,
     };
     let (members, resources) = (BTreeMap::new(), BTreeMap::new());
-    let mut state = DeclaredState { index: 1, meta, members, resources };
+    let mut state =
+        DeclaredState { index: 1, meta, members, resources, derived: Default::default() };
     for (key, spec) in objects {
         let (kind, name) = key.split_once('/').unwrap();
         let kind: Kind = kind.parse().unwrap();

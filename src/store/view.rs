@@ -99,7 +99,13 @@ fn empty(index: u64) -> DeclaredState {
         feature_level: 0,
         settled: None,
     };
-    DeclaredState { index, meta, members: BTreeMap::new(), resources: BTreeMap::new() }
+    DeclaredState {
+        index,
+        meta,
+        members: BTreeMap::new(),
+        resources: BTreeMap::new(),
+        derived: Default::default(),
+    }
 }
 
 /// Reads all of it from the state file. Blocking.

@@ -1,9 +1,7 @@
-//! What is expensive to ask of the programs, asked once for all who want it.
+//! One expensive query to the programs, shared by all clients that want its result.
 //!
-//! Who comes while a question is under way waits for the next one, together with all others that
-//! came meanwhile: nobody is answered with what was asked before they came. Where asking takes so
-//! long that a page would feel it, the last answer is given at once for a while and asked anew
-//! behind it.
+//! Clients that arrive during a query wait together for the next one, so no result is older than its request. If the
+//! query is slow enough for a page to feel it, the last result is served for a while and refreshed in the background.
 
 use std::{
     future::Future,
@@ -12,99 +10,135 @@ use std::{
 };
 use tokio::{
     sync::{Mutex as Gate, OwnedMutexGuard},
-    time::Instant,
+    time::{Instant, timeout},
 };
+use watchkeep_model::{Kind, cluster::DeclaredState};
 
-/// Asking that takes longer is felt.
+/// A query that takes longer is felt.
 const SLOW: Duration = Duration::from_millis(200);
-/// A slow answer is good for so long before it is asked anew behind the scenes…
-const FRESH: Duration = Duration::from_secs(2);
-/// …and is given away at most for so many times as long as it took.
-const KEPT_TIMES: u32 = 10;
-/// However long it took.
-const KEPT: Duration = Duration::from_secs(15);
+/// A slow result is refreshed in the background after this time at the earliest.
+const MIN_REFRESH: Duration = Duration::from_secs(2);
+/// A slow result is served past its freshness for at most so many times as long as it took.
+const STALE_FACTOR: u32 = 10;
+/// The default scrape interval.
+const MAX_STALE: Duration = Duration::from_secs(15);
+/// With so many targets and hosts, a Prometheus that reloads holds its responses back for seconds.
+const LARGE_SITE: usize = 1_000;
+/// After this time, a client of a large site gets the previous result.
+const LARGE_SITE_WAIT: Duration = Duration::from_millis(50);
+
+/// How old a result may be.
+#[derive(Debug, Clone, Copy)]
+pub enum Staleness {
+    /// Its query starts after the request.
+    None,
+    /// There is at most one query in `fresh`. Where queries are slow, up to a scrape interval more.
+    Bounded { fresh: Duration, is_large_site: bool },
+}
+
+impl Staleness {
+    #[must_use]
+    pub fn bounded(fresh: Duration, state: &DeclaredState) -> Self {
+        let objects = state.of(Kind::Target).chain(state.of(Kind::Host));
+        Self::Bounded { fresh, is_large_site: objects.take(LARGE_SITE).count() == LARGE_SITE }
+    }
+}
 
 struct Last<T> {
-    asked: Instant,
-    answered: Instant,
-    answer: Arc<T>,
+    started: Instant,
+    finished: Instant,
+    value: Arc<T>,
 }
 
 /// Cheap to clone.
 pub struct SingleFlight<T> {
     last: Arc<Mutex<Option<Last<T>>>>,
-    asking: Arc<Gate<()>>,
+    running: Arc<Gate<()>>,
 }
 
 impl<T> Default for SingleFlight<T> {
     fn default() -> Self {
-        Self { last: Arc::default(), asking: Arc::default() }
+        Self { last: Arc::default(), running: Arc::default() }
     }
 }
 
 impl<T> Clone for SingleFlight<T> {
     fn clone(&self) -> Self {
-        Self { last: Arc::clone(&self.last), asking: Arc::clone(&self.asking) }
+        Self { last: Arc::clone(&self.last), running: Arc::clone(&self.running) }
     }
 }
 
 impl<T: Send + Sync + 'static> SingleFlight<T> {
-    /// The answer to `ask`. `strong`: asked after this call began.
+    /// The result of `query`, or an earlier one that `staleness` allows.
     ///
     /// # Errors
-    /// Those of `ask`; they are not kept.
-    pub async fn get<E, F>(
+    /// Those of `query`; they are not kept.
+    pub async fn get<E: Send + 'static>(
         &self,
-        strong: bool,
-        ask: impl FnOnce() -> F + Send + 'static,
-    ) -> Result<Arc<T>, E>
-    where
-        E: Send + 'static,
-        F: Future<Output = Result<T, E>> + Send + 'static,
-    {
-        let came = Instant::now();
-        if !strong && let Some((answer, age)) = self.at_hand() {
-            if age >= FRESH
-                && let Ok(turn) = Arc::clone(&self.asking).try_lock_owned()
+        staleness: Staleness,
+        query: impl Future<Output = Result<T, E>> + Send + 'static,
+    ) -> Result<Arc<T>, E> {
+        let Staleness::Bounded { fresh, is_large_site } = staleness else {
+            return self.clone().refresh(Instant::now(), Duration::ZERO, query).await;
+        };
+        if let Some(value) = self.last_if(|last| last.is_usable(fresh)) {
+            if self.last_if(|last| last.finished.elapsed() >= fresh.max(MIN_REFRESH)).is_some()
+                && let Ok(guard) = Arc::clone(&self.running).try_lock_owned()
             {
                 let this = self.clone();
-                tokio::spawn(async move { this.ask(turn, ask()).await.map(drop) });
+                tokio::spawn(async move { this.run(guard, query).await.map(drop) });
             }
-            return Ok(answer);
+            return Ok(value);
         }
-        let turn = Arc::clone(&self.asking).lock_owned().await;
-        if let Some(answer) = self.asked_since(came) {
-            return Ok(answer);
+        let refresh = self.clone().refresh(Instant::now(), fresh, query);
+        let is_recent = |last: &Last<T>| last.finished.elapsed() < fresh + MAX_STALE;
+        let Some(previous) = self.last_if(|last| is_large_site && is_recent(last)) else {
+            return refresh.await;
+        };
+        match timeout(LARGE_SITE_WAIT, tokio::spawn(refresh)).await {
+            Ok(Ok(result)) => result,
+            _ => Ok(previous),
         }
-        self.ask(turn, ask()).await
     }
 
-    async fn ask<E>(
-        &self,
-        turn: OwnedMutexGuard<()>,
-        answer: impl Future<Output = Result<T, E>>,
+    async fn refresh<E>(
+        self,
+        arrived: Instant,
+        fresh: Duration,
+        query: impl Future<Output = Result<T, E>>,
     ) -> Result<Arc<T>, E> {
-        let asked = Instant::now();
-        let answer = Arc::new(answer.await?);
-        let last = Last { asked, answered: Instant::now(), answer: Arc::clone(&answer) };
+        let guard = Arc::clone(&self.running).lock_owned().await;
+        match self.last_if(|last| last.started >= arrived || last.finished.elapsed() < fresh) {
+            Some(value) => Ok(value),
+            None => self.run(guard, query).await,
+        }
+    }
+
+    async fn run<E>(
+        &self,
+        guard: OwnedMutexGuard<()>,
+        query: impl Future<Output = Result<T, E>>,
+    ) -> Result<Arc<T>, E> {
+        let started = Instant::now();
+        let value = Arc::new(query.await?);
+        let last = Last { started, finished: Instant::now(), value: Arc::clone(&value) };
         *self.last.lock().unwrap_or_else(PoisonError::into_inner) = Some(last);
-        drop(turn);
-        Ok(answer)
+        drop(guard);
+        Ok(value)
     }
 
-    /// A slow answer that may still be given, and its age.
-    fn at_hand(&self) -> Option<(Arc<T>, Duration)> {
+    fn last_if(&self, holds: impl FnOnce(&Last<T>) -> bool) -> Option<Arc<T>> {
         let last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
-        let last = last.as_ref()?;
-        let (took, age) = (last.answered - last.asked, last.answered.elapsed());
-        let given = took >= SLOW && age <= (took * KEPT_TIMES).min(KEPT);
-        given.then(|| (Arc::clone(&last.answer), age))
+        last.as_ref().filter(|last| holds(last)).map(|last| Arc::clone(&last.value))
     }
+}
 
-    fn asked_since(&self, came: Instant) -> Option<Arc<T>> {
-        let last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
-        let last = last.as_ref().filter(|last| last.asked >= came)?;
-        Some(Arc::clone(&last.answer))
+impl<T> Last<T> {
+    fn is_usable(&self, fresh: Duration) -> bool {
+        let took = self.finished - self.started;
+        let stale =
+            if took >= SLOW { (took * STALE_FACTOR).min(MAX_STALE) } else { Duration::ZERO };
+        self.finished.elapsed() < fresh + stale
     }
 }
 
@@ -112,53 +146,70 @@ impl<T: Send + Sync + 'static> SingleFlight<T> {
 mod tests {
     use super::*;
     use std::sync::atomic::{AtomicU32, Ordering};
+    use tokio::time::sleep;
 
-    /// Gives 1, 2, 3… and counts; each takes `took`.
-    fn question(
-        asked: &Arc<AtomicU32>,
-        took: Duration,
-    ) -> impl FnOnce() -> std::pin::Pin<Box<dyn Future<Output = Result<u32, &'static str>> + Send>>
-    + Send
-    + 'static {
-        let asked = Arc::clone(asked);
-        move || {
-            Box::pin(async move {
-                let number = asked.fetch_add(1, Ordering::SeqCst) + 1;
-                tokio::time::sleep(took).await;
-                Ok(number)
-            })
+    const QUICK: Duration = Duration::from_millis(20);
+    const SECOND: Duration = Duration::from_secs(1);
+    const LATEST: Staleness = Staleness::Bounded { fresh: Duration::ZERO, is_large_site: false };
+
+    /// Its queries return 1, 2, 3…
+    #[derive(Default)]
+    struct Counter(SingleFlight<u32>, Arc<AtomicU32>);
+
+    impl Counter {
+        async fn get(&self, staleness: Staleness, takes: Duration) -> u32 {
+            let count = Arc::clone(&self.1);
+            let query = async move {
+                let number = count.fetch_add(1, Ordering::SeqCst) + 1;
+                sleep(takes).await;
+                Ok::<_, ()>(number)
+            };
+            *self.0.get(staleness, query).await.unwrap()
         }
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_crowd_asks_twice_and_nobody_gets_what_was_asked_before_they_came() {
-        let (shared, asked) = (SingleFlight::default(), Arc::new(AtomicU32::new(0)));
-        let quick = Duration::from_millis(20);
-        let first = shared.get(false, question(&asked, quick));
+    async fn clients_that_arrive_during_a_query_share_the_next_one() {
+        let counter = Counter::default();
         let crowd = futures_util::future::join_all((0..20).map(|_| async {
-            tokio::time::sleep(Duration::from_millis(1)).await;
-            shared.get(false, question(&asked, quick)).await.unwrap()
+            sleep(Duration::from_millis(1)).await;
+            counter.get(LATEST, QUICK).await
         }));
-        let (first, crowd) = tokio::join!(first, crowd);
-        assert_eq!(*first.unwrap(), 1);
-        assert!(crowd.iter().all(|answer| **answer == 2), "{crowd:?}");
-        // What was quick to ask is asked again.
-        assert_eq!(*shared.get(false, question(&asked, quick)).await.unwrap(), 3);
+        assert_eq!(tokio::join!(counter.get(LATEST, QUICK), crowd), (1, vec![2; 20]));
+        assert_eq!(counter.get(LATEST, QUICK).await, 3);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_slow_answer_is_given_again_at_once_but_not_to_who_wants_a_strong_one() {
-        let (shared, asked) = (SingleFlight::default(), Arc::new(AtomicU32::new(0)));
-        let slow = SLOW + Duration::from_millis(10);
-        assert_eq!(*shared.get(false, question(&asked, slow)).await.unwrap(), 1);
-        assert_eq!(*shared.get(false, question(&asked, slow)).await.unwrap(), 1);
-        assert_eq!(*shared.get(true, question(&asked, slow)).await.unwrap(), 2);
+    async fn a_slow_result_is_served_again_while_it_is_refreshed() {
+        let counter = Counter::default();
+        assert_eq!(counter.get(LATEST, SECOND).await, 1);
+        assert_eq!(counter.get(Staleness::None, SECOND).await, 2);
+        sleep(5 * SECOND).await;
+        assert_eq!(counter.get(LATEST, SECOND).await, 2);
+        sleep(2 * SECOND).await;
+        assert_eq!(counter.get(LATEST, SECOND).await, 3);
+        sleep(10 * SECOND).await;
+        assert_eq!(counter.get(LATEST, SECOND).await, 4, "too old to be served");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_a_large_site_gets_the_previous_result_when_a_quick_query_stalls() {
+        for (is_large_site, expected) in [(false, 2), (true, 1)] {
+            let (counter, staleness) =
+                (Counter::default(), Staleness::Bounded { fresh: SECOND, is_large_site });
+            assert_eq!(counter.get(staleness, QUICK).await, 1);
+            assert_eq!(counter.get(staleness, QUICK).await, 1, "it is still fresh");
+            sleep(SECOND).await;
+            assert_eq!(counter.get(staleness, 5 * SECOND).await, expected);
+            sleep(30 * SECOND).await;
+            assert_eq!(counter.get(staleness, 5 * SECOND).await, 3, "too old to be served");
+        }
     }
 
     #[tokio::test]
     async fn a_failure_is_not_kept() {
         let shared = SingleFlight::<u32>::default();
-        assert_eq!(shared.get(false, || async { Err("down") }).await, Err("down"));
-        assert_eq!(shared.get(false, || async { Ok::<_, &str>(7) }).await.map(|n| *n), Ok(7));
+        assert_eq!(shared.get(LATEST, async { Err("down") }).await, Err("down"));
+        assert_eq!(shared.get(LATEST, async { Ok::<_, &str>(7) }).await, Ok(Arc::new(7)));
     }
 }

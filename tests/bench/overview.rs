@@ -1,15 +1,19 @@
-//! The overview of a site of 1,000 projects with 10,000 targets and 2,000 rules: what a look at it
-//! costs, as people look (again and again) and right after something was declared.
+//! The overview and the list of monitors of a site with 1,000 projects, 10,000 targets and 2,000 rules: polled as an
+//! open page does, right after a change, and after a pause in which all caches expire.
 
 use super::{demo_replicas as replicas, ms, percentile, print};
 use crate::harness::{demo::Demo, wait::eventually};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
+use tokio::time::sleep;
 
 const PROJECTS: usize = 1_000;
 const TARGETS_A_PROJECT: usize = 10;
-const LOOKS: usize = 200;
-const CHANGES: usize = 30;
+const REQUESTS: usize = 30;
+const CHANGES: usize = 15;
+const PAUSE: Duration = Duration::from_secs(1);
+const COLD_REQUESTS: usize = 2;
+const COLD_PAUSE: Duration = Duration::from_secs(20);
 const BATCH: usize = 500;
 const PATIENCE: Duration = Duration::from_secs(300);
 
@@ -20,22 +24,33 @@ pub async fn overview() {
         let url = url.replace("/api/v1/rules?", "/api/v1/targets?state=active&");
         eventually("all targets to be known", PATIENCE, || knows_all(&demo, url.clone())).await;
     }
-    for (what, limit) in [("overview_page_ms", 50), ("overview_all_ms", PROJECTS)] {
+    for (name, path, total) in [
+        ("monitors", "/api/v1/monitors?limit=50", PROJECTS * TARGETS_A_PROJECT),
+        ("overview", "/api/v1/overview?limit=50", PROJECTS),
+    ] {
         let mut times = Vec::new();
-        for _ in 0..LOOKS {
-            times.push(look(&demo, limit).await);
+        for _ in 0..COLD_REQUESTS {
+            sleep(COLD_PAUSE).await;
+            times.push(request(&demo, path, total).await);
         }
-        line(what, &mut times);
+        line(&format!("{name}_cold_ms"), &mut times);
+        let mut times = Vec::new();
+        for _ in 0..REQUESTS {
+            sleep(PAUSE).await;
+            times.push(request(&demo, path, total).await);
+        }
+        line(&format!("{name}_page_ms"), &mut times);
+        let mut times = Vec::new();
+        for number in 0..CHANGES {
+            sleep(PAUSE).await;
+            let (project, spec) = (format!("bench-{number}"), json!({"owner": name}));
+            let (status, response) =
+                demo.put(0, "projects", &project, "project", spec).await.unwrap();
+            assert!(status < 300, "{status} {response}");
+            times.push(request(&demo, path, total).await);
+        }
+        line(&format!("{name}_after_a_change_ms"), &mut times);
     }
-    let mut times = Vec::new();
-    for number in 0..CHANGES {
-        let spec = json!({"title": format!("Changed {number}")});
-        let name = format!("bench-{number}");
-        let (status, answer) = demo.put(0, "projects", &name, "project", spec).await.unwrap();
-        assert!(status < 300, "{status} {answer}");
-        times.push(look(&demo, 50).await);
-    }
-    line("overview_after_a_change_ms", &mut times);
 }
 
 /// Nothing listens there: a refused scrape every five minutes is all they cost.
@@ -76,13 +91,12 @@ async fn knows_all(demo: &Demo, url: String) -> Result<(), String> {
     if known == PROJECTS * TARGETS_A_PROJECT { Ok(()) } else { Err(format!("{known} targets")) }
 }
 
-async fn look(demo: &Demo, limit: usize) -> Duration {
-    let path = format!("/api/v1/overview?limit={limit}");
-    let begun = Instant::now();
-    let (status, answer) = demo.call(0, "GET", &path, None).await.unwrap();
-    let took = begun.elapsed();
-    assert_eq!(status, 200, "{answer}");
-    assert!(answer["total"].as_u64().unwrap() >= PROJECTS as u64, "{answer}");
+async fn request(demo: &Demo, path: &str, total: usize) -> Duration {
+    let began = Instant::now();
+    let (status, response) = demo.call(0, "GET", path, None).await.unwrap();
+    let took = began.elapsed();
+    assert_eq!(status, 200, "{response}");
+    assert!(response["total"].as_u64().unwrap() >= total as u64, "{response}");
     took
 }
 

@@ -174,6 +174,8 @@ impl Site {
         let child = Command::new(program)
             .args(["agent", "-dev", "-bind", host, "-client", host, "-http-port", port])
             .args(["-dns-port=-1", "-grpc-port=-1"])
+            // It would contact its vendor otherwise.
+            .args(["-hcl", "disable_update_check = true"])
             .current_dir(self.dir.path())
             .stdout(Stdio::null())
             .stderr(Stdio::null())

@@ -14,6 +14,7 @@
 
 mod alert_states;
 mod alert_storm;
+mod audiences;
 mod binary;
 mod bundle;
 mod canary;
@@ -56,6 +57,7 @@ mod service;
 mod shards;
 mod shards_read;
 mod share;
+mod showcase;
 mod site_storage;
 mod sources;
 mod start;

@@ -4,7 +4,7 @@ use serde::Deserialize;
 use std::{collections::BTreeMap, fs, path::Path};
 
 /// Scripts are bash's and run in the home folder of the machine. `$ADDRESS` is its address; `run PROGRAM …`
-/// starts something that goes on.
+/// starts something that goes on; `stop [SIGNAL] PID` returns once the process has ended.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Case {
@@ -30,7 +30,7 @@ pub struct Case {
     /// Alerts whose threshold nobody reaches in a minute: what is replaced, and by what.
     #[serde(default)]
     pub edits: BTreeMap<String, (String, String)>,
-    /// In this order.
+    /// In this order. The last one stops the server of the first monitor.
     pub faults: Vec<Fault>,
     /// Alerts that nothing real can fire here, with the reason: promtool's tests of the pack prove them.
     #[serde(default)]
@@ -71,7 +71,7 @@ impl Case {
     pub fn said(&self) -> String {
         let fired: Vec<&str> =
             self.faults.iter().flat_map(|fault| &fault.fires).map(String::as_str).collect();
-        let mut said = format!("real faults for {}", fired.join(", "));
+        let mut said = format!("down everywhere; real faults for {}", fired.join(", "));
         for (alert, (from, to)) in &self.edits {
             said.push_str(&format!("; {alert} with `{to}` for `{from}`"));
         }

@@ -1,9 +1,11 @@
 //! Every pack against the real server that it monitors: found by itself, every rule fired by a real fault,
-//! every panel with data. `scripts/packs [NAME…]` runs it and says which ran.
+//! down everywhere once it is stopped, every panel with data.
+//! `scripts/packs [NAME…]` runs it and says which ran.
 //!
 //! ```text
 //! cases/NAME.yaml ─► a machine with the server ─► what the node found there ─► the pack's form
 //!                                             faults, one after the other ─► alerts ─► panels
+//!                                                      the last one ─► down in every view
 //! ```
 //! All machines live at the same time, on one wire with one node. Rules fire after minutes, which nobody
 //! waits for here: in the store of this run they have no `for` and look back over [`watch::SPAN`].
@@ -15,6 +17,7 @@
 #![allow(dead_code, reason = "parts are shared with the tests")]
 
 mod case;
+mod down;
 #[path = "../it/harness/mod.rs"]
 mod harness;
 #[path = "../it/hosts/site.rs"]
@@ -71,9 +74,11 @@ async fn main() -> ExitCode {
 async fn declare(site: &Site) {
     // Targets are to fall here, whatever was changed before.
     let settings = "kind: settings\nname: default\nspec: {prometheus: {scrape_interval: 2s, \
-                    scrape_timeout: 2s, evaluation_interval: 2s}, safety: {undo: false}}\n\
-                    ---\nkind: project\nname: shop\nspec: {}\n";
-    fs::write(site.node.home.join("site.yaml"), settings).unwrap();
+                    scrape_timeout: 2s, evaluation_interval: 2s}, safety: {undo: false}}\n";
+    // One for each pack, so that its state and its availability are about that pack alone.
+    let project = |pack: &Pack| format!("---\nkind: project\nname: {}\nspec: {{}}\n", pack.name);
+    let projects: String = pack::all().iter().map(project).collect();
+    fs::write(site.node.home.join("site.yaml"), format!("{settings}{projects}")).unwrap();
     eventually("the settings to be taken", PATIENCE, || async {
         let done = site.node.run(&site.programs, "watchkeep apply -f site.yaml");
         if done.status.success() { Ok(()) } else { Err(format!("{done:?}")) }

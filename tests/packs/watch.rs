@@ -2,6 +2,7 @@
 
 use crate::{
     case::{Case, Fault},
+    down::Views,
     harness::{machine::Machine, nodes::ending, wait::eventually},
     site::{PATIENCE, Site, run},
 };
@@ -14,7 +15,7 @@ use std::{
 use tokio::time::sleep;
 use watchkeep_dashboard::built_in;
 use watchkeep_model::language::Language;
-use watchkeep_pack::{FieldKind, Pack};
+use watchkeep_pack::{FieldKind, MonitorType, Pack};
 
 /// How far rules look back here.
 pub const SPAN: &str = "20s";
@@ -26,7 +27,8 @@ const SCRIPT_S: u32 = 180;
 /// Between two looks. Each starts some processes, and there are many who look.
 const LOOK: Duration = Duration::from_secs(1);
 
-const PRELUDE: &str = r#"run() { setsid "$@" >>out 2>&1 </dev/null & }"#;
+const PRELUDE: &str = r#"run() { setsid "$@" >>out 2>&1 </dev/null & }
+stop() { kill "$@" && while readlink "/proc/${!#}/exe"; do sleep 0.1; done; }"#;
 
 pub struct Watch<'s> {
     site: &'s Site,
@@ -101,9 +103,12 @@ impl<'s> Watch<'s> {
         self.all_are_fired();
         self.answers().await;
         self.shorten();
-        for fault in &self.case.faults {
-            self.fire(fault).await;
+        let (last, earlier) = self.case.faults.split_last().unwrap();
+        for fault in earlier {
+            self.fire(fault, async {}).await;
         }
+        let views = Views::once_up(self.site, self.pack).await;
+        self.fire(last, views.all_say_down()).await;
         if self.pack.dashboard.is_none() {
             let dashboard = self.object("dashboard");
             let empty = empty_panels(self.site, &dashboard["spec"]);
@@ -137,6 +142,9 @@ impl<'s> Watch<'s> {
     /// Fills the form in, as the portal does.
     fn monitor(&self, found: &BTreeMap<String, String>) {
         let name = &self.pack.name;
+        if self.pack.monitor.monitor_type == MonitorType::Machine {
+            self.put_host_in_project();
+        }
         let mut secrets = String::new();
         // Of an optional one that is empty, too: it would be asked for.
         for field in self.pack.fields.iter().filter(|field| field.kind == FieldKind::Secret) {
@@ -149,12 +157,9 @@ impl<'s> Watch<'s> {
         for (n, service) in self.case.monitor.iter().enumerate() {
             let mut values = if n == 0 { found.clone() } else { BTreeMap::new() };
             for field in &self.pack.fields {
-                let value = match field.kind {
-                    FieldKind::Hosts => name.to_string(),
-                    FieldKind::Project => "shop".to_owned(),
-                    _ => continue,
-                };
-                values.insert(field.name.clone(), value);
+                if matches!(field.kind, FieldKind::Hosts | FieldKind::Project) {
+                    values.insert(field.name.clone(), name.to_string());
+                }
             }
             let set = service.set.iter().map(|(field, text)| (field.clone(), self.fill(text)));
             values.extend(set);
@@ -169,6 +174,20 @@ impl<'s> Watch<'s> {
             );
             run(&self.site.node, &self.site.programs, &line);
         }
+    }
+
+    fn put_host_in_project(&self) {
+        let name = self.pack.name.as_str();
+        let spec = &self.site.seen(name).unwrap()["spec"];
+        self.apply(
+            &json!({"kind": "host", "name": name, "labels": {"project": name}, "spec": spec}),
+        );
+    }
+
+    fn apply(&self, document: &Value) {
+        let file = format!("{}.yaml", self.pack.name);
+        fs::write(self.site.node.home.join(&file), document.to_string()).unwrap();
+        run(&self.site.node, &self.site.programs, &format!("watchkeep apply -f {file}"));
     }
 
     /// Waits until what is monitored is scraped.
@@ -224,12 +243,11 @@ impl<'s> Watch<'s> {
         }
         let declared = json!({"kind": "rule-group", "name": group["name"], "labels": group["labels"],
             "spec": group["spec"]});
-        let file = format!("{}.rules.yaml", self.pack.name);
-        fs::write(self.site.node.home.join(&file), declared.to_string()).unwrap();
-        run(&self.site.node, &self.site.programs, &format!("watchkeep apply -f {file}"));
+        self.apply(&declared);
     }
 
-    async fn fire(&self, fault: &Fault) {
+    /// `check` runs right after the fault's script.
+    async fn fire(&self, fault: &Fault, check: impl Future<Output = ()>) {
         let firing = |alert: &str| {
             let matchers = format!("alertname=\"{alert}\",alertstate=\"firing\",");
             self.of_machine("ALERTS", &matchers)
@@ -243,6 +261,7 @@ impl<'s> Watch<'s> {
         }
         let began = Instant::now();
         self.script(&fault.script);
+        check.await;
         for alert in &fault.fires {
             eventually("the alert", PATIENCE, || async {
                 // It may be over before somebody looks.

@@ -56,14 +56,14 @@ test("the list leads to a dashboard with the numbers of the real Prometheus", as
   await expect(page).toHaveURL(/from=now-15m/);
   const cpu = panel(page, "CPU usage");
   await cpu.scrollIntoViewIfNeeded();
-  await expect(cpu.getByRole("button", { name: /[\d.]+ %$/ }).first()).toBeVisible();
+  await expect(cpu.getByRole("button", { name: /^sample-1 [\d.]+ %$/ })).toBeVisible();
   await expectAccessible(page);
   await picture(page, "dashboard-machines");
 
   // One of them: the address says which, and whoever opens it sees the same.
   await page.getByRole("combobox", { name: "Machine" }).click();
-  await page.getByRole("option", { name: /:\d+$/ }).first().click();
-  await expect(page).toHaveURL(/var-instance=/);
+  await page.getByRole("option", { name: "sample-1" }).click();
+  await expect(page).toHaveURL(/var-instance=127/);
   await page.reload();
   await expect(panel(page, "Machines").getByText("1", { exact: true })).toBeVisible();
 

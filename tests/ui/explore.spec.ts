@@ -38,7 +38,7 @@ test("a query is completed, drawn, listed and kept, and the address says all of 
   await picture(page, "explore-completion");
   await page.keyboard.press("Escape");
   await page.keyboard.press("Enter");
-  await expect(figure(page, "Query 1").getByRole("button", { name: /^instance=.* [\d.]+$/ }).first()).toBeVisible();
+  await expect(figure(page, "Query 1").getByRole("button", { name: /^sample-1 [\d.]+$/ }).first()).toBeVisible();
   expect(asked(page)).toEqual(["node_load1"]);
 
   await page.getByRole("button", { name: "Add a query" }).click();
@@ -47,7 +47,8 @@ test("a query is completed, drawn, listed and kept, and the address says all of 
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "Run" }).nth(1).click();
   await expect(page.getByText(/parse error/).first()).toBeVisible();
-  await editor(page, "Query 2").fill("node_memory_MemTotal_bytes");
+  await editor(page, "Query 2").press("Control+a");
+  await page.keyboard.type("node_memory_MemTotal_bytes");
   await page.keyboard.press("Escape");
   await page.keyboard.press("Enter");
   await expect(figure(page, "Query 2").getByRole("button", { name: /GiB$/ }).first()).toBeVisible();
@@ -116,12 +117,13 @@ test("an alert and a rule draw what they watch, with the threshold, and lead on"
   await expect.poll(look).toBeDefined();
   await page.goto(`/alerts/${(await look()).fingerprint}`);
   const watched = figure(page, "Measured value");
-  await expect(watched.getByRole("button", { name: /^instance=\S+ job=node 1$/ })).toBeVisible();
+  await expect(watched.getByRole("button", { name: /^sample-1 job=node 1$/ })).toBeVisible();
   // The canvas has them; who does not see it is told.
   await expect(watched.getByRole("img", { name: /Threshold: 1\. Firing: [^.]*\d\d:\d\d/ })).toBeVisible();
   await watched.scrollIntoViewIfNeeded();
   await expectAccessible(page);
   await picture(page, "alert-graph");
+  await expect(page.getByRole("dialog").getByRole("link", { name: "sample-1" })).toHaveAttribute("href", /\/monitors\//);
   await page.getByRole("link", { name: "Open the rule" }).click();
   await expect(page.getByRole("heading", { name: "DemoHostIsUp", level: 1 })).toBeVisible();
   await expect(page.getByRole("figure")).toBeVisible();
@@ -137,7 +139,7 @@ test("the overview names the busiest machines and the disks, and each leads to i
   await expect(card("Disks").getByRole("listitem").first()).toContainText(/\d %/);
   await picture(page, "home-machines");
   await card("Busiest machines").getByRole("link").first().click();
-  await expect(figure(page, "Query 1").getByRole("button", { name: /^instance=/ })).toBeVisible();
+  await expect(figure(page, "Query 1").getByRole("button", { name: /^\S+ [\d.]+ %$/ })).toBeVisible();
 });
 
 test.describe("whoever is called", () => {

@@ -201,3 +201,21 @@ test("managers are sent a summary every morning, where somebody says so", LONG, 
     await api.put("/api/v1/session/home", { data: { home: null } });
   }
 });
+
+test("a monthly report is scheduled on the report's page, and one is sent at once", async ({ page, api }) => {
+  await keepSettings(api);
+  await page.goto("/report");
+  await page.getByRole("button", { name: "Send regularly…" }).click();
+  const form = page.getByRole("dialog", { name: "Scheduled reports" });
+  await form.getByRole("combobox", { name: "Send to" }).click();
+  await page.getByRole("option", { name: "Team Retail" }).click();
+  await form.getByLabel("How often").selectOption("monthly");
+  await form.getByRole("button", { name: "Send one now" }).click();
+  await expect(form.getByText("The report is being sent.")).toBeVisible();
+  await expectAccessible(page);
+  await picture(page, "report-schedule");
+  await form.getByRole("button", { name: "Save", exact: true }).click();
+  await expect(page.getByText("The scheduled reports were saved.")).toBeVisible();
+  const { spec } = await (await api.get("/api/v1/settings/default")).json();
+  expect(spec.reports).toMatchObject([{ receiver: "team-retail", schedule: "monthly", location: "UTC" }]);
+});

@@ -110,7 +110,7 @@ test("a machine shows what its exporter measured, in units, as graph, table and 
 
   // The page of its project has a line for each machine.
   await page.goto(`/projects/${project}`);
-  await expect(figure(page, "CPU usage").getByRole("button", { name: new RegExp(`^${address} [\\d.]+ %$`) })).toBeVisible();
+  await expect(figure(page, "CPU usage").getByRole("button", { name: /^sample-\d [\d.]+ %$/ })).toBeVisible();
   await figure(page, "CPU usage").scrollIntoViewIfNeeded();
   await expectAccessible(page);
   await picture(page, "project-graphs");
@@ -118,7 +118,7 @@ test("a machine shows what its exporter measured, in units, as graph, table and 
 
 test("the time is chosen by a press, a pull or a key, stands in the address, and Back goes back", LONG, async ({ page, api }) => {
   const { name } = await machine(api);
-  await page.goto(`/targets/${name}`);
+  await page.goto(`/targets/${name}?from=now-6h`);
   const cpu = figure(page, "CPU usage");
   await expect(cpu.getByRole("img")).toBeVisible();
   await page.getByRole("radiogroup", { name: "Time range" }).getByText("15 min").click();
@@ -128,9 +128,10 @@ test("the time is chosen by a press, a pull or a key, stands in the address, and
   await plot.scrollIntoViewIfNeeded();
   const box = await plot.boundingBox();
   if (box === null) throw new Error("the graph has no place");
-  await page.mouse.move(box.x + box.width * 0.5, box.y + 40);
+  // Up to the end, where even a demo that has just started has data.
+  await page.mouse.move(box.x + box.width * 0.595, box.y + 40);
   await page.mouse.down();
-  await page.mouse.move(box.x + box.width * 0.9, box.y + 60, { steps: 5 });
+  await page.mouse.move(box.x + box.width * 0.995, box.y + 60, { steps: 5 });
   await page.mouse.up();
   await expect(page).toHaveURL(/from=20\d\d-.*Z&to=20\d\d-.*Z/);
   const { searchParams } = new URL(page.url());
@@ -179,6 +180,10 @@ test("a program without node_exporter shows what it has, and what would show the
     await expect(requests.getByRole("button", { name: /^code=200 [\d.]+\/s$/ })).toBeVisible();
     await expect(figure(page, "shop_queue_length").getByRole("button", { name: "Value 7" })).toBeVisible();
     await expect(page.getByText(/come from node_exporter/)).toBeVisible();
+    // It is new, so the usual hour would look empty; but that can still be chosen.
+    await expect(page.getByRole("radio", { name: "15 min" })).toBeChecked();
+    await page.getByRole("radiogroup", { name: "Time range" }).getByText("1 h", { exact: true }).click();
+    await expect(page.getByRole("radio", { name: "1 h" })).toBeChecked();
 
     await page.getByRole("combobox", { name: "Any other metric" }).fill("scrape_samples_scr");
     await page.getByRole("option", { name: "scrape_samples_scraped" }).click();

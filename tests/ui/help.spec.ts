@@ -44,6 +44,7 @@ test("codes have their own pages", LONG, async ({ page }) => {
   await page.goto("/help/codes");
   await page.getByRole("link", { name: "WK-3014" }).click();
   await expect(page.getByRole("heading", { name: /^WK-3014/ })).toBeVisible();
+  await expect(page.getByRole("code").first()).toHaveText(".wkb");
 });
 
 test.describe("signed out", () => {

@@ -177,6 +177,27 @@ test("what the server finds wrong stands at the field, with its place", LONG, as
   await picture(page, "rule-wrong");
 });
 
+test("a rule for all projects names the receivers of its series in the list, its page and its form", async ({ page, api }) => {
+  const name = fresh("everywhere");
+  const rule = { alert: "Everywhere", expr: "up < 0", labels: { severity: "critical" } };
+  await put(api, name, { rules: [rule] });
+  const { items } = await (await api.get(`/api/v1/observed/rules?group=${name}`)).json();
+  const [audiences, words] = [items[0].audiences, items[0].receivers_words];
+  expect(audiences.length).toBeGreaterThan(1);
+  await page.goto(`/rules?q=${name}`);
+  await expect(page.getByRole("row", { name: /Everywhere/ })).toContainText(words);
+  await picture(page, "rules-everywhere");
+  for (const tab of ["now", "edit"]) {
+    await page.goto(`/rules/${name}/0?tab=${tab}`);
+    const choices = page.getByRole("radiogroup", { name: "By project" }).getByRole("radio");
+    await expect(choices).toHaveCount(audiences.length);
+    await choices.last().check();
+    await expect(page.getByText(new RegExp(`${audiences.at(-1).receivers[0]}.* notified`))).toBeVisible();
+    await picture(page, `rule-everywhere-${tab}`);
+  }
+  await expectAccessible(page);
+});
+
 test("a rule is saved with one click, and undone from the toast", async ({ page, api }) => {
   const group = fresh("change");
   const rules = [{ alert: "Changed", expr: "up == 0", for: "5m", labels: { severity: "warning" } }];

@@ -32,7 +32,7 @@ const pages = [
 const user = `dev-${Date.now().toString(36)}`;
 
 cleanUp(async (api) => {
-  for (const path of [`rule-groups/${user}`, `channels/chat-${user}`, `users/${user}`]) {
+  for (const path of [`rule-groups/${user}`, `rule-groups/all-${user}`, `channels/chat-${user}`, `users/${user}`]) {
     await api.delete(`/api/v1/${path}`);
   }
 });
@@ -94,7 +94,7 @@ test.describe("somebody with a scope", () => {
     const offered = page.getByRole("option");
     await page.goto("/dashboards/built-in/machines");
     await page.getByRole("combobox", { name: "Machine" }).click();
-    await expect(offered.filter({ hasText: host }).first()).toBeVisible();
+    await expect(offered.filter({ hasText: "sample-1" })).toBeVisible();
     await expect(offered.filter({ hasText: OTHERS })).toHaveCount(0);
     await page.goto("/explore");
     await page.getByRole("textbox", { name: "Query 1", exact: true }).click();
@@ -126,6 +126,17 @@ test.describe("somebody with a scope", () => {
 
     await page.goto("/targets");
     await expect(page.getByText(`${host}:9100`)).toBeVisible();
+
+    // A rule for all projects that watches theirs is listed, and can only be read.
+    const shared = { rules: [{ alert: "ForAll", expr: 'up{job="node"} < 0', labels: { severity: "critical" } }] };
+    await api.put(`/api/v1/rule-groups/all-${user}`, { data: { spec: shared } });
+    await page.goto("/rules?q=ForAll");
+    await expect(page.getByRole("checkbox", { name: /ForAll/ })).toBeDisabled();
+    await page.getByRole("link", { name: "ForAll" }).click();
+    await expect(page.getByText("cannot change the rule")).toBeVisible();
+    await expectLoaded(page);
+    await expect(page.getByRole("main")).not.toContainText(OTHERS);
+    await picture(page, "scope-shared-rule");
 
     // A change of one rule leaves the other letter by letter, and adds no matcher that is there.
     const kept = 'node_load1{ project="web-shop" }   >  1000000';

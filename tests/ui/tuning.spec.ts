@@ -30,7 +30,7 @@ test("one host gets another disk threshold in four clicks", async ({ page, api }
   await expect.poll(async () => (await api.get("/prometheus/api/v1/rules")).text()).toContain("0.02");
 });
 
-test("five hosts get a weekly maintenance in nine clicks, and a parent", async ({ page, api, place }) => {
+test("five hosts get a weekly maintenance in nine clicks, and a parent; both are edited", async ({ page, api, place }) => {
   const targets = [70, 71, 72, 73, 74].map((last) => `${hostAt(place, last)}:9100`);
   const spec = { job: "node", project: "payments", targets };
   expect((await api.put("/api/v1/targets/patched", { data: { spec } })).ok()).toBe(true);
@@ -58,4 +58,28 @@ test("five hosts get a weekly maintenance in nine clicks, and a parent", async (
   await expect(page.getByText(/, and repeats$/)).toBeVisible();
   await expect(page.getByText("Behind sample-2")).toBeVisible();
   await picture(page, "maintenance-list");
+
+  const dialog = page.getByRole("dialog");
+  const specOf = async (kind: string) => (await (await api.get(`/api/v1/${kind}`)).json()).items[0].spec;
+  const before = await specOf("maintenances");
+  await page.getByRole("button", { name: "Edit", exact: true }).first().click();
+  await dialog.getByRole("combobox", { name: "Monitors" }).fill("sample-2");
+  await page.getByRole("option", { name: /^sample-2/ }).click();
+  await dialog.getByRole("textbox", { name: "Reason" }).fill("Patch night");
+  await expectAccessible(page);
+  await picture(page, "maintenance-edit");
+  await dialog.getByRole("button", { name: "Save", exact: true }).click();
+  await expect(page.getByRole("group", { name: "Patch night" })).toBeVisible();
+  const monitors = [...before.monitors, expect.stringContaining("sample-host-2")];
+  expect(await specOf("maintenances")).toMatchObject({ ...before, title: "Patch night", monitors });
+
+  // The last of the five takes the parent's place.
+  const parent = `${hostAt(place, 74)}:9100`;
+  await page.getByRole("group", { name: "Behind sample-2" }).getByRole("button", { name: "Edit" }).click();
+  await dialog.getByRole("combobox", { name: "Monitors" }).press("Backspace");
+  await dialog.getByRole("combobox", { name: "Parent" }).fill(parent);
+  await page.getByRole("option", { name: parent }).click();
+  await dialog.getByRole("button", { name: "Save", exact: true }).click();
+  await expect(page.getByText(`4 monitors now depend on ${parent}.`)).toBeVisible();
+  await expect(page.getByRole("group", { name: `Behind ${parent}` })).toBeVisible();
 });

@@ -88,6 +88,7 @@ impl Authorizer {
         let sight =
             Visibility::new(self.identity.access.clone(), state.clone(), self.parts.clone());
         request.by_admin = !depends_on_owner(Kind::Settings, &self.identity);
+        request.visible_projects = Some(self.identity.access.within(RoleName::Viewer));
         let mut unseen = Vec::new();
         for mut delete in std::mem::take(&mut request.deletes) {
             if self.check_delete(&state, &sight, &mut delete)? {

@@ -1,6 +1,7 @@
 //! Whether an author's roles and scope cover an object.
 
 use super::Denial;
+use crate::project_hint;
 use serde_json::Value;
 use watchkeep_access::{
     Identity,
@@ -67,11 +68,9 @@ pub(super) fn may_change(
         );
         return Err(Denial::Forbidden(detail));
     }
-    Err(outside(&format!("{kind}/{name}"), kind))
-}
-
-fn outside(object: &str, kind: Kind) -> Denial {
-    Denial::Forbidden(format!("{object} is not within your scope{}", how(kind)))
+    let hint = spec["project"].as_str().map(|project| project_hint(project, state, &own));
+    let hint = hint.map(|hint| format!("; {hint}")).unwrap_or_default();
+    Err(Denial::Forbidden(format!("{kind}/{name} is not within your scope{}{hint}", how(kind))))
 }
 
 /// What would make an object that of a project.

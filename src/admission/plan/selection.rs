@@ -4,6 +4,7 @@ use super::{
     super::{
         code::Code,
         field_error::FieldError,
+        project_hint,
         request::{Delete, Put, Request},
         validate::validate,
     },
@@ -20,6 +21,9 @@ use watchkeep_model::{
     resource::Key,
     spec::{RoleName, User},
 };
+
+/// A hint compares a name with all projects, and a request can have any number of errors.
+const MAX_HINTS: usize = 20;
 
 /// The part of a request that is good.
 pub(super) struct Selection<'a> {
@@ -52,8 +56,29 @@ impl<'a> Selection<'a> {
                 | selection.drop_referenced();
             if !fallen && !selection.drop_last_admin(state, request) {
                 selection.remains = remains(state, &selection.candidate, request);
+                selection.hint_at_projects(request);
                 return selection;
             }
+        }
+    }
+
+    /// Adds the author's projects to the errors about one that does not exist.
+    fn hint_at_projects(&mut self, request: &Request) {
+        let Some(visible) = &request.visible_projects else { return };
+        let mut unknown = BTreeMap::new();
+        for put in request.puts.iter().filter(|_| !self.errors.is_empty()) {
+            let fields = references(put.declared.kind, &put.declared.spec).into_iter();
+            let fields = fields.filter(|it| it.kind == Kind::Project);
+            let fields = fields.map(|it| (format!("spec/{}", it.path), it.name));
+            let label = put.declared.labels.get("project");
+            let named = fields.chain(label.map(|it| ("labels/project".to_owned(), it.clone())));
+            let named = named.filter(|(_, name)| self.candidate.get(Kind::Project, name).is_none());
+            unknown.extend(named.map(|(path, name)| (format!("{}/{path}", put.key()), name)));
+        }
+        let errors = self.errors.iter_mut().filter_map(|it| Some((unknown.get(&it.path)?, it)));
+        for (name, error) in errors.take(MAX_HINTS) {
+            let hint = project_hint(name, &self.candidate, visible);
+            error.message = format!("{}; {hint}", error.message);
         }
     }
 

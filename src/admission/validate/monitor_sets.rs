@@ -35,7 +35,7 @@ pub(super) fn dependency(
     monitors(&dependency.monitors, findings);
     if dependency.parent.is_empty() {
         findings.spec("parent", Code::BadValue, "name the monitor that the others depend on");
-    } else if Graph::new(state, &monitor::all(state)).is_cycle(name) {
+    } else if Graph::of(state).is_cycle(name, dependency) {
         let message = "the parent would depend on itself, directly or through other dependencies; \
                        remove it, or the monitor that it is behind, from this list";
         findings.spec("monitors", Code::BadValue, message);
@@ -67,14 +67,13 @@ pub(crate) fn unmatched_monitors(plan: &Plan) -> Vec<String> {
         let mut findings = Findings::of(&object.key);
         if let Ok(spec) = Dependency::deserialize(&after.spec)
             && dependency::parent(&all, &spec).is_none()
-            && monitor::unmatched(&all, project.as_deref(), slice::from_ref(&spec.parent))
-                .is_empty()
+            && all.unmatched(project.as_deref(), slice::from_ref(&spec.parent)).is_empty()
         {
             let message = "several projects have a monitor of this name, so it has no effect; give the parent's id";
             findings.spec("parent", Code::MissingReference, message);
         }
         for (field, names) in fields {
-            let unmatched = monitor::unmatched(&all, project.as_deref(), &names);
+            let unmatched = all.unmatched(project.as_deref(), &names);
             let Some(first) = unmatched.first() else { continue };
             let more = match unmatched.len() - 1 {
                 0 => String::new(),

@@ -53,6 +53,12 @@ pub(super) fn check(
         findings.check("daily_summary/time", Code::BadValue, summary.clock().map(|_| ()));
         findings.check("daily_summary/location", Code::BadValue, summary.zone().map(|_| ()));
     }
+    for (at, report) in settings.reports.iter().enumerate() {
+        let time = wall_clock::time(&report.time).ok_or_else(|| "write it like 08:00".to_owned());
+        findings.check(format!("reports/{at}/time"), Code::BadValue, time.map(|_| ()));
+        let zone = wall_clock::zone(&report.location);
+        findings.check(format!("reports/{at}/location"), Code::BadValue, zone.map(|_| ()));
+    }
     sign_in::check(settings, findings);
     if let Some(virtual_ip) = &settings.virtual_ip {
         virtual_address(virtual_ip, state, findings);

@@ -8,7 +8,7 @@ use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     matcher::Matcher,
-    monitor,
+    monitor::{self, Monitors},
     spec::{RuleGroup, Threshold},
 };
 use watchkeep_render::thresholds::{AlertRule, Mismatch, Override};
@@ -37,7 +37,7 @@ pub(super) fn check(threshold: &Threshold, state: &DeclaredState, findings: &mut
         findings.spec("monitors", Code::BadValue, message);
     }
     matcher::check(findings, "matchers", &threshold.matchers);
-    let Some(parsed) = Override::new("", threshold.clone(), &[]) else { return };
+    let Some(parsed) = Override::new("", threshold.clone(), &Monitors::default()) else { return };
     let alert = &threshold.alert;
     let mut outcomes = Vec::new();
     for group in state.of(Kind::RuleGroup).filter_map(|it| it.spec_as::<RuleGroup>().ok()) {
@@ -91,8 +91,7 @@ pub(crate) fn unknown_monitors(plan: &Plan) -> Vec<String> {
         let Some(Ok(threshold)) = spec else { continue };
         let mut findings = Findings::of(&object.key);
         for (position, name) in threshold.monitors.iter().enumerate() {
-            if monitor::select(&all, threshold.project.as_deref(), slice::from_ref(name)).is_empty()
-            {
+            if all.select(threshold.project.as_deref(), slice::from_ref(name)).is_empty() {
                 let message = format!(
                     "there is no monitor `{name}` that this threshold may affect; check the name and the project"
                 );

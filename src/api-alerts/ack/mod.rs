@@ -188,7 +188,7 @@ fn shown(front: &AppState, looked: &LinkedAlert, link: &str) -> AlertView {
         link: link.to_owned(),
         name: alert.label("alertname").to_owned(),
         severity: alert.label("severity").to_owned(),
-        place: alert.label("instance").to_owned(),
+        place: watchkeep_model::monitor::place(&alert.labels).unwrap_or_default().to_owned(),
         summary: alert.annotations.get("summary").cloned().unwrap_or_default(),
         since: episode.span.starts_at,
         now: now(),

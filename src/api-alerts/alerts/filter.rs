@@ -40,7 +40,13 @@ impl<'a> AlertFilter<'a> {
     }
 
     fn in_hands(&self, alert: &KnownAlert) -> bool {
-        self.acknowledged.is_none_or(|wanted| wanted == self.is_held(alert))
+        self.acknowledged.is_none_or(|wanted| Some(wanted) == self.acknowledgement(alert))
+    }
+
+    /// A pending alert has notified nobody yet, so it is not waiting to be acknowledged.
+    fn acknowledgement(&self, alert: &KnownAlert) -> Option<bool> {
+        let is_held = self.is_held(alert);
+        (is_held || alert.state != "pending").then_some(is_held)
     }
 
     fn is_held(&self, alert: &KnownAlert) -> bool {
@@ -69,8 +75,8 @@ impl<'a> AlertFilter<'a> {
             if let (true, _, true) = fits {
                 count("severity", &alert.severity);
             }
-            if let (true, true, _) = fits {
-                count("acknowledged", if self.is_held(alert) { "true" } else { "false" });
+            if let ((true, true, _), Some(is_held)) = (fits, self.acknowledgement(alert)) {
+                count("acknowledged", if is_held { "true" } else { "false" });
             }
             if let (true, true, true) = fits {
                 count("project", &alert.project);

@@ -14,11 +14,12 @@ use watchkeep_health::{
 use watchkeep_model::cluster::DeclaredState;
 use watchkeep_web::{
     AppState,
-    cache::{FRESH, TimedCache},
+    cache::FRESH,
     deps::{Deps, off_runtime},
     error::Problem,
     list::Scope,
     router::GuardedRouter,
+    single_flight::{SingleFlight, Staleness},
 };
 
 /// The query for them reads a day of samples.
@@ -31,28 +32,32 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[derive(Default)]
 struct Cache {
     catalog: Mutex<Option<(Arc<DeclaredState>, Arc<Catalog>)>>,
-    scrapes: TimedCache<ObservedScrapes>,
-    signals: TimedCache<Signals>,
-    past_signals: TimedCache<Signals>,
+    scrapes: SingleFlight<ObservedScrapes>,
+    signals: SingleFlight<Signals>,
+    past_signals: SingleFlight<Signals>,
 }
 
 /// What Prometheus says of all monitors, queried at most once a second; less often on a large site.
 pub(crate) async fn observe(front: &AppState, deps: &Deps) -> Result<Observation, Problem> {
-    let (cache, state, replicas) = (front.cache::<Cache>(), deps.whole(), deps.replicas());
-    let fresh = FRESH + longer(&state);
+    let (cache, state) = (front.cache::<Cache>(), deps.whole());
+    let fresh = Staleness::bounded(FRESH + longer(&state), &state);
+    let sources = || (deps.replicas(), Arc::clone(&state));
     let (Ok(scrapes), Ok(signals), Ok(past_signals), catalog) = tokio::join!(
-        cache.scrapes.get_for(fresh, infallible(see(&replicas, &state))),
-        cache.signals.get_for(fresh, infallible(Signals::current(&replicas, &state))),
-        cache
-            .past_signals
-            .get_for(PAST_SIGNALS_FRESH, infallible(Signals::past(&replicas, &state))),
+        cache.scrapes.get(fresh, {
+            let (replicas, state) = sources();
+            async move { Ok::<_, Infallible>(see(&replicas, &state).await) }
+        }),
+        cache.signals.get(fresh, {
+            let (replicas, state) = sources();
+            async move { Ok::<_, Infallible>(Signals::current(&replicas, &state).await) }
+        }),
+        cache.past_signals.get(Staleness::bounded(PAST_SIGNALS_FRESH, &state), {
+            let (replicas, state) = sources();
+            async move { Ok::<_, Infallible>(Signals::past(&replicas, &state).await) }
+        }),
         catalog(&cache, Arc::clone(&state)),
     );
     Ok(Observation { catalog: catalog?, scrapes, signals, past_signals })
-}
-
-async fn infallible<T>(query: impl Future<Output = T>) -> Result<T, Infallible> {
-    Ok(query.await)
 }
 
 async fn catalog(cache: &Cache, state: Arc<DeclaredState>) -> Result<Arc<Catalog>, Problem> {

@@ -102,6 +102,24 @@ async fn what_is_in_scope_is_there() {
 }
 
 #[tokio::test]
+async fn the_error_for_an_unknown_project_names_those_that_the_client_sees() {
+    let tenants = Tenants::new().await;
+    let admin = tenants.site.cookie("admin").await;
+    let group =
+        json!({"spec": {"project": "shpo", "rules": [{"alert": "Down", "expr": "up == 0"}]}});
+    for (method, path, body) in [
+        ("PUT", "/api/v1/rule-groups/web", group),
+        ("GET", "/api/v1/projects/shpo", Value::Null),
+        ("GET", "/api/v1/rules/export?project=shpo", Value::Null),
+    ] {
+        let problem = tenants.site.call(&admin, method, path, body.clone()).await.json();
+        assert!(problem.to_string().contains("your projects are: bank, shop\""), "{problem}");
+        let problem = tenants.site.bearer(&tenants.developer, method, path, body).await.json();
+        assert!(problem.to_string().contains("your projects are: shop\""), "{problem}");
+    }
+}
+
+#[tokio::test]
 async fn a_monitor_of_another_project_does_not_exist_on_any_route() {
     let tenants = Tenants::new().await;
     let admin = tenants.site.cookie("admin").await;
@@ -185,6 +203,9 @@ async fn questions_that_are_posted_tell_nothing_of_the_other_tenant() {
         ),
         ("/api/v1/routes/explain", json!({"labels": {"project": "shop", "department": finance}})),
         ("/api/v1/routes/explain", json!({"labels": {"project": "bank"}})),
+        ("/api/v1/rules/audiences", json!({"project": "bank", "expr": "up"})),
+        ("/api/v1/rules/audiences", json!({"expr": "up"})),
+        ("/api/v1/rules/audiences", json!({"project": "shop", "labels": {"project": "bank"}})),
         ("/api/v1/alerts/why", json!({"labels": {"project": "shop", "department": finance}})),
         ("/api/v1/alerts/why", json!({"labels": {"alertname": "A", "project": "bank"}})),
         (

@@ -112,10 +112,11 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
         return Ok(Exit::Done);
     }
     let fields = ["severity", "state", "name", "project", "starts_at", "fingerprint"];
-    let heads = [&fields[..], &["acknowledged"]].concat();
+    let heads = [&fields[..], &["acknowledged", "monitor"]].concat();
     let mut lines = rows(&alerts["items"], &fields);
     for (line, alert) in lines.iter_mut().zip(alerts["items"].as_array().into_iter().flatten()) {
-        line.push(alert["acknowledged"]["name"].as_str().unwrap_or_default().to_owned());
+        let name = |field: &str| alert[field]["name"].as_str().unwrap_or_default().to_owned();
+        line.extend(["acknowledged", "monitor"].map(name));
     }
     output::line(&output::table(&heads, &lines))?;
     for node in alerts["missing"].as_array().into_iter().flatten() {

@@ -15,6 +15,7 @@ use serde_json::{Map, Value, json};
 #[command(after_help = "Examples:
   watchkeep alert who project=shop severity=critical
   watchkeep alert who severity=critical --at 2026-12-24T22:00:00+01:00
+  watchkeep alert who --rule HostDiskAlmostFull
 
 Labels of the project are added. Exit code 3 when nobody would be notified.")]
 pub(super) struct WhoArgs {
@@ -24,6 +25,9 @@ pub(super) struct WhoArgs {
     /// At this time, RFC 3339 [default: now]
     #[arg(long, value_name = "TIME")]
     at: Option<String>,
+    /// For the rules of this name, by the series that they watch in each project
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["labels", "at"])]
+    rule: Option<String>,
 }
 
 pub(super) fn label(text: &str) -> Result<(String, String), String> {
@@ -33,6 +37,9 @@ pub(super) fn label(text: &str) -> Result<(String, String), String> {
 
 pub(super) fn who(common: &Common, args: &WhoArgs) -> Outcome {
     let client = Client::new(common)?;
+    if let Some(name) = &args.rule {
+        return of_rule(common, &client, name);
+    }
     let labels: Map<String, Value> =
         args.labels.iter().map(|(name, value)| (name.clone(), json!(value))).collect();
     let mut question = json!({ "labels": labels });
@@ -45,6 +52,46 @@ pub(super) fn who(common: &Common, args: &WhoArgs) -> Outcome {
         Format::Table => print(&answer)?,
     }
     Ok(if answer["nobody"] == true { Exit::Problems } else { Exit::Done })
+}
+
+fn of_rule(common: &Common, client: &Client, name: &str) -> Outcome {
+    let query = [("kind", "alerting"), ("q", name)];
+    let page = client::run(client.all("/api/v1/observed/rules", &query))?;
+    let rules = page["items"].as_array().into_iter().flatten();
+    let rules: Vec<&Value> = rules.filter(|rule| rule["rule"] == name).collect();
+    if rules.is_empty() {
+        output::talk(&format!("there is no alerting rule `{name}`"));
+        return Ok(Exit::Problems);
+    }
+    let (mut rows, mut has_nobody) = (Vec::new(), false);
+    for rule in &rules {
+        for audience in rule["audiences"].as_array().into_iter().flatten() {
+            has_nobody |= audience["receivers"] == json!([]);
+            rows.push(vec![text(&rule["group"]), projects(audience), receivers(audience)]);
+        }
+    }
+    match common.output {
+        Format::Json => output::json(&json!({ "items": rules }))?,
+        Format::Table => output::line(&output::table(&["group", "projects", "notifies"], &rows))?,
+    }
+    Ok(if has_nobody { Exit::Problems } else { Exit::Done })
+}
+
+fn projects(audience: &Value) -> String {
+    let names = audience["projects"].as_array().into_iter().flatten();
+    let name = |name: &Value| if name == "" { "(none)".to_owned() } else { text(name) };
+    let names: Vec<String> = names.map(name).collect();
+    match audience["n_projects"].as_u64().unwrap_or(0).saturating_sub(names.len() as u64) {
+        _ if names.is_empty() => "(no series)".to_owned(),
+        0 => names.join(", "),
+        more => format!("{} and {more} more", names.join(", ")),
+    }
+}
+
+fn receivers(audience: &Value) -> String {
+    let titles: Vec<String> =
+        audience["receivers"].as_array().into_iter().flatten().map(text).collect();
+    if titles.is_empty() { "nobody".to_owned() } else { titles.join(", ") }
 }
 
 fn print(answer: &Value) -> Result<(), Stop> {

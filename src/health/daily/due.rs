@@ -1,10 +1,21 @@
-//! When a summary is due: once a day, at a time of the clocks of one zone. Pure.
+//! When a summary or a report is due: at a time of the clocks of one zone. Pure.
 
-use jiff::{Timestamp, civil::Date};
-use watchkeep_model::{UnixMs, spec::DailySummary};
+use jiff::{
+    Timestamp, ToSpan as _,
+    civil::{Date, Time},
+    tz::TimeZone,
+};
+use watchkeep_model::{
+    UnixMs,
+    maintenance::Window,
+    spec::{DailySummary, ReportSchedule, ScheduledReport},
+    wall_clock,
+};
 
 /// A cluster that was down for longer leaves that day out.
 const LATEST_MS: u64 = 6 * 3_600_000;
+/// The same for a report. The queue remembers for a week that it was sent.
+const LATEST_REPORT_MS: u64 = 72 * 3_600_000;
 
 /// One summary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,6 +45,21 @@ pub(super) fn due(wanted: &DailySummary, now: UnixMs) -> Option<Due> {
     (now.since(due.at) < LATEST_MS).then_some(due)
 }
 
+/// The calendar week or month whose report is due at `now`, sent or not.
+pub(super) fn due_period(report: &ScheduledReport, zone: &TimeZone, now: UnixMs) -> Option<Window> {
+    let (today, _) = wall_clock::shown(zone, now);
+    let (day, length) = match report.schedule {
+        ReportSchedule::Weekly => {
+            (today.checked_sub(today.weekday().to_monday_zero_offset().days()).ok()?, 1.week())
+        }
+        ReportSchedule::Monthly => (today.first_of_month(), 1.month()),
+    };
+    let at = wall_clock::when(zone, day, wall_clock::time(&report.time)?);
+    let midnight = |day| wall_clock::when(zone, day, Time::midnight());
+    let period = Window { start: midnight(day.checked_sub(length).ok()?), end: midnight(day) };
+    (at <= now && now.since(at) < LATEST_REPORT_MS).then_some(period)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -57,6 +83,28 @@ mod tests {
         assert_eq!(shanghai("2026-11-05T00:00:00Z"), today);
         assert_eq!(shanghai("2026-11-05T05:59:59Z"), today);
         assert_eq!(shanghai("2026-11-05T06:00:00Z"), None);
+    }
+
+    #[test]
+    fn a_report_covers_the_last_calendar_week_or_month_of_its_zone() {
+        let berlin = wall_clock::zone("Europe/Berlin").unwrap();
+        let period = |schedule: &str, now: &str| {
+            let report = serde_json::from_value(json!({"receiver": "r", "schedule": schedule}));
+            let period = due_period(&report.unwrap(), &berlin, UnixMs::parse(now).unwrap())?;
+            Some(format!("{:.13} {:.13}", period.start.to_string(), period.end.to_string()))
+        };
+        // Summer time begins in this week and month.
+        for (schedule, now, wanted) in [
+            ("weekly", "2026-03-30T05:59:59Z", None),
+            ("weekly", "2026-03-30T06:00:00Z", Some("2026-03-22T23 2026-03-29T22")),
+            ("weekly", "2026-04-02T05:59:59Z", Some("2026-03-22T23 2026-03-29T22")),
+            ("weekly", "2026-04-02T06:00:00Z", None),
+            ("monthly", "2026-03-31T23:00:00Z", None),
+            ("monthly", "2026-04-01T06:00:00Z", Some("2026-02-28T23 2026-03-31T22")),
+            ("monthly", "2027-01-02T12:00:00Z", Some("2026-11-30T23 2026-12-31T23")),
+        ] {
+            assert_eq!(period(schedule, now).as_deref(), wanted, "{schedule} {now}");
+        }
     }
 
     #[test]

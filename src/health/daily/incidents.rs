@@ -4,7 +4,7 @@ use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
 };
-use watchkeep_model::{UnixMs, label::Labels};
+use watchkeep_model::{UnixMs, label::Labels, monitor};
 use watchkeep_notify::people::handling::{ActionRecord, AlertAction};
 use watchkeep_observe::rules::Firing;
 
@@ -13,7 +13,7 @@ pub(super) type HandledFiring = (Firing, Option<String>);
 
 /// The critical alerts of one rule in one project.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Incident {
+pub(crate) struct Incident {
     /// Name of the alert.
     pub(super) alert: String,
     /// Name of the project; may be empty.
@@ -54,8 +54,8 @@ pub(super) fn incidents(firings: Vec<HandledFiring>, now: UnixMs) -> Vec<Inciden
     let mut incidents: Vec<Incident> = rules
         .into_iter()
         .map(|((alert, project), all)| {
-            let places: BTreeSet<String> =
-                all.iter().map(|(firing, _)| label(&firing.labels, "instance")).collect();
+            let place = |it: &Firing| monitor::place(&it.labels).unwrap_or_default().to_owned();
+            let places: BTreeSet<String> = all.iter().map(|(firing, _)| place(firing)).collect();
             let lasted = |it: &Firing| it.to.unwrap_or(now).since(it.from);
             Incident {
                 alert,

@@ -1,11 +1,14 @@
 //! What leaders tell, one after the other.
 
 use super::*;
+use bytes::Bytes;
+use futures_util::{future::BoxFuture, stream::BoxStream};
 use serde_json::{Value, json};
 use std::{path::Path, sync::Arc};
 use watchkeep_model::{Name, NodeId, fingerprint::Fingerprint};
 use watchkeep_notify::{OverStore, episodes::table::Episode};
 use watchkeep_observe::rules::{State, track::TrackedAlert};
+use watchkeep_peer::cluster::{Cluster, ObservedNode, ReachError};
 use watchkeep_store::{
     command::{Change, Command, Space},
     testing::{self, MemoryNetwork},
@@ -25,7 +28,7 @@ async fn write(store: &Store, changes: Vec<Change>) {
     store.write(command, CATCH_UP).await.unwrap();
 }
 
-async fn site(dir: &Path, summary: Value) -> Store {
+async fn site(dir: &Path, settings: Value) -> Store {
     let store = testing::single(dir).await;
     let put = |kind, name: &str, spec| {
         let name: Name = name.parse().unwrap();
@@ -35,10 +38,42 @@ async fn site(dir: &Path, summary: Value) -> Store {
     let changes = vec![
         put(Kind::Channel, "hook", hook),
         put(Kind::Receiver, "managers", json!({"channels": ["hook"]})),
-        put(Kind::Settings, "default", json!({"daily_summary": summary})),
+        put(Kind::Settings, "default", settings),
     ];
     write(&store, changes).await;
     store
+}
+
+/// A cluster in which no Prometheus runs.
+struct NoPrograms;
+
+impl Cluster for NoPrograms {
+    fn nodes(&self) -> Vec<ObservedNode> {
+        Vec::new()
+    }
+
+    fn changed(&self) -> tokio::sync::watch::Receiver<u64> {
+        tokio::sync::watch::channel(0).1
+    }
+
+    fn forward(
+        &self,
+        _: NodeId,
+        component: &str,
+        _: http::Request<Bytes>,
+    ) -> BoxFuture<'_, Result<http::Response<Bytes>, ReachError>> {
+        Box::pin(std::future::ready(Err(ReachError::Missing(component.to_owned()))))
+    }
+
+    fn log(
+        &self,
+        _: NodeId,
+        component: &str,
+        _: usize,
+        _: bool,
+    ) -> BoxFuture<'_, Result<BoxStream<'static, std::io::Result<Bytes>>, ReachError>> {
+        Box::pin(std::future::ready(Err(ReachError::Missing(component.to_owned()))))
+    }
 }
 
 /// A node that has just begun to lead.
@@ -46,7 +81,8 @@ fn leader(store: &Store) -> Summaries {
     let transport = MemoryNetwork::default().transport(NodeId(1));
     let cluster = OverStore::new(store.clone(), transport, NodeId(1));
     let pushes = Pushes::new(cluster, Arc::default());
-    Summaries { store: store.clone(), pushes, sender: "Watchkeep".into() }
+    let replicas = Replicas { cluster: Arc::new(NoPrograms), me: NodeId(1) };
+    Summaries { store: store.clone(), replicas, pushes, sender: "Watchkeep".into() }
 }
 
 fn at(text: &str) -> UnixMs {
@@ -66,26 +102,27 @@ fn told(store: &Store) -> Vec<String> {
 #[tokio::test]
 async fn it_is_told_once_a_day_whoever_leads() {
     let dir = tempfile::tempdir().unwrap();
-    let store = site(dir.path(), json!({"receiver": "managers", "always": true})).await;
-    let mut done = None;
+    let store =
+        site(dir.path(), json!({"daily_summary": {"receiver": "managers", "always": true}})).await;
+    let mut done = BTreeSet::new();
     leader(&store).look(at("2030-11-05T07:59:00Z"), &mut done).await;
-    assert_eq!((done, told(&store).len()), (None, 0));
+    assert_eq!((done.len(), told(&store).len()), (0, 0));
     leader(&store).look(at("2030-11-05T08:00:00Z"), &mut done).await;
-    assert_eq!(done.map(|day| day.to_string()).as_deref(), Some("2030-11-05"));
+    assert_eq!(Vec::from_iter(done), ["daily-summary/2030-11-05"]);
     assert_eq!(told(&store), ["Daily summary: nothing was critical"]);
-    leader(&store).look(at("2030-11-05T08:01:00Z"), &mut None).await;
+    leader(&store).look(at("2030-11-05T08:01:00Z"), &mut BTreeSet::new()).await;
     assert_eq!(told(&store).len(), 1);
     let renamed = Summaries { sender: "Lighthouse".into(), ..leader(&store) };
-    renamed.look(at("2030-11-05T08:02:00Z"), &mut None).await;
+    renamed.look(at("2030-11-05T08:02:00Z"), &mut BTreeSet::new()).await;
     assert_eq!(told(&store).len(), 1, "whatever the product is called by then");
-    leader(&store).look(at("2030-11-06T08:00:00Z"), &mut None).await;
+    leader(&store).look(at("2030-11-06T08:00:00Z"), &mut BTreeSet::new()).await;
     assert_eq!(told(&store).len(), 2);
 }
 
 #[tokio::test]
 async fn a_day_without_a_critical_alert_is_left_out() {
     let dir = tempfile::tempdir().unwrap();
-    let store = site(dir.path(), json!({"receiver": "managers"})).await;
+    let store = site(dir.path(), json!({"daily_summary": {"receiver": "managers"}})).await;
     let firing = |alert: &str, severity: &str, since| {
         let own = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());
         let labels = Labels::from([("alertname", alert), ("severity", severity)].map(own));
@@ -100,13 +137,47 @@ async fn a_day_without_a_critical_alert_is_left_out() {
     let later = firing("Late", "critical", "2030-11-05T08:05:00Z");
     write(&store, vec![lesser, later]).await;
     let now = at("2030-11-05T08:10:00Z");
-    leader(&store).look(now, &mut None).await;
+    leader(&store).look(now, &mut BTreeSet::new()).await;
     assert_eq!(told(&store), [""; 0]);
     write(&store, vec![firing("Down", "critical", "2030-11-01T00:00:00Z")]).await;
-    leader(&store).look(now, &mut None).await;
+    leader(&store).look(now, &mut BTreeSet::new()).await;
     assert_eq!(told(&store), ["Daily summary: 1 critical alert"]);
     // Another one meanwhile: the next leader has other words, and the day is told already.
     write(&store, vec![firing("Full", "critical", "2030-11-05T01:00:00Z")]).await;
-    leader(&store).look(now, &mut None).await;
+    leader(&store).look(now, &mut BTreeSet::new()).await;
     assert_eq!(told(&store).len(), 1);
+}
+
+#[tokio::test]
+async fn each_report_is_sent_once_whoever_leads() {
+    let dir = tempfile::tempdir().unwrap();
+    let report = |schedule| json!({"receiver": "managers", "schedule": schedule});
+    let settings =
+        json!({"time_zone": "Asia/Shanghai", "reports": [report("weekly"), report("monthly")]});
+    let store = site(dir.path(), settings).await;
+    let sent_by = async |now| {
+        leader(&store).look(at(now), &mut BTreeSet::new()).await;
+        BTreeSet::from_iter(told(&store))
+    };
+    // The first of July 2030 is a Monday.
+    assert_eq!(sent_by("2030-06-30T23:59:00Z").await.len(), 0);
+    let both =
+        ["Monthly report: 2030-06-01 to 2030-06-30", "Weekly report: 2030-06-24 to 2030-06-30"];
+    assert_eq!(Vec::from_iter(sent_by("2030-07-01T00:00:00Z").await), both);
+    sent_by("2030-07-02T00:00:00Z").await;
+    assert_eq!(told(&store).len(), 2);
+    assert_eq!(sent_by("2030-07-08T00:00:00Z").await.len(), 3);
+}
+
+#[tokio::test]
+async fn a_report_waits_while_no_prometheus_responds() {
+    let dir = tempfile::tempdir().unwrap();
+    let settings = json!({"reports": [{"receiver": "managers", "schedule": "weekly"}]});
+    let store = site(dir.path(), settings).await;
+    let spec = json!({"agent": "ab".repeat(16), "address": "10.0.0.1"});
+    let name = "web-3".parse().unwrap();
+    write(&store, vec![Change::Put { kind: Kind::Host, name, labels: Labels::new(), spec }]).await;
+    let mut done = BTreeSet::new();
+    leader(&store).look(at("2030-07-01T08:00:00Z"), &mut done).await;
+    assert_eq!((done.len(), told(&store).len()), (0, 0));
 }

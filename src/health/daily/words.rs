@@ -24,17 +24,22 @@ pub(super) fn text(language: Language, since: &str, incidents: &[Incident]) -> S
         Language::En => format!("Since {since}"),
         Language::Zh => format!("自 {since} 起"),
     };
-    let rules = incidents.iter().take(MOST).map(|it| line(language, it));
-    let left = incidents.len().saturating_sub(MOST);
+    let rules = list(language, incidents.iter().map(|it| line(language, it)).collect(), MOST);
+    std::iter::once(first).chain(rules).collect::<Vec<_>>().join("\n")
+}
+
+/// The first lines, and one that counts the others.
+pub(crate) fn list(language: Language, lines: Vec<String>, most: usize) -> Vec<String> {
+    let left = lines.len().saturating_sub(most);
     let more = (left > 0).then(|| match language {
         Language::En => format!("and {left} more"),
         Language::Zh => format!("另有 {left} 项"),
     });
-    std::iter::once(first).chain(rules).chain(more).collect::<Vec<_>>().join("\n")
+    lines.into_iter().take(most).chain(more).collect()
 }
 
 /// `HostDown on db-1 (shop): 42 min, handled by Ann`
-fn line(language: Language, it: &Incident) -> String {
+pub(crate) fn line(language: Language, it: &Incident) -> String {
     let what = match (language, &it.instance, it.times) {
         (Language::En, Some(instance), 1) => format!("{} on {instance}", it.alert),
         (Language::En, Some(instance), n) => format!("{} on {instance}, {n} times", it.alert),
@@ -90,7 +95,7 @@ fn how(language: Language, it: &Incident) -> Vec<String> {
 }
 
 /// The two largest units that there are.
-fn lasted(language: Language, ms: u64) -> String {
+pub(crate) fn lasted(language: Language, ms: u64) -> String {
     let minutes = (ms / 60_000).max(1);
     let (hours, days) = (minutes / 60, minutes / 1_440);
     let (day, hour, minute) = match language {

@@ -1,13 +1,13 @@
 //! What is declared of every monitor, read once for each state. Pure.
 
 use crate::targets::ObservedScrape;
-use std::collections::HashMap;
+use std::{collections::HashMap, sync::Arc};
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
     label::Labels,
     maintenance::{Schedule, Window},
-    monitor::{self, IDENTITY, Index, Monitor},
+    monitor::{self, IDENTITY, Monitor},
     spec::Maintenance,
 };
 use watchkeep_pack::Pack;
@@ -15,7 +15,7 @@ use watchkeep_pack::Pack;
 /// One monitor.
 #[derive(Debug)]
 pub struct Entry {
-    pub monitor: Monitor,
+    pub monitor: Arc<Monitor>,
     /// Its labels without those that only steer the scrape.
     pub(super) labels: Labels,
     /// The label `job` may say otherwise.
@@ -45,18 +45,18 @@ impl Catalog {
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
         let monitors = monitor::all(state);
-        let (index, mut schedules) = (Index::new(&monitors), Vec::new());
+        let mut schedules = Vec::new();
         let mut maintenances: HashMap<String, Vec<usize>> = HashMap::new();
         for object in state.of(Kind::Maintenance) {
             let Ok(spec) = object.spec_as::<Maintenance>() else { continue };
             let Ok(schedule) = Schedule::parse(&spec) else { continue };
-            for covered in index.covered(spec.project.as_deref(), &spec.monitors) {
+            for covered in monitors.covered(spec.project.as_deref(), &spec.monitors) {
                 maintenances.entry(covered.id.clone()).or_default().push(schedules.len());
             }
             let (name, created) = (object.name.to_string(), object.created);
             schedules.push(NamedSchedule { name, schedule, created });
         }
-        let entry = |monitor: Monitor| {
+        let entry = |monitor: Arc<Monitor>| {
             let source = state.get(monitor.source.kind, monitor.source.name.as_str());
             let declared_job = source.and_then(|it| it.spec["job"].as_str());
             let scrape_job = declared_job.unwrap_or_else(|| monitor.label("job")).to_owned();
@@ -70,7 +70,7 @@ impl Catalog {
                 monitor,
             }
         };
-        Self { entries: monitors.into_iter().map(entry).collect(), schedules }
+        Self { entries: monitors.shared().iter().cloned().map(entry).collect(), schedules }
     }
 
     /// For each schedule: its name and the end of its window, if one is open.

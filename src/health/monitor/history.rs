@@ -25,6 +25,8 @@ const CONCURRENT_QUERIES: usize = 4;
 /// For more monitors, reading all series costs less than matching a pattern.
 const MAX_NAMED_INSTANCES: usize = 1_000;
 const SCRAPE: &str = "up";
+/// In a bucket, one for each scrape at the default interval.
+const SUBQUERY_STEPS: u64 = 120;
 
 /// Numbers of checks.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
@@ -195,10 +197,21 @@ fn check_parts(monitors: &[&Status<'_>], range_ms: u64) -> Parts {
     }
     let only = selector(monitors);
     let part = |(function, metric)| {
-        let expression = format!("{function}_over_time({metric}{{{only}}}[{range_ms}ms])");
+        let expression = format!("{function}_over_time({})", results(metric, &only, range_ms));
         (format!("{function}:{metric}"), expression)
     };
     wanted.into_iter().map(part).collect()
+}
+
+/// A range vector with 1 for up and 0 for down. Counts of processes become that in a subquery.
+fn results(metric: &str, only: &str, range_ms: u64) -> String {
+    let mut monitors = watchkeep_pack::all().iter().map(|pack| &pack.monitor);
+    let monitor = monitors.find(|it| it.up.as_deref() == Some(metric));
+    let Some(label) = monitor.and_then(|it| it.program_label.as_ref()) else {
+        return format!("{metric}{{{only}}}[{range_ms}ms]");
+    };
+    let step_ms = (range_ms / SUBQUERY_STEPS).clamp(1_000, 60_000);
+    format!("min without ({label}) ({metric}{{{only}}} > bool 0)[{range_ms}ms:{step_ms}ms]")
 }
 
 /// Shares are multiplied, since two series that are joined from replicas can differ in their numbers of samples.

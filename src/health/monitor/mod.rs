@@ -91,11 +91,14 @@ impl Observation {
             let of_pack = pack.and_then(|pack| pack.monitor.up.as_deref());
             let up_metric =
                 of_pack.or_else(|| seen.filter(|it| it.pack.is_none()).map(|_| PROBE_SUCCESS));
+            // A program that has not come back after a reboot has no signal, but its alert fires.
+            let has_down_alert =
+                |pack: &Pack| own.iter().any(|it| it.name == pack.monitor.alert && degrades(it));
             let reason = state::decide(&Facts {
                 prometheus: self.scrapes.as_of.is_some(),
                 scrape,
                 is_probe: up_metric == Some(PROBE_SUCCESS),
-                needs_signal: up_metric.is_some(),
+                needs_signal: up_metric.is_some() && !pack.is_some_and(has_down_alert),
                 signal,
                 alert: own.first().copied().filter(|alert| degrades(alert)),
                 alertmanager: alerts.is_some(),

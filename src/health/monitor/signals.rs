@@ -44,7 +44,13 @@ impl Signals {
         let own = up_metrics().into_iter().map(|metric| (metric.to_owned(), metric.to_owned()));
         let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION]
             .map(|metric| (metric.to_owned(), format!("{metric} and {PROBE_SUCCESS} == 0")));
-        Self::query(replicas, state, &own.chain(details).collect()).await
+        // In other jobs, the exporter often counts every program that has ever run.
+        let processes = watchkeep_pack::all().iter().filter_map(|pack| {
+            let metric = pack.monitor.program_label.as_ref().and(pack.monitor.up.clone())?;
+            let selector = format!(r#"{metric}{{job="{}"}}"#, pack.job()?);
+            Some((metric, selector))
+        });
+        Self::query(replicas, state, &own.chain(details).chain(processes).collect()).await
     }
 
     /// Those of the last day, in jobs whose names do not tell the pack.
@@ -87,8 +93,10 @@ impl Signals {
     }
 }
 
+/// Those that mean the same in every job.
 fn up_metrics() -> BTreeSet<&'static str> {
-    watchkeep_pack::all().iter().filter_map(|pack| pack.monitor.up.as_deref()).collect()
+    let monitors = watchkeep_pack::all().iter().map(|pack| &pack.monitor);
+    monitors.filter(|it| it.program_label.is_none()).filter_map(|it| it.up.as_deref()).collect()
 }
 
 fn failure(get: &dyn Fn(&str) -> Option<f64>) -> ProbeFailure {

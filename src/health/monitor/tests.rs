@@ -12,6 +12,7 @@ fn catalog() -> Catalog {
         (Kind::Project, "bank", json!({})),
         (Kind::Host, "db-1", json!({"agent": "a", "address": "10.0.0.1"})),
         (Kind::Exporter, "cache", json!({"program": "redis_exporter", "hosts": ["db-1"]})),
+        (Kind::Exporter, "programs", json!({"program": "process_exporter", "hosts": ["db-1"]})),
         (Kind::Target, "site", target("probes", "shop", SITE, json!({}))),
         (Kind::Target, "their-site", target("probes", "bank", SITE, json!({}))),
         (Kind::Target, "www", target("probes", "shop", "ns:53", json!({"record": "www"}))),
@@ -127,6 +128,15 @@ fn an_exporter_in_a_job_of_another_name_is_known_by_its_metric() {
     assert_eq!(Case::default().of("imported"), "up application: Responds");
     let case = Case { signals: &[("imported", "mysql_up", "0")], ..Case::default() };
     assert!(case.of("imported").starts_with("down database"));
+}
+
+#[test]
+fn programs_are_down_while_one_of_them_has_no_process() {
+    let processes = |count| ("programs", "namedprocess_namegroup_num_procs", count);
+    let case = Case { signals: &[processes("4"), processes("1")], ..Case::default() };
+    assert_eq!(case.of("programs"), "up service: Responds");
+    let case = Case { signals: &[processes("4"), processes("0")], ..Case::default() };
+    assert_eq!(case.of("programs"), "down service: One of its programs is not running");
 }
 
 #[test]

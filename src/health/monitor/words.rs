@@ -16,6 +16,11 @@ impl Status<'_> {
                 ("Not checked: the prober does not respond", "未能检查：探测程序没有响应")
             }
             Reason::ScrapeFailed => self.scrape_failure(),
+            Reason::ServerUnreachable
+                if self.pack.is_some_and(|pack| pack.monitor.program_label.is_some()) =>
+            {
+                ("One of its programs is not running", "有程序没有在运行")
+            }
             Reason::ServerUnreachable => (
                 "The exporter cannot connect or log in to the server",
                 "采集器无法连接或登录该服务",

@@ -5,7 +5,6 @@ use watchkeep_model::{
     Kind,
     dependency::{ALERT, Graph, PARENT_LABEL, Parent},
     maintenance::OpenWindows,
-    monitor,
 };
 use watchkeep_observe::rules::State;
 
@@ -22,7 +21,6 @@ pub(super) fn maintenance(known: &Evidence<'_>) -> Option<Step> {
 /// alerts that the caller may see, so a parent of another project stays unnamed.
 pub(super) fn parent_down(known: &Evidence<'_>) -> Option<Step> {
     known.state.of(Kind::Dependency).next()?;
-    let all = monitor::all(known.state);
     let down_since = |parent: &Parent<'_>| {
         let id = Some(&parent.monitor.id);
         let is_inhibited = known.labels.get(PARENT_LABEL) != id
@@ -35,7 +33,8 @@ pub(super) fn parent_down(known: &Evidence<'_>) -> Option<Step> {
         });
         alert.map(|alert| alert.at)
     };
-    let parents = Graph::new(known.state, &all).parents();
+    let graph = Graph::of(known.state);
+    let parents = graph.parents();
     let down = parents.iter().filter_map(|parent| Some((parent, down_since(parent)?)));
     let (parent, since) = down.max_by_key(|(parent, _)| parent.inhibited.len())?;
     Some(Step::new("parent_down", Verdict::Stopped).about(&*parent.monitor.name, "").since(since))

@@ -15,7 +15,7 @@ mod select;
 mod tests;
 
 pub use matchers::matcher_sets;
-pub use select::{Index, covered, select, unmatched};
+pub use select::Monitors;
 
 use crate::{
     Kind, Resource,
@@ -26,12 +26,18 @@ use crate::{
     resource::Key,
     spec::{Exporter, HOST_EXPORTER, Host, Target},
 };
-use std::collections::{BTreeSet, HashMap};
+use std::{
+    collections::{BTreeSet, HashMap},
+    sync::Arc,
+};
 
 /// Scrape jobs whose targets are machines, even before they have been scraped.
 pub const MACHINE_JOBS: [&str; 2] = ["node", HOST_EXPORTER];
 /// The labels that tell the series of one monitor from those of all others.
 pub const IDENTITY: [&str; 5] = ["project", "job", "instance", "exporter", "via"];
+
+/// The kinds that monitors are made from.
+pub(crate) const SOURCES: [Kind; 4] = [Kind::Host, Kind::Target, Kind::Exporter, Kind::Project];
 
 /// One thing that is watched.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -77,9 +83,22 @@ impl Monitor {
     }
 }
 
+/// What a message calls the subject of an alert: the name of its machine, or else its address.
+#[must_use]
+pub fn place(labels: &Labels) -> Option<&str> {
+    let label = |name: &str| labels.get(name).map(|it| it.trim()).filter(|it| !it.is_empty());
+    // The `host` of a probe is the machine that it is sent from.
+    label("host").filter(|_| label("via").is_none()).or_else(|| label("instance"))
+}
+
 /// All monitors: hosts, then targets, then exporters, each by name.
 #[must_use]
-pub fn all(state: &DeclaredState) -> Vec<Monitor> {
+pub fn all(state: &DeclaredState) -> Arc<Monitors> {
+    let compute = || read(state).into_iter().map(Arc::new).collect();
+    state.derived.monitors.get(state, &SOURCES, compute)
+}
+
+fn read(state: &DeclaredState) -> Vec<Monitor> {
     let mut projects = HashMap::new();
     let mut monitors: Vec<_> = state.of(Kind::Host).filter_map(|it| of_host(it, state)).collect();
     for object in state.of(Kind::Target) {

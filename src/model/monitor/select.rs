@@ -1,77 +1,123 @@
-//! Which monitors a threshold, maintenance or dependency means.
+//! Which monitors a threshold, maintenance, dependency or alert means.
 
 use super::Monitor;
-use std::collections::{BTreeSet, HashMap, HashSet};
+use crate::label::Labels;
+use std::{
+    collections::{BTreeSet, HashMap},
+    sync::{Arc, OnceLock},
+};
 
-/// The monitors whose id, name or address is among `names`. With a `project`, only its own.
-pub fn select<'m>(all: &'m [Monitor], project: Option<&str>, names: &[String]) -> Vec<&'m Monitor> {
-    let names: HashSet<&str> = names.iter().map(String::as_str).collect();
-    within(all, project).filter(|monitor| is_named(monitor, &names)).collect()
+/// Positions by a key; built on first use.
+type Index = OnceLock<HashMap<String, Vec<usize>>>;
+
+/// A list of monitors. A selection costs in proportion to its result, which is in the order of the list.
+#[derive(Debug, Default)]
+pub struct Monitors {
+    all: Vec<Arc<Monitor>>,
+    by_name: Index,
+    by_place: Index,
+    by_instance: Index,
 }
 
-/// As [`select`], and for each machine among them all that runs on it or probes its address.
-pub fn covered<'m>(
-    all: &'m [Monitor],
-    project: Option<&str>,
-    names: &[String],
-) -> Vec<&'m Monitor> {
-    Index::new(all).covered(project, names)
+impl FromIterator<Arc<Monitor>> for Monitors {
+    fn from_iter<I: IntoIterator<Item = Arc<Monitor>>>(all: I) -> Self {
+        Self { all: all.into_iter().collect(), ..Self::default() }
+    }
 }
 
-/// Monitors by their names and places, for many selections.
-pub struct Index<'m> {
-    all: &'m [Monitor],
-    by_name: HashMap<&'m str, Vec<usize>>,
-    by_place: HashMap<String, Vec<usize>>,
-}
+impl Monitors {
+    pub fn iter(&self) -> impl Iterator<Item = &Monitor> {
+        self.all.iter().map(|it| &**it)
+    }
 
-impl<'m> Index<'m> {
+    /// For those who keep single monitors.
     #[must_use]
-    pub fn new(all: &'m [Monitor]) -> Self {
-        let mut index = Self { all, by_name: HashMap::new(), by_place: HashMap::new() };
-        for (at, monitor) in all.iter().enumerate() {
-            for name in [&monitor.id, &monitor.name, &monitor.address] {
-                index.by_name.entry(name).or_default().push(at);
-            }
+    pub fn shared(&self) -> &[Arc<Monitor>] {
+        &self.all
+    }
+
+    #[must_use]
+    pub fn filtered(&self, keep: impl Fn(&Monitor) -> bool) -> Self {
+        self.all.iter().filter(|it| keep(it)).cloned().collect()
+    }
+
+    /// The monitors whose id, name or address is among `names`. With a `project`, only its own.
+    #[must_use]
+    pub fn select(&self, project: Option<&str>, names: &[String]) -> Vec<&Monitor> {
+        self.named(project, names).into_iter().map(|at| self.at(at)).collect()
+    }
+
+    /// As [`Self::select`], and for each machine among them all that runs on it or probes its address.
+    #[must_use]
+    pub fn covered(&self, project: Option<&str>, names: &[String]) -> Vec<&Monitor> {
+        self.covered_positions(project, names).into_iter().map(|at| self.at(at)).collect()
+    }
+
+    /// Those of `names` for which [`Self::select`] finds nothing.
+    #[must_use]
+    pub fn unmatched<'n>(&self, project: Option<&str>, names: &'n [String]) -> Vec<&'n str> {
+        let is_unknown =
+            |name: &&String| self.named(project, std::slice::from_ref(name)).is_empty();
+        names.iter().filter(is_unknown).map(String::as_str).collect()
+    }
+
+    /// The monitors that own an alert with these labels.
+    pub fn of_alert<'m>(&'m self, alert: &Labels) -> impl Iterator<Item = &'m Monitor> {
+        let index = self.index(&self.by_instance, |it| vec![it.label("instance").to_owned()]);
+        let candidates = index.get(alert.get("instance").map_or("", String::as_str));
+        candidates.into_iter().flatten().map(|at| self.at(*at)).filter(|it| it.owns(alert))
+    }
+
+    pub(crate) fn at(&self, position: usize) -> &Monitor {
+        &self.all[position]
+    }
+
+    pub(crate) fn named(&self, project: Option<&str>, names: &[String]) -> BTreeSet<usize> {
+        let keys = |it: &Monitor| vec![it.id.clone(), it.name.clone(), it.address.clone()];
+        self.find(self.index(&self.by_name, keys), names, project)
+    }
+
+    pub(crate) fn covered_positions(
+        &self,
+        project: Option<&str>,
+        names: &[String],
+    ) -> BTreeSet<usize> {
+        let mut found = self.named(project, names);
+        let machines = found.iter().map(|at| self.at(*at)).filter(|it| it.is_machine());
+        let their_places: Vec<String> = machines.flat_map(places).collect();
+        let keys = |it: &Monitor| {
             // Machines behind one address, such as forwarded ports, are different machines.
-            let count =
-                if monitor.is_machine() { usize::from(monitor.machine.is_some()) } else { 2 };
-            for place in places(monitor).take(count) {
-                index.by_place.entry(place).or_default().push(at);
+            let count = if it.is_machine() { usize::from(it.machine.is_some()) } else { 2 };
+            places(it).take(count).collect()
+        };
+        found.extend(self.find(self.index(&self.by_place, keys), &their_places, project));
+        found
+    }
+
+    fn index<'i>(
+        &self,
+        index: &'i Index,
+        keys: impl Fn(&Monitor) -> Vec<String>,
+    ) -> &'i HashMap<String, Vec<usize>> {
+        index.get_or_init(|| {
+            let mut index: HashMap<String, Vec<usize>> = HashMap::new();
+            for (at, monitor) in self.iter().enumerate() {
+                keys(monitor).into_iter().for_each(|key| index.entry(key).or_default().push(at));
             }
-        }
-        index
+            index
+        })
     }
 
-    /// As [`covered`].
-    #[must_use]
-    pub fn covered(&self, project: Option<&str>, names: &[String]) -> Vec<&'m Monitor> {
-        let is_within =
-            |at: &usize| project.is_none_or(|project| self.all[*at].project() == project);
-        let named = names.iter().filter_map(|name| self.by_name.get(name.as_str()));
-        let mut found: BTreeSet<usize> = named.flatten().copied().filter(is_within).collect();
-        let machines = found.iter().map(|at| &self.all[*at]).filter(|it| it.is_machine());
-        let places: BTreeSet<String> = machines.flat_map(places).collect();
-        let there = places.iter().filter_map(|place| self.by_place.get(place));
-        found.extend(there.flatten().copied().filter(is_within));
-        found.into_iter().map(|at| &self.all[at]).collect()
+    fn find(
+        &self,
+        index: &HashMap<String, Vec<usize>>,
+        keys: &[String],
+        project: Option<&str>,
+    ) -> BTreeSet<usize> {
+        let keys: BTreeSet<&String> = keys.iter().collect();
+        let found = keys.into_iter().filter_map(|key| index.get(key)).flatten().copied();
+        found.filter(|at| project.is_none_or(|it| self.at(*at).project() == it)).collect()
     }
-}
-
-/// Those of `names` for which [`select`] finds nothing.
-#[must_use]
-pub fn unmatched<'n>(all: &[Monitor], project: Option<&str>, names: &'n [String]) -> Vec<&'n str> {
-    let found = select(all, project, names).into_iter();
-    let known: HashSet<&String> = found.flat_map(|it| [&it.id, &it.name, &it.address]).collect();
-    names.iter().filter(|name| !known.contains(name)).map(String::as_str).collect()
-}
-
-fn within<'m>(all: &'m [Monitor], project: Option<&str>) -> impl Iterator<Item = &'m Monitor> {
-    all.iter().filter(move |monitor| project.is_none_or(|project| monitor.project() == project))
-}
-
-fn is_named(monitor: &Monitor, names: &HashSet<&str>) -> bool {
-    [&monitor.id, &monitor.name, &monitor.address].iter().any(|it| names.contains(it.as_str()))
 }
 
 /// The machine's name and the host of its address, in lower case.

@@ -2,7 +2,7 @@ use super::{select::host_of, *};
 use crate::fixture::{empty, put};
 use serde_json::json;
 
-fn site() -> Vec<Monitor> {
+fn site() -> Arc<Monitors> {
     let mut state = empty();
     for project in ["shop", "bank"] {
         put(&mut state, Kind::Project, project, json!({}));
@@ -34,26 +34,26 @@ fn names<'m>(monitors: impl IntoIterator<Item = &'m Monitor>) -> String {
 fn every_watched_thing_has_a_name_and_an_id_of_its_own() {
     let all = site();
     assert_eq!(
-        names(&all),
+        names(all.iter()),
         "db-1 db-2 web-3 http://10.0.0.3/ https://WEB-3:8443/health http://10.0.0.1/ 10.0.0.3:22 \
          redis@db-1 redis@db-2 10.0.0.254"
     );
     let ids: BTreeSet<_> = all.iter().map(|it| &it.id).collect();
-    assert_eq!(ids.len(), all.len());
+    assert_eq!(ids.len(), all.iter().count());
     assert!(ids.iter().all(|id| !id.contains(['/', '?', '#', '%'])), "{ids:?}");
 }
 
 #[test]
 fn a_machine_covers_its_exporters_and_probes_within_the_project() {
     let all = site();
-    let covers = |project, name: &str| names(covered(&all, project, &[name.to_owned()]));
+    let covers = |project, name: &str| names(all.covered(project, &[name.to_owned()]));
     assert_eq!(covers(Some("shop"), "web-3"), "web-3 http://10.0.0.3/ https://WEB-3:8443/health");
     assert!(covers(None, "web-3").ends_with(" 10.0.0.3:22"));
     // The switch is only queried from there.
     assert_eq!(covers(None, "host:db-1"), "db-1 http://10.0.0.1/ redis@db-1");
     assert_eq!(covers(Some("bank"), "web-3"), "");
     assert_eq!(covers(None, "http://10.0.0.3/"), "http://10.0.0.3/");
-    assert_eq!(names(select(&all, None, &["10.0.0.3:9100".to_owned()])), "web-3");
+    assert_eq!(names(all.select(None, &["10.0.0.3:9100".to_owned()])), "web-3");
 }
 
 #[test]
@@ -77,8 +77,9 @@ fn monitors_that_share_an_address_are_selected_apart() {
         put(&mut state, Kind::Target, record, spec);
     }
     let all = all(&state);
-    assert_eq!(names(covered(&all, None, &["gw:9101".to_owned()])), "gw:9101");
-    let [.., mail, www] = &all[..] else { panic!("{all:?}") };
+    assert_eq!(names(all.covered(None, &["gw:9101".to_owned()])), "gw:9101");
+    let [.., mail, www] = all.iter().collect::<Vec<_>>()[..] else { panic!("{all:?}") };
+    assert_eq!(all.of_alert(&www.labels).collect::<Vec<_>>(), [www]);
     assert_eq!(mail.distinct, ["record"]);
     assert!(mail.owns(&mail.labels) && !mail.owns(&www.labels));
     let tests = crate::matcher::tests(&matcher_sets([mail])[0]).unwrap();

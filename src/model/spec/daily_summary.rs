@@ -26,7 +26,7 @@ pub struct DailySummary {
     pub language: Language,
 }
 
-fn morning() -> String {
+pub(super) fn morning() -> String {
     "08:00".to_owned()
 }
 

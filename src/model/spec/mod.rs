@@ -13,6 +13,7 @@ mod on_call;
 mod organisation;
 mod region;
 mod remote_storage;
+mod report;
 mod routing;
 mod rules;
 mod scraping;
@@ -35,6 +36,7 @@ pub use region::Region;
 pub use remote_storage::{
     BasicLogin, RemoteQueue, RemoteRead, RemoteStorage, RemoteTls, TokenLogin,
 };
+pub use report::{ReportGrouping, ReportSchedule, ScheduledReport};
 pub use routing::{
     Inhibition, Policy, PolicyLine, PolicyStep, Route, Silence, SilenceMatcher, TimeInterval,
 };

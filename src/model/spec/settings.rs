@@ -1,6 +1,6 @@
 //! The settings of the cluster.
 
-use super::{DailySummary, SignInSettings, StorageSettings};
+use super::{DailySummary, ScheduledReport, SignInSettings, StorageSettings};
 use crate::language::Language;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -20,8 +20,8 @@ pub struct Settings {
     /// browser asks for.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub language: Option<Language>,
-    /// The site's time zone, as `Asia/Shanghai`: of times in messages, and of the daily summary where it
-    /// names none. Empty = UTC.
+    /// The site's time zone, as `Asia/Shanghai`: of times in messages, and of summaries and reports
+    /// that name none. Empty = UTC.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub time_zone: String,
     /// One more address for people and agents, which the leader has; none = there is none. Only an
@@ -42,6 +42,9 @@ pub struct Settings {
     /// What managers are told once a day; none = nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub daily_summary: Option<DailySummary>,
+    /// Reports that are sent every week or month.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub reports: Vec<ScheduledReport>,
     /// Packs that monitor by themselves what hosts say runs there: `redis`, `nginx`. One that needs a password
     /// cannot.
     #[serde(skip_serializing_if = "Vec::is_empty")]

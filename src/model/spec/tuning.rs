@@ -1,4 +1,4 @@
-//! Objects that change how chosen monitors alert. Each names its monitors as [`crate::monitor::select`] reads them.
+//! Objects that change how chosen monitors alert. Each names its monitors as [`crate::monitor::Monitors::select`] reads them.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -213,11 +213,9 @@ pub(crate) fn speaks(state: &DeclaredState, channel: &str) -> Language {
 
 /// `DiskFull (db-1:9100)`
 fn called(alert: &Named) -> String {
-    let label = |name| alert.labels.get(name).map_or("", String::as_str);
-    match (label("alertname"), label("instance")) {
-        (name, "") => name.to_owned(),
-        (name, place) => format!("{name} ({place})"),
-    }
+    let name = alert.labels.get("alertname").map_or("", String::as_str);
+    let place = watchkeep_model::monitor::place(&alert.labels);
+    place.map_or_else(|| name.to_owned(), |place| format!("{name} ({place})"))
 }
 
 /// What was done, in one line.

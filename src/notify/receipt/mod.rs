@@ -155,7 +155,7 @@ impl Receipt {
 }
 
 fn name(episode: &Episode) -> Named {
-    let wanted = ["alertname", "severity", "instance"].iter().chain(&DIMENSIONS);
+    let wanted = ["alertname", "severity", "instance", "host", "via"].iter().chain(&DIMENSIONS);
     let labels = wanted.filter_map(|name| {
         let mut value = episode.alert.labels.get(*name)?.clone();
         cut(&mut value, 128);

@@ -29,7 +29,7 @@ use key::{
 use row::{Row, decode, entry, fitting, is_of, put};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use watchkeep_model::{Revision, UnixMs};
+use watchkeep_model::{Kind, Revision, UnixMs};
 use watchkeep_store::{
     Store, StoreError,
     command::{Change, Precondition, Space},
@@ -123,13 +123,12 @@ impl AlertLog {
             start = after(last);
             for (key, _, value) in &rows {
                 let Some(rule) = rule_of_count(key) else { return Ok(counts) };
-                let count = counts.entry(rule).or_default();
-                *count = count.and(decode(value).unwrap_or_default());
+                counts.entry(rule).or_default().add(decode(value).unwrap_or_default());
             }
         }
     }
 
-    /// How often the rules of each group began to fire on each of the last `days` days (UTC), that
+    /// How often alerts of each project began to fire on each of the last `days` days (UTC), that
     /// of `now` last.
     ///
     /// # Errors
@@ -140,7 +139,7 @@ impl AlertLog {
         days: usize,
     ) -> Result<BTreeMap<String, Vec<u64>>, StoreError> {
         let first = (day(now) + 1).saturating_sub(days as u64);
-        let mut start = count_prefix(first);
+        let (mut start, state) = (count_prefix(first), self.store.state());
         let mut daily: BTreeMap<String, Vec<u64>> = BTreeMap::new();
         loop {
             let rows = self.store.rows(Space::AlertState, &start, STRIDE)?;
@@ -151,9 +150,11 @@ impl AlertLog {
                     return Ok(daily);
                 };
                 let at = usize::try_from(day - first).unwrap_or(usize::MAX);
-                let days = daily.entry(group).or_insert_with(|| vec![0; days]);
-                if let Some(times) = days.get_mut(at) {
-                    *times += decode::<Fired>(value).unwrap_or_default().times;
+                let group = state.get(Kind::RuleGroup, &group);
+                let own = group.and_then(|it| it.spec["project"].as_str()).unwrap_or_default();
+                let fired: Fired = decode(value).unwrap_or_default();
+                for (project, times) in fired.by_project(own).filter(|_| at < days) {
+                    daily.entry(project.to_owned()).or_insert_with(|| vec![0; days])[at] += times;
                 }
             }
         }
@@ -196,8 +197,7 @@ impl AlertLog {
             let since = next.active.get(&transition.fingerprint).map_or(id.at, |was| was.since);
             let fired = Fired::of(transition, since);
             if fired != Fired::default() {
-                let count = counts.entry(count_key(transition)).or_default();
-                *count = count.and(fired);
+                counts.entry(count_key(transition)).or_default().add(fired);
             }
             apply(&mut next.active, transition);
         }
@@ -208,10 +208,10 @@ impl AlertLog {
                 None => Change::DeleteRow(Space::AlertState, key),
             });
         }
-        for (key, more) in counts {
+        for (key, mut count) in counts {
             let before = self.store.row(Space::AlertState, &key)?;
-            let before: Fired = before.and_then(|(_, value)| decode(&value)).unwrap_or_default();
-            changes.push(put(Space::AlertState, key.into(), &before.and(more)));
+            count.add(before.and_then(|(_, value)| decode(&value)).unwrap_or_default());
+            changes.push(put(Space::AlertState, key.into(), &count));
         }
         changes.push(put(Space::AlertState, Bytes::from_static(HEAD), &next.head));
         Ok((next, Draft { condition: book.condition(), changes }))

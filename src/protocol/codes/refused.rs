@@ -84,7 +84,7 @@ pub(super) const PAGES: &[Page] = &[
         "WK-2037",
         "Not possible within a scope",
         "The account can only see some projects, and the query cannot be limited to them: it cannot be parsed, contains a part that would show more, or asks for data that belongs to no project.",
-        "Correct the place in the message, or simplify the query. For data that belongs to no project, ask somebody without a scope.",
+        "Correct the part of the query that the error names, or simplify it. For data that belongs to no project, ask a user who sees all projects.",
     )
     .zh(
         "权限范围内无法查询",

@@ -46,7 +46,7 @@ fn labels(matchers: &str) -> Labels {
 /// The labels of the alert of the parent whose series has these.
 fn parent_alert(series: &str) -> Labels {
     let mut labels = labels(&format!(r#"{series},alertname="DependencyDown",severity="critical""#));
-    let id = monitor::all(&site()).into_iter().find(|it| it.owns(&labels)).unwrap().id;
+    let id = monitor::all(&site()).of_alert(&labels).next().unwrap().id.clone();
     labels.insert("parent_monitor".to_owned(), id);
     labels
 }

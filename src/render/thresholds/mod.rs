@@ -15,7 +15,6 @@ pub use rule::{AlertRule, Mismatch};
 use crate::website_checks;
 use rule::{INSTANCE, Selector};
 use std::{
-    cell::LazyCell,
     cmp::{Ordering, Reverse},
     collections::BTreeMap,
 };
@@ -24,7 +23,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     label::Labels,
     matcher::Matcher,
-    monitor::{self, IDENTITY, Monitor},
+    monitor::{self, IDENTITY, Monitor, Monitors},
     promql,
     spec::Threshold,
 };
@@ -52,13 +51,13 @@ pub struct Override {
 impl Override {
     /// `None` if the spec is not valid.
     #[must_use]
-    pub fn new(name: &str, spec: Threshold, all: &[Monitor]) -> Option<Self> {
+    pub fn new(name: &str, spec: Threshold, all: &Monitors) -> Option<Self> {
         if spec.never == spec.value.is_some() {
             return None;
         }
         let matchers = spec.matchers.iter().map(|text| Matcher::parse(text).ok());
         let monitors = (!spec.monitors.is_empty()).then(|| {
-            let selected = monitor::select(all, spec.project.as_deref(), &spec.monitors);
+            let selected = all.select(spec.project.as_deref(), &spec.monitors);
             selected.into_iter().map(identity).collect()
         });
         let matchers = matchers.collect::<Option<_>>()?;
@@ -139,13 +138,12 @@ impl Thresholds {
     /// All of them.
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
-        let monitors = LazyCell::new(|| monitor::all(state));
-        let mut all = Self::read(state, &monitors, |_| true);
+        let mut all = Self::read(state, |_| true);
         let checks = website_checks::all(state);
         let delays: BTreeMap<_, _> =
             checks.filter_map(|it| Some((it.object.key(), it.check.alert_after?))).collect();
         if !delays.is_empty() {
-            for monitor in monitors.iter() {
+            for monitor in monitor::all(state).iter() {
                 let Some(delay) = delays.get(&monitor.source) else { continue };
                 all.delays.entry(delay.clone()).or_default().push(monitor.clone());
             }
@@ -156,20 +154,16 @@ impl Thresholds {
     /// Only what [`link::with_number`] needs for alerts of some names, which is usually nothing.
     #[must_use]
     pub fn for_links(state: &DeclaredState, is_needed: impl Fn(&str) -> bool) -> Self {
-        let monitors = LazyCell::new(|| monitor::all(state));
-        Self::read(state, &monitors, |spec| spec.value.is_some() && is_needed(&spec.alert))
+        Self::read(state, |spec| spec.value.is_some() && is_needed(&spec.alert))
     }
 
-    fn read(
-        state: &DeclaredState,
-        monitors: &LazyCell<Vec<Monitor>, impl FnOnce() -> Vec<Monitor>>,
-        is_needed: impl Fn(&Threshold) -> bool,
-    ) -> Self {
+    fn read(state: &DeclaredState, is_needed: impl Fn(&Threshold) -> bool) -> Self {
         let mut by_alert: BTreeMap<String, Vec<Override>> = BTreeMap::new();
         for object in state.of(Kind::Threshold) {
             let Some(spec) = object.spec_as().ok().filter(&is_needed) else { continue };
-            let all: &[Monitor] = if spec.monitors.is_empty() { &[] } else { monitors.as_slice() };
-            if let Some(it) = Override::new(object.name.as_str(), spec, all) {
+            let all =
+                if spec.monitors.is_empty() { Default::default() } else { monitor::all(state) };
+            if let Some(it) = Override::new(object.name.as_str(), spec, &all) {
                 by_alert.entry(it.spec.alert.clone()).or_default().push(it);
             }
         }

@@ -47,7 +47,12 @@ pub struct Demo {
 }
 
 impl Demo {
+    /// A minimal one, in which nothing fails by itself.
     pub async fn start() -> Self {
+        Self::with_flags(&["--minimal"]).await
+    }
+
+    pub async fn with_flags(flags: &[&str]) -> Self {
         let _ = rustls::crypto::ring::default_provider().install_default();
         let dir = tempfile::tempdir().unwrap();
         // The components' user must be able to reach its folders.
@@ -58,6 +63,7 @@ impl Demo {
         let log = fs::File::create(dir.path().join("demo.log")).unwrap();
         let mut child = service(program())
             .arg("demo")
+            .args(flags)
             .arg("--bundle")
             .arg(bundle())
             .arg("--dir")

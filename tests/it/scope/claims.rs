@@ -55,7 +55,8 @@ fn declared(address: &str) -> DeclaredState {
         gone: false,
     };
     let members = BTreeMap::from([(member.id, member)]);
-    let mut state = DeclaredState { index: 1, meta, members, resources: BTreeMap::new() };
+    let (resources, derived) = Default::default();
+    let mut state = DeclaredState { index: 1, meta, members, resources, derived };
     let mut put = |kind: Kind, name: &str, spec: Value| {
         let resource = Resource {
             kind,

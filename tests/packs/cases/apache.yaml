@@ -30,4 +30,4 @@ faults:
   - fires: [ApacheWorkersBusy]
     do: for _ in {1..9}; do { printf 'GET / HTTP/1.1\r\n'; sleep 25; } >/dev/tcp/127.0.0.1/80 & done
   - fires: [ApacheDown]
-    do: kill "$(cat pid)"
+    do: stop "$(cat pid)"

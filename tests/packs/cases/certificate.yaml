@@ -22,4 +22,4 @@ faults:
   - fires: [CertificateEndsNow]
     do: bash serve 1
   - fires: [CertificateUnknown]
-    do: kill "$(cat pid)"
+    do: stop "$(cat pid)"

@@ -14,4 +14,4 @@ faults:
       echo $! >turns
     undo: kill "$(cat turns)"; kill -CONT "$(cat pid)"
   - fires: [DnsFails]
-    do: kill "$(cat pid)"
+    do: stop "$(cat pid)"

@@ -36,4 +36,4 @@ faults:
   - fires: [HaproxyBackendDown, HaproxyErrors]
     do: kill "$(cat 1.pid)"
   - fires: [HaproxyDown]
-    do: kill "$(cat pid)"
+    do: stop "$(cat pid)"

@@ -37,4 +37,4 @@ faults:
   - fires: [WebsiteSlow]
     do: echo 'limit_rate 3500;' >rate; kill -HUP "$(cat pid)"
   - fires: [WebsiteDown]
-    do: kill "$(cat pid)"
+    do: stop "$(cat pid)"

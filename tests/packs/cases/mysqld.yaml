@@ -38,4 +38,4 @@ faults:
   - fires: [MysqlReplicationStopped]
     do: mariadb --no-defaults -uroot -S 2.sock -e "STOP SLAVE"
   - fires: [MysqlDown]
-    do: kill "$(cat 1.pid)"
+    do: stop "$(cat 1.pid)"

@@ -18,4 +18,4 @@ faults:
   - fires: [NginxDropsConnections]
     do: for _ in {1..40}; do { printf 'GET / HTTP/1.1\r\n'; sleep 3; } >/dev/tcp/127.0.0.1/8080 & done
   - fires: [NginxDown]
-    do: kill "$(cat pid)"
+    do: stop "$(cat pid)"

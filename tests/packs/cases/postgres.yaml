@@ -50,4 +50,4 @@ faults:
   - fires: [PostgresReplicaLost]
     do: psql -h 127.0.0.1 -p 5433 -U postgres -c "ALTER SYSTEM SET primary_conninfo = 'port=1'" -c "SELECT pg_reload_conf()"
   - fires: [PostgresDown]
-    do: kill -INT "$(head -1 a/postmaster.pid)"
+    do: stop -INT "$(head -1 a/postmaster.pid)"

@@ -14,4 +14,4 @@ faults:
       ulimit -n 16
       run ./wk-reads -f file{1..12}
   - fires: [ProcessGone]
-    do: kill "$(cat pid)"
+    do: stop "$(cat pid)"

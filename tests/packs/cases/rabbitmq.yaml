@@ -42,4 +42,4 @@ faults:
   - fires: [RabbitmqFilesHigh]
     do: for _ in {1..350}; do sleep 9 >/dev/tcp/127.0.0.1/5672 & done
   - fires: [RabbitmqDown]
-    do: kill "$(cat pid)"
+    do: stop "$(cat pid)"

@@ -27,4 +27,4 @@ faults:
       timeout 60 bash -c 'exec 3>/dev/udp/10.0.8.2/9
         while :; do for _ in {1..50}; do echo x >&3; done; sleep 0.5; done' 2>/dev/null &
   - fires: [DeviceDown]
-    do: kill "$(cat pid)"
+    do: stop "$(cat pid)"

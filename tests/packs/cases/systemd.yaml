@@ -38,3 +38,6 @@ faults:
     do: . ./env; /usr/bin/systemctl --user start --no-block broken
   - fires: [UnitRestarts]
     do: . ./env; /usr/bin/systemctl --user start --no-block restless
+  # A failed unit only degrades the monitor, which stands for all units. systemd ends with its machine.
+  - fires: []
+    do: ip link set eth0 down

@@ -6,4 +6,4 @@ monitor:
   - {set: {targets: "${host}:6379"}}
 faults:
   - fires: [PortClosed]
-    do: kill "$(cat pid)"
+    do: stop "$(cat pid)"

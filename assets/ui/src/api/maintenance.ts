@@ -45,15 +45,13 @@ export const dependencies = (monitor: string | undefined) =>
       get<{ items: ObservedDependency[] }>("/api/v1/observed/dependencies", { monitor }, signal),
   });
 
-/** Monitors that could be a parent, by a part of their name. */
-export const parentChoices = (q: string) =>
+export type MonitorChoice = SelectedMonitor & { pack?: string | null };
+
+/** Monitors by a part of their name. */
+export const monitorChoices = (q: string, project?: string) =>
   queryOptions({
-    queryKey: ["monitors", "parents", q],
+    queryKey: ["monitors", "choices", q, project],
     queryFn: ({ signal }) =>
-      get<{ items: (SelectedMonitor & { pack?: string | null })[] }>(
-        "/api/v1/monitors",
-        { q, sort: "name", limit: 50 },
-        signal,
-      ),
+      get<{ items: MonitorChoice[] }>("/api/v1/monitors", { q, project, sort: "name", limit: 50 }, signal),
     placeholderData: keepPreviousData,
   });

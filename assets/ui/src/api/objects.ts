@@ -21,6 +21,8 @@ export interface Objects {
   "time-interval": Schemas["TimeIntervalResource"];
   inhibition: Schemas["InhibitionResource"];
   silence: Schemas["SilenceResource"];
+  maintenance: Schemas["MaintenanceResource"];
+  dependency: Schemas["DependencyResource"];
   secret: Schemas["SecretResource"];
   project: Schemas["ProjectResource"];
   department: Schemas["DepartmentResource"];
@@ -44,6 +46,8 @@ export const plurals: Record<ObjectKind, string> = {
   "time-interval": "time-intervals",
   inhibition: "inhibitions",
   silence: "silences",
+  maintenance: "maintenances",
+  dependency: "dependencies",
   secret: "secrets",
   project: "projects",
   department: "departments",

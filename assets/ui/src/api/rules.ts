@@ -4,11 +4,13 @@ import { call, get, text } from "./http";
 import type { Scope } from "./queries";
 import type {
   AlertHistory,
+  Labels,
   Metrics,
   ObservedRules,
   Preview,
   PreviewRange,
   Rule,
+  RuleAudience,
   RuleCheck,
   RuleGroup,
   RuleGroupPage,
@@ -97,6 +99,24 @@ export const preview = (tried: Tried) =>
     retry: false,
     staleTime: 30_000,
     gcTime: 60_000,
+    placeholderData: keepPreviousData,
+  });
+
+export interface AudienceRequest {
+  project: string;
+  group: string;
+  alert: string;
+  expr: string;
+  labels: Labels;
+}
+
+export const audiences = (rule: AudienceRequest) =>
+  queryOptions({
+    queryKey: ["routes", "audiences", rule],
+    queryFn: ({ signal }) =>
+      call<{ items: RuleAudience[] }>("POST", "/api/v1/rules/audiences", { body: rule, signal }),
+    retry: false,
+    gcTime: 30_000,
     placeholderData: keepPreviousData,
   });
 

@@ -1816,6 +1816,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/reports/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Send a report now: of the last 7 days if it is weekly, of the last 30 if it is monthly. */
+        post: operations["test_report"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/roles": {
         parameters: {
             query?: never;
@@ -2044,6 +2061,23 @@ export interface paths {
         post?: never;
         /** Delete one of rule-tests. */
         delete: operations["delete_rule_test"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/rules/audiences": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Who would be notified of a rule's alerts, by the series that it watches. Writes nothing. */
+        post: operations["rule_audiences"];
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -3897,6 +3931,7 @@ export interface components {
             /** @description All labels. */
             labels: components["schemas"]["BTreeMap"];
             maintenance?: components["schemas"]["AlertMaintenance"] | null;
+            monitor?: components["schemas"]["AlertMonitor"] | null;
             /** @description The label `alertname`. */
             name: string;
             /** @description The label `project`; may be empty. */
@@ -3938,6 +3973,7 @@ export interface components {
             /** @description Its place in the history. */
             id: string;
             labels: components["schemas"]["BTreeMap"];
+            monitor?: components["schemas"]["AlertMonitor"] | null;
             /** @description The label `project`; may be empty. */
             project: string;
             /** @description Of `resolved`, RFC 3339: when it began to fire, if the history still has that. */
@@ -3980,6 +4016,13 @@ export interface components {
             /** @description RFC 3339. */
             until: string;
         };
+        /** @description The monitor that an alert is about. */
+        AlertMonitor: {
+            /** @description As in `/api/v1/monitors`. */
+            id: string;
+            /** @description What people call it. */
+            name: string;
+        };
         /** @description A page of alerts. */
         Alerts: components["schemas"]["Page_Alert"] & {
             /** @description Ids of nodes whose Alertmanager did not answer. */
@@ -4015,6 +4058,31 @@ export interface components {
             comment?: string;
             /** @description Name of an account or a contact. */
             to: string;
+        };
+        /** @description An alerting rule, as far as it decides who is notified. */
+        AudienceRequest: {
+            /**
+             * @description Name of the alert.
+             * @default
+             */
+            alert: string;
+            /**
+             * @description `PromQL`. One that is not valid has no series.
+             * @default
+             */
+            expr: string;
+            /**
+             * @description Name of its rule group; one that exists adds its labels.
+             * @default
+             */
+            group: string;
+            /** @default {} */
+            labels: components["schemas"]["BTreeMap"];
+            /**
+             * @description None = a rule for all projects.
+             * @default
+             */
+            project: string;
         };
         /** @description One thing that was done or tried. */
         AuditLine: {
@@ -5520,6 +5588,7 @@ export interface components {
                 /** @description All labels. */
                 labels: components["schemas"]["BTreeMap"];
                 maintenance?: components["schemas"]["AlertMaintenance"] | null;
+                monitor?: components["schemas"]["AlertMonitor"] | null;
                 /** @description The label `alertname`. */
                 name: string;
                 /** @description The label `project`; may be empty. */
@@ -5653,6 +5722,11 @@ export interface components {
                 /** @description Firing, then pending ones, at most 100. */
                 active: components["schemas"]["ActiveAlert"][];
                 /**
+                 * @description Who is notified, by the series that the rule watches in your projects: at most 50, the one that reaches nobody
+                 *     first.
+                 */
+                audiences: components["schemas"]["RuleAudience"][];
+                /**
                  * @description Of a rule that came with Watchkeep: `original`, or `changed` by somebody here. None for all
                  *     others.
                  */
@@ -5697,10 +5771,7 @@ export interface components {
                 noisy: boolean;
                 /** @description Of its group. */
                 project: string;
-                /**
-                 * @description Who is told, by the labels that the rule itself sets: titles of receivers; empty = nobody;
-                 *     none for a recording rule.
-                 */
+                /** @description Titles of the receivers in `audiences`; empty = nobody; none for a recording rule. */
                 receivers_words?: string | null;
                 /** @description Of the group, for `If-Match`. */
                 revision: string;
@@ -5708,6 +5779,11 @@ export interface components {
                 rule: string;
                 /** @description Its label `severity`, the group's where it has none; may be empty. */
                 severity: string;
+                /**
+                 * @description Only of a rule for all projects that is listed because it watches yours: its definition, as in a `rule-group`.
+                 *     You cannot read or change its group.
+                 */
+                shared?: Record<string, never> | null;
                 /**
                  * @description `inactive`, `pending`, `firing`; `unknown` while no replica shows the rule; `disabled` for
                  *     one that is not run.
@@ -6330,6 +6406,11 @@ export interface components {
             /** @description `leaving` */
             state: string;
         };
+        /** @description A report that need not be saved. */
+        ReportDraft: {
+            /** @description As an item of `reports` in the settings. */
+            report: Record<string, never>;
+        };
         /** @description A revert that was done, or would be. */
         Reverted: components["schemas"]["Applied"] & {
             /** @description The revision that undid it; none in a dry run and when everything was as before already. */
@@ -6365,6 +6446,25 @@ export interface components {
             repeat_interval: string;
             /** @description What an alert must be like, in English. */
             words: string;
+        };
+        /** @description Alerts of a rule that reach the same receivers. */
+        RuleAudience: {
+            /** @description Of one such alert, for `/api/v1/routes/explain`. */
+            labels: components["schemas"]["BTreeMap"];
+            /** @description How many projects there are. */
+            n_projects: number;
+            /**
+             * @description The projects that have such series, at most 20; an empty name stands for series without one. Empty for a rule
+             *     of all projects that has no series: `receivers` are then all that it could reach.
+             */
+            projects: string[];
+            /** @description Titles of the receivers; empty = nobody. */
+            receivers: string[];
+        };
+        /** @description Who would be notified. */
+        RuleAudiences: {
+            /** @description At most 50, the one that reaches nobody first. */
+            items: components["schemas"]["RuleAudience"][];
         };
         /**
          * @description What is wrong with a rule, and what looks wrong. Paths are relative to the rule; line and
@@ -10340,8 +10440,8 @@ export interface components {
              */
             language?: components["schemas"]["Language"] | null;
             /**
-             * @description The site's time zone, as `Asia/Shanghai`: of times in messages, and of the daily summary where it
-             *     names none. Empty = UTC.
+             * @description The site's time zone, as `Asia/Shanghai`: of times in messages, and of summaries and reports
+             *     that name none. Empty = UTC.
              */
             time_zone?: string;
             /**
@@ -10381,6 +10481,8 @@ export interface components {
             heartbeat?: components["schemas"]["HeartbeatSettings"] | null;
             /** @description What managers are told once a day; none = nothing. */
             daily_summary?: components["schemas"]["DailySummary"] | null;
+            /** @description Reports that are sent every week or month. */
+            reports?: components["schemas"]["ScheduledReport"][];
             /**
              * @description Packs that monitor by themselves what hosts say runs there: `redis`, `nginx`. One that needs a password
              *     cannot.
@@ -10601,6 +10703,33 @@ export interface components {
             /** @description What it is written in. */
             language?: components["schemas"]["Language"];
         };
+        /** @description Part of [`super::Settings`]: availability, outages and the use of machines, sent to a receiver. */
+        ScheduledReport: {
+            /** @description Name of a receiver. */
+            receiver: string;
+            /** @description How often it is sent. */
+            schedule: components["schemas"]["ReportSchedule"];
+            /**
+             * @description When it is sent: `08:00`.
+             * @default 08:00
+             */
+            time: string;
+            /** @description Time zone of `time` and of the period: `Asia/Shanghai`. None = the site's. */
+            location?: string;
+            /** @description Names of the projects that it covers; none = all. */
+            projects?: string[];
+            /**
+             * @description How projects are grouped.
+             * @default department
+             */
+            group_by: components["schemas"]["ReportGrouping"];
+            /** @description What it is written in. */
+            language?: components["schemas"]["Language"];
+        };
+        /** @description Part of [`ScheduledReport`]. */
+        ReportSchedule: "weekly" | "monthly";
+        /** @description Part of [`ScheduledReport`]. */
+        ReportGrouping: "department" | "owner";
         /** @description Part of [`Settings`]. */
         OutgoingSettings: {
             /**
@@ -11514,7 +11643,7 @@ export interface operations {
                 state?: string;
                 /** @description Comma-separated: `critical,warning`. */
                 severity?: string;
-                /** @description `false`: only those that nobody has; `true`: only those that somebody has. */
+                /** @description `true`: only acknowledged ones; `false`: only the others that are not pending. */
                 acknowledged?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -17948,6 +18077,57 @@ export interface operations {
             };
         };
     };
+    test_report: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ReportDraft"];
+            };
+        };
+        responses: {
+            /** @description It is queued */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PushedMessage"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     list_role: {
         parameters: {
             query?: {
@@ -19129,6 +19309,57 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    rule_audiences: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AudienceRequest"];
+            };
+        };
+        responses: {
+            /** @description Receivers by project */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RuleAudiences"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
             503: {

@@ -183,6 +183,7 @@ export type RuleTestPage = Schemas["RuleTestPage"];
 
 export type RuleState = "firing" | "pending" | "unknown" | "inactive" | "disabled";
 export type ActiveSeries = Of<"ActiveAlert", { state: "pending" | "firing" }>;
+export type RuleAudience = Schemas["RuleAudience"];
 export type ObservedRule = Narrow<
   Schemas["Page_ObservedRule"]["items"][number],
   {
@@ -190,6 +191,7 @@ export type ObservedRule = Narrow<
     state: RuleState;
     active: ActiveSeries[];
     built_in?: "original" | "changed" | null;
+    shared?: Rule;
   }
 >;
 export type ObservedRules = ListOf<"ObservedRules", ObservedRule>;

@@ -8,8 +8,12 @@ import { router } from "./router";
 import { ScreenError } from "./ScreenError";
 import { useSession } from "./session";
 
-const SignIn = lazy(() => import("../screens/signin/SignIn"));
-const SignInAgain = lazy(() => import("../screens/signin/SignInAgain"));
+const SignIn = lazy(
+  async () => (await Promise.all([import("../screens/signin/SignIn"), texts("signin")]))[0],
+);
+const SignInAgain = lazy(
+  async () => (await Promise.all([import("../screens/signin/SignInAgain"), texts("signin")]))[0],
+);
 const Wall = lazy(async () => {
   const words = texts("wall", "projects", "dashboards", "graphs");
   const [module] = await Promise.all([import("../screens/wall/Wall"), words]);

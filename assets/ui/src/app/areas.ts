@@ -32,6 +32,7 @@ import type report from "../locales/en/report.json";
 import type routes from "../locales/en/routes.json";
 import type rules from "../locales/en/rules.json";
 import type settings from "../locales/en/settings.json";
+import type signin from "../locales/en/signin.json";
 import type silences from "../locales/en/silences.json";
 import type sources from "../locales/en/sources.json";
 import type targets from "../locales/en/targets.json";
@@ -73,6 +74,7 @@ export interface Areas {
   report: typeof report;
   routes: typeof routes;
   settings: typeof settings;
+  signin: typeof signin;
   silences: typeof silences;
   sources: typeof sources;
   thresholds: typeof thresholds;

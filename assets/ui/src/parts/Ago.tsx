@@ -8,17 +8,21 @@ interface AgoProps {
   at: string | null | undefined;
   /** Can be reached by the keyboard; off in tables, where the drawer says the same. */
   focusable?: boolean;
+  /** The phrase around the time, so that each language can place it. */
+  phrase?: (time: string) => string;
 }
 
 const JUST_NOW_MS = 2_500;
 
-export function Ago({ at, focusable = false }: AgoProps) {
+export function Ago({ at, focusable = false, phrase = String }: AgoProps) {
   const { t, i18n } = useTranslation();
   const now = useNow();
   const instant = at ? Date.parse(at) : Number.NaN;
-  if (!(instant > 0)) return <span>{t("time.never")}</span>;
+  if (!(instant > 0)) return <span>{phrase(t("time.never"))}</span>;
   const exact = absolute(instant, i18n.language);
-  const words = now - instant < JUST_NOW_MS ? t("time.just_now") : relative(instant, now, i18n.language);
+  const words = phrase(
+    now - instant < JUST_NOW_MS ? t("time.just_now") : relative(instant, now, i18n.language),
+  );
   // Rows are many, and a tooltip is the dearest part of one: there the browser's own does.
   if (!focusable) {
     return (

@@ -51,3 +51,12 @@ it("leaves English as it is, and asks for nothing", () => {
   expect(screen.getByText("needs operator")).toBeInTheDocument();
   expect(fake).not.toHaveBeenCalled();
 });
+
+it("sets what the server has between backticks as code", () => {
+  const { container } = render(
+    <QueryClientProvider client={new QueryClient()}>
+      <Coded said={{ code: "WK-1040", message: "no target exposes `probe_success`, nor <b>`" }} />
+    </QueryClientProvider>,
+  );
+  expect(container.innerHTML).toBe("no target exposes <code>probe_success</code>, nor &lt;b&gt;`");
+});

@@ -36,7 +36,7 @@ export function EditConflict({ saved, rows, box, keep, take }: MeanwhileProps) {
       title={t("meanwhile.title")}
     >
       <Text size="sm" mb="xs">
-        {t("meanwhile.by", { name: saved.by })} <Ago at={saved.updated} focusable />
+        <Ago at={saved.updated} focusable phrase={(time) => t("meanwhile.by", { name: saved.by, time })} />
       </Text>
       <Table
         label={t("meanwhile.title")}

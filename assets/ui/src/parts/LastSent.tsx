@@ -21,7 +21,7 @@ export function LastSent({ receipts }: { receipts: readonly Receipt[] | undefine
         <span className={style.bad}>
           <IconAlertTriangle size={15} aria-hidden />
           <span>
-            {t("sent.failed")} <Ago at={sentAt(failed)} />
+            <Ago at={sentAt(failed)} phrase={(time) => t("sent.failed", { time })} />
             {answer === "" ? null : <span className={style.answer}>{answer}</span>}
           </span>
         </span>
@@ -30,7 +30,7 @@ export function LastSent({ receipts }: { receipts: readonly Receipt[] | undefine
         <span className={style.good}>
           <IconCircleCheck size={15} aria-hidden />
           <span>
-            {t("sent.delivered")} <Ago at={sentAt(good)} />
+            <Ago at={sentAt(good)} phrase={(time) => t("sent.delivered", { time })} />
           </span>
         </span>
       ) : null}

@@ -1,4 +1,5 @@
 /** What went wrong, in the user's words, with what to do and what to quote to support. */
+
 import { Alert, Anchor, Box, Button, Group, Text } from "@mantine/core";
 import { IconAlertOctagonFilled, IconLock } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
@@ -6,6 +7,7 @@ import { address, Problem } from "../api/http";
 import { CopyButton } from "./Copy";
 import { FieldErrors } from "./FieldErrors";
 import { useProblemText } from "./problemText";
+import { WithCode } from "./WithCode";
 
 interface ProblemProps {
   error: unknown;
@@ -27,10 +29,12 @@ export function ProblemBox({ error, title, retry }: ProblemProps) {
       icon={forbidden ? <IconLock aria-hidden /> : <IconAlertOctagonFilled aria-hidden />}
       title={title ?? t(forbidden ? "problem.forbidden" : "problem.title")}
     >
-      <Text size="sm">{text}</Text>
+      <Text size="sm">
+        <WithCode text={text} />
+      </Text>
       {problem?.hint ? (
         <Text size="sm" mt={4}>
-          {problem.hint}
+          <WithCode text={problem.hint} />
         </Text>
       ) : null}
       {problem && problem.errors.length > 0 ? (

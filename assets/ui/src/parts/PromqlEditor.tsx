@@ -7,6 +7,7 @@ import {
   closeBrackets,
   closeBracketsKeymap,
   completionKeymap,
+  insertBracket,
 } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { bracketMatching, HighlightStyle, syntaxHighlighting } from "@codemirror/language";
@@ -73,6 +74,16 @@ const theme = EditorView.theme({
   ".cm-diagnostic-error": { borderLeftColor: "var(--wk-critical)" },
 });
 
+/** Typing over coloured text makes Chromium copy its style inline, which the content security policy forbids. */
+function replaceSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
+  const { state } = view;
+  if (inputType !== "insertText" || data === null || state.selection.main.empty) return false;
+  view.dispatch(
+    insertBracket(state, data) ?? state.update(state.replaceSelection(data), { userEvent: "input.type" }),
+  );
+  return true;
+}
+
 export default function PromqlEditor(props: PromqlEditorProps) {
   const { value, label, placeholder = "", invalid = false, describedBy } = props;
   const place = useRef<HTMLDivElement>(null);
@@ -108,7 +119,10 @@ export default function PromqlEditor(props: PromqlEditorProps) {
           EditorView.updateListener.of((update) => {
             if (update.docChanged) latest.current.change(update.state.doc.toString());
           }),
-          EditorView.domEventHandlers({ blur: () => latest.current.leave?.() }),
+          EditorView.domEventHandlers({
+            blur: () => latest.current.leave?.(),
+            beforeinput: replaceSelection,
+          }),
           // mod+Enter belongs to the page.
           keymap.of([
             ...(latest.current.submit ? [submits("Enter"), submits("Mod-Enter")] : []),

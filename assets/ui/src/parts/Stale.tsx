@@ -24,7 +24,12 @@ export function Stale({ query, title }: StaleProps) {
     <Alert color="yellow" variant="outline" icon={<IconPlugConnectedX aria-hidden />} role="status" py="xs">
       <Group justify="space-between" gap="xs">
         <span>
-          {title} {text} {t("stale.since")} <Ago at={new Date(query.dataUpdatedAt).toISOString()} focusable />
+          {title} {text}{" "}
+          <Ago
+            at={new Date(query.dataUpdatedAt).toISOString()}
+            focusable
+            phrase={(time) => t("stale.since", { time })}
+          />
         </span>
         <Button size="compact-sm" variant="default" onClick={() => void query.refetch()}>
           {t("action.retry")}

@@ -20,14 +20,15 @@ export function humanNumber(value: number | null | undefined): string {
   return `${Number((value / base).toPrecision(4))}${letter}`;
 }
 
-/** Seconds as `1h 30m`; the two largest units. */
-export function duration(seconds: number): string {
-  const units: [string, number][] = [
-    ["d", 86_400],
-    ["h", 3_600],
-    ["m", 60],
-    ["s", 1],
-  ];
+/** Seconds as `1h 30m` or `1 小时 30 分钟`; the two largest units. */
+export function duration(seconds: number, language = "en"): string {
+  const [day, hour, minute, second] = language === "zh" ? [" 天", " 小时", " 分钟", " 秒"] : "dhms";
+  const units = [
+    [day, 86_400],
+    [hour, 3_600],
+    [minute, 60],
+    [second, 1],
+  ] as const;
   let rest = Math.round(seconds);
   const parts: string[] = [];
   for (const [unit, size] of units) {
@@ -35,13 +36,13 @@ export function duration(seconds: number): string {
     parts.push(`${Math.floor(rest / size)}${unit}`);
     rest %= size;
   }
-  return parts.length === 0 ? "0s" : parts.join(" ");
+  return parts.length === 0 ? `0${second}` : parts.join(" ");
 }
 
 /** Bytes of memory and disks: `1.5 GiB`. */
-export function binaryBytes(bytes: number): string {
+export function binaryBytes(bytes: number, digits = 2): string {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
   const power = bytes < 1 ? 0 : Math.min(units.length - 1, Math.floor(Math.log2(bytes) / 10));
   const value = bytes / 1024 ** power;
-  return `${power > 0 && value < 100 ? Number(value.toPrecision(2)) : Math.round(value)} ${units[power]}`;
+  return `${power > 0 && value < 100 ? Number(value.toPrecision(digits)) : Math.round(value)} ${units[power]}`;
 }

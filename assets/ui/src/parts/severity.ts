@@ -1,4 +1,5 @@
 /** How the words of a `severity` label map to the three that the portal knows. */
+import type { TFunction } from "i18next";
 
 export type Severity = "critical" | "warning" | "info";
 
@@ -28,4 +29,10 @@ export function bySeverity(counts: Record<string, number>): Record<Severity | "o
   const sums = { critical: 0, warning: 0, info: 0, other: 0 };
   for (const [value, count] of Object.entries(counts)) sums[severityOf(value) ?? "other"] += count;
   return sums;
+}
+
+/** A label value as a filter shows it: the three known words are translated, others stay as written. */
+export function severityText(t: TFunction, value: string): string {
+  const known = severityOf(value);
+  return value === "" ? t("severity.none") : known === value ? t(`severity.${known}`) : value;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { splitThreshold, watched } from "./threshold";
+import { splitThreshold, thresholdLast, watched } from "./threshold";
 
 describe("the threshold", () => {
   it("is the number that the whole is compared with", () => {
@@ -10,6 +10,18 @@ describe("the threshold", () => {
     });
     expect(splitThreshold('a{b="> 1"}')).toBeUndefined();
     expect(splitThreshold("a > 1 and b > 2")).toBeUndefined();
+  });
+
+  it("is found before a guard, which then narrows what is drawn", () => {
+    const disk = 'free{a="x and y"} / size * 100 < 10 and readonly == 0';
+    expect(thresholdLast(disk)).toBe('(free{a="x and y"} / size * 100 and readonly == 0) < 10');
+    expect(watched("a > 1 unless on (x) b")).toEqual({
+      expr: "a unless on (x) b",
+      threshold: 1,
+      above: true,
+    });
+    for (const expr of ["a > 1", "a > 1 and b or c", "a and b > 1", "a > 1 and b # why"])
+      expect(thresholdLast(expr)).toBe(expr);
   });
 
   it("is drawn with what it is about", () => {

@@ -29,19 +29,38 @@ function balanced(text: string): boolean {
   return count("(") === count(")") && count("{") === count("}") && count("[") === count("]");
 }
 
-/** The text outside brackets and strings. */
+/** The text with blanks in place of its strings and of all that is in brackets. */
 function outside(text: string): string {
-  let bare = text.replace(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`/g, "");
+  const blank = (part: string) => " ".repeat(part.length);
+  let bare = text.replace(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`/g, blank);
   for (let before = ""; before !== bare; ) {
     before = bare;
-    bare = bare.replace(/\([^()]*\)|\{[^{}]*\}|\[[^[\]]*\]/g, "");
+    bare = bare.replace(/\([^()]*\)|\{[^{}]*\}|\[[^[\]]*\]/g, blank);
   }
   return bare;
 }
 
+/** Like `splitThreshold`, also where `and` or `unless` follows the number; `guard` is the text from there on. */
+export function splitGuarded(expr: string): (Split & { guard: string }) | undefined {
+  const bare = outside(expr);
+  const at = /\bor\b|#/.test(bare) ? -1 : bare.search(/\b(and|unless)\b/);
+  const split = splitThreshold(at < 0 ? expr : expr.slice(0, at));
+  return split && { ...split, guard: at < 0 ? "" : ` ${expr.slice(at)}` };
+}
+
+/** The same condition with its number at the end: `a < 10 and b` as `(a and b) < 10`. */
+export function thresholdLast(expr: string): string {
+  const split = splitGuarded(expr);
+  return split?.guard ? `(${split.left}${split.guard}) ${split.op} ${split.threshold}` : expr;
+}
+
 /** What a rule looks at, and from which value on it is wrong; without one the whole expression. */
 export function watched(expr: string): { expr: string; threshold?: number; above?: boolean } {
-  const split = splitThreshold(expr);
+  const split = splitGuarded(expr);
   if (split === undefined) return { expr };
-  return { expr: split.left, threshold: Number(split.threshold), above: split.op.startsWith(">") };
+  return {
+    expr: split.left + split.guard,
+    threshold: Number(split.threshold),
+    above: split.op.startsWith(">"),
+  };
 }

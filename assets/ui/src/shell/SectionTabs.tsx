@@ -4,6 +4,11 @@ import { useTranslation } from "react-i18next";
 import style from "./Shell.module.css";
 import { useSections } from "./sections";
 
+/** On a phone the row scrolls, and the open page may lie beyond its edge. */
+function reveal(tab: HTMLAnchorElement | null) {
+  if (tab?.parentElement) tab.parentElement.scrollLeft = tab.offsetLeft - tab.parentElement.clientWidth / 2;
+}
+
 export function SectionTabs() {
   const { t } = useTranslation();
   const { current, page } = useSections();
@@ -16,6 +21,7 @@ export function SectionTabs() {
           key={each.to}
           to={each.to}
           activeOptions={{ exact: true, includeSearch: false }}
+          ref={each === page ? reveal : undefined}
           aria-current={each === page ? "page" : undefined}
         >
           {t(each.title)}

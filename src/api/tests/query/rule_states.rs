@@ -124,6 +124,8 @@ async fn pending_alerts_stand_beside_those_of_alertmanager() {
     site.cluster.component(1, "alertmanager", ProcessState::Ready, Some((200, "[]".into())));
     let page = get(&site, &vera, "/api/v1/alerts").await;
     assert_eq!((names(&page, "state"), names(&page, "name")), (vec!["pending"], vec!["Down"]));
+    assert_eq!(page["facets"]["acknowledged"], Value::Null);
+    assert_eq!(get(&site, &vera, "/api/v1/alerts?acknowledged=false").await["total"], 0);
     let fingerprint = page["items"][0]["fingerprint"].as_str().unwrap();
     let one = get(&site, &vera, &format!("/api/v1/alerts/{fingerprint}")).await;
     assert_eq!(

@@ -98,7 +98,7 @@ pub enum TemplateWord {
     Name,
     /// How bad it is.
     Severity,
-    /// Where it fires: its label `instance`.
+    /// Where it fires: its label `host`, or else `instance`.
     Instance,
     /// What its rule says of it.
     Summary,

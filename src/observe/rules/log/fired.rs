@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use watchkeep_model::UnixMs;
 
 /// How often a rule fired, and how long.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fired {
     /// Firings that began.
     pub times: u64,
@@ -14,29 +14,39 @@ pub struct Fired {
     pub ended: u64,
     /// How long those lasted together.
     pub lasted_ms: u64,
+    /// `times` by the project of the alert. Older nodes pass over it. Level 4.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub projects: BTreeMap<String, u64>,
 }
 
 impl Fired {
-    /// Both together.
-    #[must_use]
-    pub const fn and(self, other: Self) -> Self {
-        Self {
-            times: self.times + other.times,
-            ended: self.ended + other.ended,
-            lasted_ms: self.lasted_ms + other.lasted_ms,
+    pub(super) fn add(&mut self, other: Self) {
+        self.times += other.times;
+        self.ended += other.ended;
+        self.lasted_ms += other.lasted_ms;
+        for (project, times) in other.projects {
+            *self.projects.entry(project).or_default() += times;
         }
     }
 
     /// What a transition adds, given when the alert entered the state it leaves.
-    pub(super) const fn of(transition: &Transition, since: UnixMs) -> Self {
+    pub(super) fn of(transition: &Transition, since: UnixMs) -> Self {
         match (transition.from, transition.to) {
-            (_, State::Firing) => Self { times: 1, ended: 0, lasted_ms: 0 },
-            (State::Firing, _) => {
-                let lasted_ms = transition.at.0.saturating_sub(since.0);
-                Self { times: 0, ended: 1, lasted_ms }
+            (_, State::Firing) => {
+                let project = transition.labels.get("project").map(|name| (name.clone(), 1));
+                Self { times: 1, projects: project.into_iter().collect(), ..Self::default() }
             }
-            _ => Self { times: 0, ended: 0, lasted_ms: 0 },
+            (State::Firing, _) => {
+                Self { ended: 1, lasted_ms: transition.at.since(since), ..Self::default() }
+            }
+            _ => Self::default(),
         }
+    }
+
+    /// Firings by project. Those that were counted without one belong to the project of the rule, `own`.
+    pub fn by_project<'a>(&'a self, own: &'a str) -> impl Iterator<Item = (&'a str, u64)> {
+        let rest = self.times.saturating_sub(self.projects.values().sum());
+        self.projects.iter().map(|(name, times)| (name.as_str(), *times)).chain([(own, rest)])
     }
 }
 

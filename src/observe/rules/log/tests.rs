@@ -111,8 +111,9 @@ async fn what_is_active_and_how_often_it_fired_survive_a_restart() {
     assert_eq!((book.head.sequence, book.head.entries, book.active.len()), (5, 5, 1));
     assert_eq!(book.active.values().next().unwrap().state, State::Firing);
     let rule = ("g".to_owned(), "Down".to_owned());
-    let fired = |now, days| log.fired(UnixMs(now), days).unwrap().get(&rule).copied();
-    let twice = Some(Fired { times: 2, ended: 1, lasted_ms: 40_000 });
+    let fired = |now, days| log.fired(UnixMs(now), days).unwrap().remove(&rule);
+    let projects = [("shop".to_owned(), 2)].into();
+    let twice = Some(Fired { times: 2, ended: 1, lasted_ms: 40_000, projects });
     assert_eq!(fired(T0, 0), twice);
     assert_eq!((fired(T0 + 6 * DAY_MS, 6), fired(T0 + 7 * DAY_MS, 6)), (twice, None));
 }
@@ -182,7 +183,7 @@ async fn novels_in_labels_are_cut_and_the_alert_is_still_found() {
 }
 
 #[tokio::test]
-async fn firings_are_counted_by_group_and_day_the_last_day_last() {
+async fn firings_are_counted_by_project_and_day_the_last_day_last() {
     const DAY_S: u64 = DAY_MS / 1000;
     let dir = tempfile::tempdir().unwrap();
     let log = AlertLog::new(testing::single(dir.path()).await);
@@ -192,7 +193,14 @@ async fn firings_are_counted_by_group_and_day_the_last_day_last() {
         note(&log, &life(alert, (today - n * DAY_S) + 100 * n)).await;
     }
     let daily = log.fired_daily(UnixMs(T0 + today * 1000), 7).unwrap();
-    assert_eq!(daily["g"], [1, 0, 0, 0, 0, 2, 1]);
+    assert_eq!(daily["shop"], [1, 0, 0, 0, 0, 2, 1]);
     let fewer = log.fired_daily(UnixMs(T0 + today * 1000), 2).unwrap();
-    assert_eq!(fewer["g"], [2, 1]);
+    assert_eq!(fewer["shop"], [2, 1]);
+}
+
+#[test]
+fn firings_that_an_earlier_release_counted_belong_to_the_project_of_the_rule() {
+    let mut fired: Fired = decode(br#"{"times":3,"ended":0,"lasted_ms":0}"#).unwrap();
+    fired.add(Fired::of(&transition(0, "A", State::Pending, State::Firing), UnixMs(T0)));
+    assert_eq!(fired.by_project("lab").collect::<Vec<_>>(), [("shop", 1), ("lab", 3)]);
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { duration, humanNumber } from "../number";
 import { lineColours } from "./colours";
 import { alone, columnsOf, distinct, extent, highest } from "./lines";
-import { namesOf } from "./names";
+import { namesOf, withNames } from "./names";
 
 describe("a chart", () => {
   it("puts series with different times into one set of columns, with gaps", () => {
@@ -54,17 +54,32 @@ describe("a chart", () => {
         { ...same, instance: "a" },
         { ...same, instance: "b" },
       ]),
-    ).toEqual(["instance=a", "instance=b"]);
+    ).toEqual(["a", "b"]);
     const hosts = [
       { ...same, instance: "a", rack: "1", host: "x" },
       { ...same, instance: "b", rack: "1", host: "y" },
     ];
-    expect(namesOf(hosts)).toEqual(["instance=a", "instance=b"]);
-    expect(namesOf([...hosts, { ...same, instance: "b", rack: "2", host: "y" }])[2]).toBe(
-      "instance=b rack=2 host=y",
-    );
-    expect(namesOf([{ ...same, instance: "a" }])).toEqual(["job=node instance=a"]);
+    expect(namesOf(hosts)).toEqual(["a", "b"]);
+    expect(namesOf([...hosts, { ...same, instance: "b", rack: "2", host: "y" }])[2]).toBe("b rack=2 host=y");
+    expect(namesOf([{ ...same, instance: "a" }])).toEqual(["a job=node"]);
     expect(namesOf([{ __name__: "up" }])).toEqual(["up"]);
+  });
+
+  it("calls a machine by its name, unless two of its addresses are drawn", () => {
+    const names = new Map(Object.entries({ "a:1": "web-3", "b:1": "db-1", "b:2": "db-1" }));
+    const named = (...sets: Record<string, string>[]) => namesOf(withNames(sets, names));
+    expect(named({ instance: "a:1" }, { instance: "b:1" }, { instance: "c:1" })).toEqual([
+      "web-3",
+      "db-1",
+      "c:1",
+    ]);
+    expect(named({ instance: "b:1" }, { instance: "b:2" })).toEqual(["b:1", "b:2"]);
+    const disk = (mountpoint: string) => ({ host: "web-3", instance: "a:1", mountpoint });
+    expect(named(disk("/"), disk("/srv"), { ...disk("/"), host: "db-1", instance: "b:1" })).toEqual([
+      "web-3 mountpoint=/",
+      "web-3 mountpoint=/srv",
+      "db-1 mountpoint=/",
+    ]);
   });
 
   it("names series of several metrics by these, and by labels where need be", () => {
@@ -81,7 +96,7 @@ describe("a chart", () => {
         { ...a, __name__: "y" },
         { instance: "b", __name__: "y" },
       ]).at(-1),
-    ).toBe("y instance=b");
+    ).toBe("y b");
   });
 
   it("tells lines of one name apart, and keeps the highest of too many", () => {

@@ -1,7 +1,25 @@
 /** The names of lines. */
 
+type Labels = Record<string, string>;
+
+/** Names of machines by their `instance`. */
+export type InstanceNames = ReadonlyMap<string, string>;
+
+/** With the machine's name as `instance`, unless several addresses among them would get the same one. */
+export function withNames(sets: readonly Labels[], names: InstanceNames): Labels[] {
+  const uses = new Map<string | undefined, number>();
+  for (const instance of new Set(sets.map(({ instance = "" }) => instance))) {
+    const name = names.get(instance) ?? instance;
+    uses.set(name, (uses.get(name) ?? 0) + 1);
+  }
+  return sets.map((labels) => {
+    const name = names.get(labels.instance ?? "");
+    return name !== undefined && uses.get(name) === 1 ? { ...labels, instance: name } : labels;
+  });
+}
+
 /** What tells series apart, as a short name: the metric where there are several, then labels. */
-export function namesOf(sets: readonly Record<string, string>[]): string[] {
+export function namesOf(sets: readonly Labels[]): string[] {
   const metrics = new Set(sets.map((labels) => labels.__name__ ?? ""));
   const names = byLabels(sets);
   return sets.map(({ __name__ = "" }, at) => {
@@ -14,7 +32,7 @@ export function namesOf(sets: readonly Record<string, string>[]): string[] {
 }
 
 /** Empty for one that has none of the labels that differ. */
-function byLabels(sets: readonly Record<string, string>[]): string[] {
+function byLabels(sets: readonly Labels[]): string[] {
   const [first = {}] = sets;
   const keys = [...new Set(sets.flatMap((labels) => Object.keys(labels)))].filter(
     (key) => key !== "__name__",
@@ -24,9 +42,14 @@ function byLabels(sets: readonly Record<string, string>[]): string[] {
   const one = ["instance", ...telling].find(
     (key) => new Set(sets.map((labels) => labels[key])).size === sets.length,
   );
-  if (one !== undefined && telling.includes(one)) return sets.map((labels) => `${one}=${labels[one] ?? ""}`);
+  if (one !== undefined && telling.includes(one)) return sets.map((labels) => pair(one, labels[one] ?? ""));
   return sets.map((labels) => {
     const used = telling.length > 0 ? telling : keys.filter((key) => ["instance", "job"].includes(key));
-    return used.flatMap((key) => (labels[key] ? [`${key}=${labels[key]}`] : [])).join(" ");
+    const others = used.filter((key) => key !== "instance" && labels[key] !== labels.instance);
+    const shown = used.some((key) => !others.includes(key)) ? ["instance", ...others] : others;
+    return shown.flatMap((key) => (labels[key] ? [pair(key, labels[key])] : [])).join(" ");
   });
 }
+
+/** An instance speaks for itself. */
+const pair = (key: string, value: string) => (key === "instance" ? value : `${key}=${value}`);

@@ -36,7 +36,7 @@ export function rangeOf(
   if (values.length === 0) return [0, 1];
   const [min, max] = [Math.min(...values), Math.max(...values)];
   const isShare = unit === "ratio" || (typeof unit === "object" && unit.isShare);
-  const share = isShare && min >= 0 ? shares.find((top) => max <= top * (1 + SAME)) : undefined;
+  const share = isShare && min >= 0 ? shares.find((top) => (max || 1) <= top * (1 + SAME)) : undefined;
   if (share !== undefined) return [0, share];
   const bottom = min >= 0 && (fromZero(unit) || min < max * 0.7) ? 0 : min;
   const room = (isApart(bottom, max) ? max - bottom : Math.abs(max) || 1) * 0.1;

@@ -57,6 +57,8 @@ export function onAxis(values: readonly number[], unit: Unit): string[] {
     values.map((value) =>
       typeof unit === "object" && decimals !== undefined ? unit.write(value, decimals) : inUnit(value, unit),
     );
+  // Two digits would turn the mark 1.25 GiB into 1.3 GiB.
+  if (unit === "bytes") return values.map((value) => signed(value, (size) => binaryBytes(size, 4)));
   const isClear = (marks: readonly string[]) => new Set(marks).size === marks.length;
   const usual = written();
   if (typeof unit !== "object" || isClear(usual)) return usual;

@@ -1,7 +1,7 @@
 /** What queries answer, as columns: the form in which a panel transforms and shows it. */
 import { numberOf } from "../../api/sample";
 import type { Labels } from "../../api/types";
-import { namesOf } from "../chart/names";
+import { type InstanceNames, namesOf, withNames } from "../chart/names";
 import type { Query } from "./panel";
 
 /** Times are milliseconds since the epoch. */
@@ -47,7 +47,13 @@ export function isoTime(millis: number): string {
 }
 
 /** A frame a series, or one with all rows where a table is asked for. */
-export function framesOf(query: Query, answered: Answered, several: boolean, unnamed: string): Frame[] {
+export function framesOf(
+  query: Query,
+  answered: Answered,
+  several: boolean,
+  unnamed: string,
+  names: InstanceNames = new Map(),
+): Frame[] {
   const rows = rowsOf(answered);
   if (query.table) {
     // A gap over time is no row; what has no number at its one instant is one.
@@ -56,7 +62,10 @@ export function framesOf(query: Query, answered: Answered, several: boolean, unn
   }
   const titles = titlesOf(
     query.legend,
-    rows.map(({ labels }) => labels),
+    withNames(
+      rows.map(({ labels }) => labels),
+      names,
+    ),
     unnamed,
   );
   return rows.map(({ labels, points }, at) => ({

@@ -2,12 +2,14 @@
  * Graphs of one scraped address: what its exporter offers, the best first, or a sentence that says
  * what would give some. The time they show stands in the address of the page.
  */
+
 import { Select } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import { useMemo } from "react";
+import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { metricNames, scrapeInterval, stepOf } from "../../api/series";
 import type { Labels } from "../../api/types";
+import { valuesAt } from "../../api/values";
 import { fixed, intervalOf, type TimeSearch } from "../../app/timeRange";
 import { Loading } from "../Loading";
 import { ButtonLink } from "../links";
@@ -40,12 +42,19 @@ const identity = ["instance", "job", "project"];
 export function AddressGraphs({ labels, matchers: given, search, change }: AddressGraphsProps) {
   const { t } = useTranslation();
   const { from, to, metric } = search;
-  const time = useMemo(() => ({ from, to }), [from, to]);
   const matchers =
     given ??
     identity
       .flatMap((name) => (labels[name] ? [writeMatcher({ name, op: "=", value: labels[name] })] : []))
       .join(",");
+  // Its first minutes would be a sliver at the end of the usual hour.
+  const [hasChosen, setHasChosen] = useState(false);
+  const earlier = useQuery({
+    ...valuesAt(`count(last_over_time(up{${matchers}}[45m] offset 15m))`, {}),
+    refetchInterval: false,
+  });
+  const isNew = !hasChosen && earlier.data?.samples.length === 0;
+  const time = useMemo(() => ({ from: from ?? (isNew ? "now-15m" : undefined), to }), [from, to, isNew]);
   const names = useQuery(metricNames(matchers, time));
   const interval = useQuery(scrapeInterval(matchers, time));
   const { offers, machine } = useMemo(() => offersOf(names.data ?? []), [names.data]);
@@ -54,7 +63,7 @@ export function AddressGraphs({ labels, matchers: given, search, change }: Addre
     [metric, names.data],
   );
   const scraped = interval.data ?? (interval.error ? 15 : undefined);
-  const ready = names.data !== undefined && scraped !== undefined;
+  const ready = names.data !== undefined && scraped !== undefined && !earlier.isPending;
   const dashboard = matchingDashboard(names.data ?? []);
   const pickedOf = (label: string) => (labels[label] ? [labels[label]] : undefined);
   const graph = {
@@ -68,7 +77,13 @@ export function AddressGraphs({ labels, matchers: given, search, change }: Addre
   return (
     <>
       <div className={style.bar}>
-        <TimeRange time={time} change={(next) => change({ ...next, metric })} />
+        <TimeRange
+          time={time}
+          change={(next) => {
+            setHasChosen(true);
+            change({ ...next, metric });
+          }}
+        />
         <Select
           size="xs"
           w={210}
@@ -83,7 +98,7 @@ export function AddressGraphs({ labels, matchers: given, search, change }: Addre
             metric && !names.data?.includes(metric) ? [metric, ...(names.data ?? [])] : (names.data ?? [])
           }
           value={metric ?? null}
-          onChange={(value) => change({ ...time, metric: value ?? undefined })}
+          onChange={(value) => change({ from, to, metric: value ?? undefined })}
         />
         {dashboard ? (
           <ButtonLink

@@ -1,12 +1,14 @@
 /** The graph of any expression over a span of time. */
+
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { useInstanceNames } from "../../api/instanceNames";
 import { series, stepOf } from "../../api/series";
 import type { Labels } from "../../api/types";
 import { intervalOf, type TimeSearch } from "../../app/timeRange";
 import type { ChartProps } from "../chart/Chart";
-import { namesOf } from "../chart/names";
+import { namesOf, withNames } from "../chart/names";
 import { Loading } from "../Loading";
 import { Stale } from "../Stale";
 import { Drawing } from "./Drawing";
@@ -31,13 +33,19 @@ export default function ExprGraph({ expr, time, name, only, title, ...chart }: E
   const step = stepOf(intervalOf(time, Date.now() / 1000), FINEST_S);
   // What is wrong with an expression is wrong the second time, too.
   const query = useQuery({ ...series(expr, time, step), retry: false });
+  const machines = useInstanceNames(name === undefined);
   const lines = useMemo(() => {
     const all = query.data?.series ?? [];
     const meant = only ? all.filter(({ labels }) => only(labels)) : all;
     const shown = meant.length > 0 ? meant : all;
-    const names = namesOf(shown.map(({ labels }) => labels));
+    const names = namesOf(
+      withNames(
+        shown.map(({ labels }) => labels),
+        machines,
+      ),
+    );
     return shown.map(({ values }, at) => ({ name: name ?? names[at] ?? "", values }));
-  }, [query.data, name, only]);
+  }, [query.data, name, only, machines]);
   return (
     <div aria-busy={query.isPlaceholderData || undefined}>
       <Stale query={query} title={t("graphs.failed", { title })} />

@@ -1,12 +1,15 @@
 /** One graph of an address: asks for its curves and draws them together. */
+
 import { type UseQueryResult, useQueries } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import { type Answer, type Series, series } from "../../api/series";
+import { useInstanceNames } from "../../api/instanceNames";
+import { type Answer, series } from "../../api/series";
+import type { Labels } from "../../api/types";
 import type { TimeSearch } from "../../app/timeRange";
 import type { Line } from "../chart/lines";
-import { namesOf } from "../chart/names";
+import { type InstanceNames, namesOf, withNames } from "../chart/names";
 import { Loading } from "../Loading";
 import { Stale } from "../Stale";
 import { Drawing } from "./Drawing";
@@ -37,7 +40,8 @@ export function Graph({ offer, matchers, time, interval, step, zoom }: GraphProp
     queries: curves.map(({ expr }) => series(expr, time, step)),
     combine,
   });
-  const lines = useMemo(() => linesOf(t, curves, answers), [t, curves, answers]);
+  const machines = useInstanceNames();
+  const lines = useMemo(() => linesOf(t, curves, answers, machines), [t, curves, answers, machines]);
   const exprs = curves.map(({ expr }) => expr);
   const inGrafana = useGrafanaLink(exprs, time);
   const title = "known" in offer.title ? t(`graphs.of.${offer.title.known}`) : offer.title.metric;
@@ -76,19 +80,30 @@ function combine(queries: UseQueryResult<Answer>[]) {
   };
 }
 
-function linesOf(t: TFunction, curves: readonly Curve[], answers: readonly (Answer | undefined)[]): Line[] {
+function linesOf(
+  t: TFunction,
+  curves: readonly Curve[],
+  answers: readonly (Answer | undefined)[],
+  machines: InstanceNames,
+): Line[] {
   return curves.flatMap((curve, at) => {
     const found = answers[at]?.series ?? [];
-    const names = namesIn(t, curve, found);
+    const names = namesIn(
+      t,
+      curve,
+      withNames(
+        found.map(({ labels }) => labels),
+        machines,
+      ),
+    );
     const colour = found.length === 1 && !curve.by ? at : undefined;
     return found.map(({ values }, place) => ({ name: names[place] ?? "", colour, values }));
   });
 }
 
-function namesIn(t: TFunction, { name, by }: Curve, found: readonly Series[]): string[] {
-  const labels = found.map((each) => each.labels);
+function namesIn(t: TFunction, { name, by }: Curve, labels: readonly Labels[]): string[] {
   const own = by ? labels.map((set) => by.map((label) => set[label]).find(Boolean) ?? "") : undefined;
-  if (name === undefined && own === undefined && found.length === 1) return [t("graphs.value")];
+  if (name === undefined && own === undefined && labels.length === 1) return [t("graphs.value")];
   if (name === undefined) return own ?? namesOf(labels);
   const word = t(`graphs.line.${name}`);
   return labels.map((_, at) => (own?.[at] ? t("graphs.line_of", { of: own[at], name: word }) : word));

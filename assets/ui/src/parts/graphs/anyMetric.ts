@@ -19,7 +19,7 @@ const telling = [
 export function unitOf(name: string, rate = counter.test(name)): Unit {
   const base = name.replace(counter, "");
   if (base.endsWith("_bytes")) return rate ? "bytes/s" : "bytes";
-  if (base.endsWith("_seconds")) return rate ? "ratio" : "seconds";
+  if (/_(seconds|cpu_time)$/.test(base)) return rate ? "ratio" : "seconds";
   if (base.endsWith("_ratio")) return "ratio";
   if (base.endsWith("_celsius")) return "celsius";
   return rate ? "per_second" : "number";

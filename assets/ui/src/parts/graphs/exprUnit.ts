@@ -1,4 +1,4 @@
-/** The unit of an expression, where it is one metric, perhaps put together or as a rate. */
+/** The unit of an expression, where it is one metric, perhaps put together or as a rate, or a share of one. */
 import type { Unit } from "../chart/unit";
 import { unitOf } from "./anyMetric";
 
@@ -11,6 +11,13 @@ const selector =
 
 export function unitOfExpr(expr: string): Unit {
   const text = expr.trim();
+  const [either = "number", ...others] = /\sor\s/.test(text) ? text.split(/\sor\s/).map(unitOfExpr) : [];
+  if (either !== "number" && others.every((unit) => unit === either)) return either;
+  const rest = /^1\s*-([\s\S]*)$/.exec(text)?.[1];
+  if (rest !== undefined) return unitOfExpr(rest) === "ratio" ? "ratio" : "number";
+  // Only a slash outside of quotes divides.
+  const [, part = "", whole = ""] = /^((?:[^"/]|"(?:[^"\\]|\\.)*")+)\/([\s\S]+)$/.exec(text) ?? [];
+  if (part && unitOfExpr(part) === "bytes" && unitOfExpr(whole) === "bytes") return "ratio";
   const inner = around.exec(text)?.[1];
   if (inner !== undefined) return unitOfExpr(inner);
   const rated = rates.exec(text)?.[1];

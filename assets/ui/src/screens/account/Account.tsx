@@ -21,7 +21,7 @@ export function Account() {
       <Card title={title || user}>
         <Facts
           facts={[
-            [t("signin.user"), user],
+            [t("form.username"), user],
             [t("account.role"), t(`role.${role}`)],
             [t("account.where"), everywhere ? t("account.everywhere") : where],
           ]}

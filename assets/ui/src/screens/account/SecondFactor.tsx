@@ -154,7 +154,7 @@ function Password({ value, change }: FieldProps) {
       autoComplete="current-password"
       data-autofocus
       value={value}
-      visibilityToggleButtonProps={{ "aria-label": t("signin.show") }}
+      visibilityToggleButtonProps={{ "aria-label": t("form.show_password") }}
       onChange={(event) => change(event.currentTarget.value)}
     />
   );
@@ -164,7 +164,7 @@ function Code({ value, change }: FieldProps) {
   const { t } = useTranslation();
   return (
     <TextInput
-      label={t("signin.code")}
+      label={t("form.code")}
       inputMode="numeric"
       autoComplete="one-time-code"
       maxLength={10}

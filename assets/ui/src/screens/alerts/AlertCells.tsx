@@ -14,7 +14,10 @@ import { useTranslation } from "react-i18next";
 import type { Alert, Receipts } from "../../api/types";
 import { Ago } from "../../parts/Ago";
 import { AlertStateChip, SeverityChip } from "../../parts/Chip";
+import { handlerWords } from "../../parts/handlerWords";
 import type { Column } from "../../parts/LongTable";
+import { ProjectTitle } from "../../parts/ProjectTitle";
+import { subjectOf, withSubject } from "../../parts/subjectOf";
 import cells from "../../parts/Table.module.css";
 import style from "./Alerts.module.css";
 import { type Notified, notifiedOf } from "./notified";
@@ -32,7 +35,7 @@ export function useColumns(): Column[] {
   const { t } = useTranslation();
   return [
     { key: "select", head: <span className={cells.unseen}>{t("alerts.key_select")}</span>, width: "42px" },
-    { key: "severity", head: t("alerts.column.severity"), width: "124px" },
+    { key: "severity", head: t("alerts.column.severity"), width: "124px", wide: true },
     { key: "state", head: t("alerts.column.state"), width: "126px", wide: true },
     { key: "alert", head: t("alerts.column.alert"), width: "auto" },
     { key: "where", head: t("alerts.column.where"), width: "190px", wide: true },
@@ -52,6 +55,8 @@ interface AlertCellsProps {
 
 export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsProps) {
   const { t } = useTranslation();
+  const subject = subjectOf(alert) ?? "";
+  const summary = withSubject(alert.annotations.summary ?? "", alert);
   const quiet = alert.state !== "firing";
   return (
     <>
@@ -64,14 +69,16 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
           onChange={() => selection.toggle(alert)}
         />
       </td>
-      <td>
-        <SeverityChip severity={alert.severity} />
-      </td>
       {narrow ? null : (
-        <td data-wide>
-          <AlertStateChip state={alert.state} maintenance={alert.maintenance} />
-          <Holder alert={alert} />
-        </td>
+        <>
+          <td data-wide>
+            <SeverityChip severity={alert.severity} />
+          </td>
+          <td data-wide>
+            <AlertStateChip state={alert.state} maintenance={alert.maintenance} />
+            <Holder alert={alert} />
+          </td>
+        </>
       )}
       <td>
         <Link
@@ -84,14 +91,16 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
         >
           {alert.name}
         </Link>
-        {alert.annotations.summary ? (
+        {summary ? (
           <span className={cells.sub} data-wrap={narrow || undefined}>
-            {alert.annotations.summary}
+            {summary}
           </span>
         ) : null}
         {narrow ? (
-          <span className={cells.sub} data-wrap>
+          <span className={`${cells.sub} ${style.facts}`} data-wrap>
+            <SeverityChip severity={alert.severity} />{" "}
             {alert.state === "firing" ? null : <AlertStateChip state={alert.state} />}{" "}
+            {summary.includes(subject) ? null : `${subject} · `}
             <Ago at={alert.starts_at} />
             <Holder alert={alert} />
           </span>
@@ -100,8 +109,10 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
       {narrow ? null : (
         <>
           <td data-wide className={style.where}>
-            {alert.project}
-            <span>{alert.labels.instance}</span>
+            {subject}
+            <span>
+              <ProjectTitle name={alert.project} />
+            </span>
           </td>
           <td data-wide data-quiet data-nowrap>
             <Ago at={alert.starts_at} />
@@ -121,7 +132,7 @@ function Holder({ alert }: { alert: Alert }) {
   if (alert.acknowledged == null) return null;
   const { name } = alert.acknowledged;
   return (
-    <span className={style.who} title={t("alerts.care.theirs", { name })}>
+    <span className={style.who} title={handlerWords(t, alert.acknowledged)}>
       <IconUserCheck size={14} className={style.mark} aria-hidden />
       <span className={cells.unseen}>{t("alerts.care.has")}</span>
       {name}

@@ -26,7 +26,7 @@ export default function AlertGraph({ alert, over }: AlertGraphProps) {
   const { t } = useTranslation();
   const rules = useQuery(observedRules({}, { q: alert.name, limit: RULES }));
   const rule = ruleOf(alert, rules.data?.items ?? []);
-  const carried = exprOf(alert.generator_url);
+  const carried = exprOf(alert.generator_url) ?? rule?.shared?.expr;
   // One that waits carries no link yet.
   const group = useQuery({
     ...ruleGroup(rule?.group ?? ""),

@@ -1,11 +1,13 @@
 /** Alerts in groups that can be folded. Only the rows in sight exist. */
+
 import { UnstyledButton } from "@mantine/core";
 import { IconChevronDown, IconChevronRight } from "@tabler/icons-react";
-import { useState } from "react";
+import { type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Alert, Receipts } from "../../api/types";
 import { SeverityChip } from "../../parts/Chip";
 import { ListTable } from "../../parts/LongTable";
+import { ProjectTitle } from "../../parts/ProjectTitle";
 import { AlertCells, ROW_HEIGHT, type Selection, useColumns } from "./AlertCells";
 import style from "./Alerts.module.css";
 import { type AlertGroup, type Grouping, grouped, type Line, linesOf } from "./group";
@@ -39,6 +41,7 @@ export function AlertGroups({ alerts, by, selection, receipts, busy }: AlertGrou
         "group" in line ? (
           <Head
             group={line.group}
+            title={by === "project" ? <ProjectTitle name={line.group.key} /> : line.group.key}
             columns={spanned}
             folded={folded.has(line.group.key)}
             fold={() => fold(line.group.key)}
@@ -60,12 +63,13 @@ const keyOf = (line: Line) => ("group" in line ? `group ${line.group.key}` : lin
 
 interface HeadProps {
   group: AlertGroup;
+  title: ReactNode;
   columns: number;
   folded: boolean;
   fold: () => void;
 }
 
-function Head({ group, columns, folded, fold }: HeadProps) {
+function Head({ group, title, columns, folded, fold }: HeadProps) {
   const { t } = useTranslation();
   const Arrow = folded ? IconChevronRight : IconChevronDown;
   return (
@@ -73,7 +77,7 @@ function Head({ group, columns, folded, fold }: HeadProps) {
       <UnstyledButton className={style.fold} aria-expanded={!folded} onClick={fold}>
         <Arrow size={16} aria-hidden />
         <SeverityChip severity={group.severity} />
-        <span>{group.key === "" ? t("alerts.group_rest") : group.key}</span>
+        <span>{group.key === "" ? t("alerts.group_rest") : title}</span>
         <span className={style.count}>{t("alerts.count", { count: group.alerts.length })}</span>
       </UnstyledButton>
     </td>

@@ -1,4 +1,5 @@
 /** Who has an alert, and the buttons that change it. Two taps on a phone: the alert, and the first one. */
+
 import { Button, Group, Text } from "@mantine/core";
 import { IconArrowBackUp, IconUserCheck, IconUserShare } from "@tabler/icons-react";
 import { lazy, type ReactNode, Suspense, useState } from "react";
@@ -7,6 +8,7 @@ import { acknowledge, assign, release } from "../../api/alertActions";
 import type { Alert } from "../../api/types";
 import { useMayChange, useSession } from "../../app/session";
 import { Ago } from "../../parts/Ago";
+import { handlerWords } from "../../parts/handlerWords";
 import { ProblemBox } from "../../parts/Problem";
 import style from "./Alerts.module.css";
 import { useAlertAction } from "./useAlertAction";
@@ -36,7 +38,7 @@ export function AlertHandling({ alert, children }: CareProps) {
         ) : (
           <>
             <IconUserCheck size={18} className={style.mark} aria-hidden />
-            <span>{mine ? t("alerts.care.mine") : t("alerts.care.theirs", { name: holder.name })}</span>
+            <span>{mine ? t("alerts.care.mine") : handlerWords(t, holder)}</span>
             <Text span size="sm" c="dimmed">
               <Ago at={holder.since} focusable />
             </Text>

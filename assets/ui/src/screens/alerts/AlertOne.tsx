@@ -22,6 +22,7 @@ import { Panel } from "../../parts/Panel";
 import panel from "../../parts/Panel.module.css";
 import { Stale } from "../../parts/Stale";
 import { safeLink } from "../../parts/safeLink";
+import { withSubject } from "../../parts/subjectOf";
 import { AlertHandling } from "./AlertHandling";
 import style from "./Alerts.module.css";
 import { Comment } from "./Comment";
@@ -70,11 +71,21 @@ function Details({ alert: one }: { alert: Alert }) {
         <SeverityChip severity={one.severity} />
         <AlertStateChip state={one.state} maintenance={one.maintenance} />
         <Text span size="sm" c="dimmed">
-          {over ? t("alerts.over_since") : t("alerts.since")}{" "}
-          <Ago at={over ? one.updated_at : one.starts_at} focusable />
+          <Ago
+            at={over ? one.updated_at : one.starts_at}
+            focusable
+            phrase={(time) => t(over ? "alerts.over_since" : "alerts.since", { time })}
+          />
         </Text>
       </div>
-      {summary ? <p className={style.lead}>{summary}</p> : null}
+      {one.monitor ? (
+        <p className={style.more}>
+          <TextLink to="/monitors/$id" params={{ id: one.monitor.id }} search={{}} fw={650}>
+            {one.monitor.name}
+          </TextLink>
+        </p>
+      ) : null}
+      {summary ? <p className={style.lead}>{withSubject(summary, one)}</p> : null}
       {description ? (
         <Text size="sm" c="dimmed" mt={4}>
           {description}
@@ -100,9 +111,13 @@ function Details({ alert: one }: { alert: Alert }) {
               {t("alerts.silence")}
             </ButtonLink>
           ) : null}
-          {mayTune ? (
+          {mayTune && one.monitor ? (
             <Suspense>
-              <AlertThreshold alert={one.name} labels={one.labels} />
+              <AlertThreshold
+                alert={one.name}
+                labels={one.labels}
+                monitor={{ ...one.monitor, project: one.project }}
+              />
             </Suspense>
           ) : null}
         </AlertHandling>

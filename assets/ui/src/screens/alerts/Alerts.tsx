@@ -19,7 +19,7 @@ import { Page } from "../../parts/Page";
 import { ProblemBox } from "../../parts/Problem";
 import { SearchBox } from "../../parts/SearchBox";
 import { Stale } from "../../parts/Stale";
-import { severityOf, severityRank } from "../../parts/severity";
+import { severityRank, severityText } from "../../parts/severity";
 import { AlertList } from "./AlertList";
 import { AllQuiet } from "./AllQuiet";
 import type { Grouping } from "./group";
@@ -42,10 +42,9 @@ export function Alerts() {
       replace: true,
     });
   const facets = query.data?.facets ?? {};
-  const severityText = (value: string) => {
-    const known = severityOf(value);
-    return value === "" ? t("severity.none") : known === value ? t(`severity.${known}`) : value;
-  };
+  const shownStates = states.filter(
+    (value) => value === "firing" || facets.state?.[value] || list(state).includes(value),
+  );
   const filtered = [q, state, severity, acknowledged].some((each) => each !== undefined);
   const severities = [...new Set([...Object.keys(facets.severity ?? {}), ...list(severity)])].sort(
     (a, b) => severityRank(a) - severityRank(b) || a.localeCompare(b),
@@ -72,7 +71,7 @@ export function Alerts() {
           label={t("alerts.filter_state")}
           chosen={list<AlertState>(state)}
           choose={(values) => filter({ state: values.join(",") })}
-          values={states.map((value) => ({
+          values={shownStates.map((value) => ({
             value,
             text: t(`alerts.state.${value}`),
             count: facets.state?.[value] ?? 0,
@@ -84,7 +83,7 @@ export function Alerts() {
           choose={(values) => filter({ severity: values.join(",") })}
           values={severities.map((value) => ({
             value,
-            text: severityText(value),
+            text: severityText(t, value),
             count: facets.severity?.[value] ?? 0,
           }))}
         />

@@ -1,4 +1,5 @@
 /** Alerts that are over, the newest first; each leads to its page. */
+
 import { Button, Group } from "@mantine/core";
 import { IconHistory } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -18,8 +19,10 @@ import { LabelChips } from "../../parts/Labels";
 import { Loading } from "../../parts/Loading";
 import { duration } from "../../parts/number";
 import { Page } from "../../parts/Page";
+import { ProjectTitle } from "../../parts/ProjectTitle";
 import { SearchBox } from "../../parts/SearchBox";
 import { Stale } from "../../parts/Stale";
+import { subjectOf } from "../../parts/subjectOf";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
 import { clock } from "../projects/words";
@@ -28,8 +31,21 @@ const route = getRouteApi("/alerts/past");
 const SIZE = 100;
 /** As many as the API gives at once. */
 const MOST = 1000;
-/** Have places of their own in the row. */
-const shown = ["alertname", "severity", "project", "department", "owner", "environment", "job"];
+/** Have places of their own in the row, or are the same for a whole project. */
+const shown = [
+  "alertname",
+  "severity",
+  "project",
+  "department",
+  "owner",
+  "environment",
+  "job",
+  "instance",
+  "host",
+  "cluster",
+  "system",
+  "module",
+];
 
 export function PastAlerts() {
   const { t } = useTranslation();
@@ -118,7 +134,7 @@ export function PastAlerts() {
 function Row({ over, apart }: { over: Transition; apart: readonly string[] }) {
   const { i18n } = useTranslation();
   const { started, at, handled_by } = over;
-  const lasted = started ? duration((Date.parse(at) - Date.parse(started)) / 1000) : "–";
+  const lasted = started ? duration((Date.parse(at) - Date.parse(started)) / 1000, i18n.language) : "–";
   return (
     <tr>
       <td>
@@ -133,11 +149,10 @@ function Row({ over, apart }: { over: Transition; apart: readonly string[] }) {
         >
           {over.alert}
         </Link>
-        <span className={cells.sub}>
-          {[over.labels.host ?? over.labels.instance, over.project].filter(Boolean).join(" · ")}
-        </span>
+        <span className={cells.sub}>{subjectOf(over)}</span>
       </td>
       <td data-wide>
+        <ProjectTitle name={over.project} />{" "}
         <LabelChips labels={over.labels} without={shown} first={apart} most={3} />
       </td>
       <td>

@@ -1,4 +1,5 @@
 /** What happened to one alert, who was told and how it ended: from the first sign to the last. */
+
 import {
   IconAlertTriangle,
   IconBellOff,
@@ -19,9 +20,11 @@ import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import type { Alert, TimelineEntry, TimelineEvent } from "../../api/types";
 import { Ago } from "../../parts/Ago";
+import { humanNumber } from "../../parts/number";
 import { answerWords, receiverWords } from "../../parts/receipt";
 import style from "./Alerts.module.css";
 import { NotNotified } from "./NotNotified";
+import { withoutPassedSteps } from "./timeline";
 
 const looks: Record<TimelineEvent, [TablerIcon, "ok" | "bad" | "wait" | undefined]> = {
   pending: [IconHourglass, "wait"],
@@ -43,7 +46,7 @@ const ofDelivery: readonly TimelineEvent[] = ["queued", "sent", "delivered", "fa
 
 export function Receipts({ alert }: { alert: Alert }) {
   const { t } = useTranslation();
-  const entries = alert.timeline ?? [];
+  const entries = withoutPassedSteps(alert.timeline ?? []);
   const told = entries.some(({ what }) => ofDelivery.includes(what));
   return (
     <ol className={style.steps}>
@@ -95,7 +98,9 @@ function One({ entry }: { entry: TimelineEntry }) {
       {entry.text === "" || entry.attempt != null ? null : (
         <div className={entry.what === "failed" ? style.reason : undefined}>
           {entry.what === "pending" || entry.what === "firing"
-            ? t("timeline.value", { value: entry.text })
+            ? t("timeline.value", {
+                value: Number.isFinite(Number(entry.text)) ? humanNumber(Number(entry.text)) : entry.text,
+              })
             : answer}
         </div>
       )}

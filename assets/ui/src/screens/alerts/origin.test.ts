@@ -7,6 +7,9 @@ describe("where an alert comes from", () => {
   it("is in the link that it carries", () => {
     const link = "http://mon1:8420/prometheus/graph?g0.expr=up%7Bjob%3D%22a%22%7D+%3D%3D+0&g0.tab=1";
     expect(exprOf(link)).toBe('up{job="a"} == 0');
+    const wrapped =
+      'label_replace(label_replace(up == 0, "owner", "li", "project", "base|"), "a", "", "project", "base|")';
+    expect(exprOf(`/graph?g0.expr=${encodeURIComponent(wrapped)}`)).toBe("up == 0");
     for (const other of ["", "http://x/graph", "http://x/?g0.expr="]) expect(exprOf(other)).toBeUndefined();
   });
 

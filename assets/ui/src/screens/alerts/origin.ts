@@ -5,7 +5,14 @@ import { type TimeSearch, written } from "../../app/timeRange";
 /** The expression in the link that Prometheus gives every alert (`…/graph?g0.expr=…`). */
 export function exprOf(link: string): string | undefined {
   const query = link.split("?")[1];
-  return (query && new URLSearchParams(query).get("g0.expr")) || undefined;
+  const expr = (query && new URLSearchParams(query).get("g0.expr")) || undefined;
+  return expr && unwrapped(expr);
+}
+
+/** Without what gives the alerts of a rule for all projects the labels of its own, which would hide the threshold. */
+function unwrapped(expr: string): string {
+  const inner = /^label_replace\(([\s\S]*), "\w+", "[^"]*", "project", "[^"]*\|"\)$/.exec(expr)?.[1];
+  return inner === undefined ? expr : unwrapped(inner);
 }
 
 /** Of rules that share a name, the alert's project and severity tell which is meant. */

@@ -71,7 +71,7 @@ export function SecretField(props: SecretFieldProps) {
           placeholder={value === "" ? "" : t("channels.secret.kept")}
           value={typed}
           autoComplete="new-password"
-          visibilityToggleButtonProps={{ "aria-label": t("signin.show") }}
+          visibilityToggleButtonProps={{ "aria-label": t("form.show_password") }}
           onChange={(event) => {
             setDone(false);
             setTyped(event.currentTarget.value);

@@ -1,10 +1,12 @@
 /** The cluster: whether data or alerts are at risk, in one sentence; then what that rests on. */
+
 import { useQuery } from "@tanstack/react-query";
 import { Outlet } from "@tanstack/react-router";
 import { lazy, Suspense } from "react";
 import { useTranslation } from "react-i18next";
 import { status } from "../../api/queries";
 import { texts } from "../../app/i18n";
+import { useMayEverywhere } from "../../app/session";
 import { Card } from "../../parts/Card";
 import { Loading } from "../../parts/Loading";
 import { Page } from "../../parts/Page";
@@ -31,6 +33,8 @@ const Shards = lazy(async () => {
 export function Cluster() {
   const { t } = useTranslation();
   const query = useQuery(status());
+  // The server withholds addresses and logs from those who see only some projects.
+  const seesAll = useMayEverywhere("viewer");
   return (
     <Page title={t("cluster.title")} lead={t("cluster.lead")}>
       <Stale query={query} title={t("cluster.failed")} />
@@ -40,6 +44,11 @@ export function Cluster() {
             <Loading rows={8} />
           </Card>
         )
+      ) : !seesAll ? (
+        <>
+          <Risk status={query.data} />
+          <Faults faults={query.data.faults} />
+        </>
       ) : (
         <>
           <Risk status={query.data} />

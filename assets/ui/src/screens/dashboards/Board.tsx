@@ -2,10 +2,12 @@
  * A dashboard as it is read: its choices and its time, then its panels. Both stand in the address, so a
  * link shows the same.
  */
+
 import { useComputedColorScheme } from "@mantine/core";
 import { type ReactNode, useCallback, useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { Model } from "../../api/dashboards";
+import { useInstanceNames } from "../../api/instanceNames";
 import { type Scope, scopeKeys } from "../../api/queries";
 import { boot } from "../../app/boot";
 import { fixed, intervalOf, type TimeSearch, usualRanges } from "../../app/timeRange";
@@ -33,11 +35,21 @@ interface BoardProps {
   isWhole?: boolean;
   /** Nobody is there to choose. */
   isWall?: boolean;
+  /** Calls machines by their names. Other dashboards may match their legends by address, as in Grafana. */
+  isBuiltIn?: boolean;
   /** In place of the panels as they are read: while they are edited. */
   children?: (variables: Variables) => ReactNode;
 }
 
-export function Board({ model, search, show, isWhole = false, isWall = false, children }: BoardProps) {
+export function Board({
+  model,
+  search,
+  show,
+  isWhole = false,
+  isWall = false,
+  isBuiltIn = false,
+  children,
+}: BoardProps) {
   const { t, i18n } = useTranslation();
   const scope = useScope();
   const { from, to } = search;
@@ -48,6 +60,7 @@ export function Board({ model, search, show, isWhole = false, isWall = false, ch
   );
   const found = useVariables(variables, picked, time, boot.scrapeSeconds);
   const problem = useProblemText(found.error);
+  const names = useInstanceNames(isBuiltIn);
   const plugins = useMemo(() => pluginsOf(model), [model]);
   const zoom = useCallback(
     (start: number, end: number) => {
@@ -69,12 +82,16 @@ export function Board({ model, search, show, isWhole = false, isWall = false, ch
       isWhole,
       isWall,
       scheme,
+      names,
     }),
-    [time, variables, found, plugins, zoom, isWhole, isWall, scheme],
+    [time, variables, found, plugins, zoom, isWhole, isWall, scheme, names],
   );
   const chosen = variables
     .filter(({ hidden }) => !hidden)
-    .map(({ name, label }) => `${label}: ${found.chosens[name]?.texts.join(", ") ?? "–"}`);
+    .map(
+      ({ name, label }) =>
+        `${label}: ${found.chosens[name]?.texts.map((text) => names.get(text) ?? text).join(", ") ?? "–"}`,
+    );
   // The usual hour is said here: nothing would mean the dashboard's own time.
   const change = ({ from = `now-${usualRanges[0]}`, to }: TimeSearch) => show({ from, to });
   return (

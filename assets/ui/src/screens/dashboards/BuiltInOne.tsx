@@ -36,7 +36,13 @@ export function BuiltInOne() {
     >
       <Stale query={query} title={t("dashboards.one_failed")} />
       {spec ? (
-        <Board {...{ search, show }} model={spec} isWhole={isPrinting} isWall={search.wall === true} />
+        <Board
+          {...{ search, show }}
+          model={spec}
+          isBuiltIn
+          isWhole={isPrinting}
+          isWall={search.wall === true}
+        />
       ) : query.error ? null : (
         <Loading />
       )}

@@ -53,7 +53,7 @@ export function Stats(props: ViewProps) {
           : { color: colour && colours !== "none" ? inked(colour, scheme) : undefined };
         return (
           // biome-ignore lint/suspicious/noArrayIndexKey: two may have one name, and none moves
-          <div key={at} className={`${style.value} ${filled ? style.filled : ""}`} style={look}>
+          <div key={at} className={style.value} style={look}>
             {isNamed && mode !== "name" ? <span className={style.name}>{name}</span> : null}
             {mode === "none" ? null : (
               <span

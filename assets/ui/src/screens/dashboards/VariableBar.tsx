@@ -1,4 +1,5 @@
 /** The choices of a dashboard: what is chosen stands in the address. */
+
 import { MultiSelect, Select, TagsInput, TextInput } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { matcherOf } from "../../parts/dashboard/filters";
@@ -6,6 +7,7 @@ import type { Chosen } from "../../parts/dashboard/interpolate";
 import { ALL, AUTO, type Option, unique, type Variable } from "../../parts/dashboard/variables";
 import { parseMatcher } from "../../parts/matchers";
 import style from "./Board.module.css";
+import { useBoard } from "./board";
 
 interface VariableBarProps {
   variables: readonly Variable[];
@@ -41,6 +43,7 @@ interface VariableFieldProps {
 
 function VariableField({ variable, chosen, options, pick }: VariableFieldProps) {
   const { t } = useTranslation();
+  const { names } = useBoard();
   const { kind, label, all, multi } = variable;
   const common = { size: "xs", label, className: style.variable } as const;
   if (kind === "textbox") {
@@ -66,7 +69,7 @@ function VariableField({ variable, chosen, options, pick }: VariableFieldProps) 
     ...options,
     // Also what is chosen and gone.
     ...values.map((value) => ({ value, text: value === ALL ? t("dashboards.all") : value })),
-  ]).map(({ value, text }) => ({ value, label: text }));
+  ]).map(({ value, text }) => ({ value, label: names.get(text) ?? text }));
   const list = {
     ...common,
     data,

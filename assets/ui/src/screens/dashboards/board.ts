@@ -1,6 +1,8 @@
 /** What all panels of a dashboard go by. */
+
 import { createContext, useContext } from "react";
 import type { TimeSearch } from "../../app/timeRange";
+import type { InstanceNames } from "../../parts/chart/names";
 import type { Scheme } from "../../parts/dashboard/colour";
 import type { Plugins } from "../../parts/dashboard/source";
 
@@ -17,6 +19,8 @@ export interface Board {
   /** Nobody is there to use what is beside the titles. */
   isWall: boolean;
   scheme: Scheme;
+  /** What legends show in place of addresses. */
+  names: InstanceNames;
 }
 
 export const BoardContext = createContext<Board | null>(null);

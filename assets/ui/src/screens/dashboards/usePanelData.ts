@@ -35,7 +35,7 @@ interface Asked {
 /** `isSeen`: what is out of sight asks nothing. */
 export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): PanelData {
   const { i18n } = useTranslation();
-  const { time: shared, filters, waiting } = useBoard();
+  const { time: shared, filters, waiting, names } = useBoard();
   const time = useMemo(() => panelTime(panel, shared), [panel, shared]);
   const span = intervalOf(time, Date.now() / 1000);
   const asked = panel.queries.map((query): Asked => {
@@ -76,10 +76,10 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
     }
     const frames = [...answers].flatMap(([query, answer]) => {
       const legend = query.legend && inText(query.legend, chosens);
-      return framesOf({ ...query, legend }, answer, panel.queries.length > 1, title);
+      return framesOf({ ...query, legend }, answer, panel.queries.length > 1, title, names);
     });
     return drawnOf(panel, frames, chosens, i18n.language);
-  }, [overTime.answers, atOnce.answers, atOnce.at, panel, chosens, exprs, title, i18n.language]);
+  }, [overTime.answers, atOnce.answers, atOnce.at, panel, chosens, exprs, title, names, i18n.language]);
 
   const last = overTime.answers.find((answer) => answer !== undefined);
   return {

@@ -1,11 +1,18 @@
 /** Puts the selected monitors behind a parent: a switch, a router, a hypervisor. */
+
 import { Select, Stack, Text } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { create } from "../../api/changes";
-import { parentChoices, type SelectedMonitor } from "../../api/maintenance";
+import { create, replace } from "../../api/changes";
+import {
+  type MonitorChoice,
+  monitorChoices,
+  type ObservedDependency,
+  type SelectedMonitor,
+} from "../../api/maintenance";
+import type { Objects } from "../../api/objects";
 import { useMayChangeShared } from "../../app/session";
 import { Dialog } from "../../parts/Dialog";
 import { FormButtons } from "../../parts/form/FormButtons";
@@ -13,44 +20,57 @@ import { nameList } from "../../parts/nameList";
 import { ProblemBox } from "../../parts/Problem";
 import { Stale } from "../../parts/Stale";
 import { useSave } from "../../parts/useSave";
+import { labelOf, MonitorsField, type NamedMonitor, named } from "../monitors/MonitorsField";
 
 interface DependencyDialogProps {
-  monitors: readonly SelectedMonitor[];
+  /** The selection that a new dependency is for. */
+  monitors?: readonly SelectedMonitor[];
+  /** The dependency to change, with the names of its monitors. It stays in its project. */
+  stored?: Pick<ObservedDependency, "parent" | "monitors"> & { object: Objects["dependency"] };
   onClose: () => void;
 }
 
-type Choice = SelectedMonitor & { pack?: string | null };
-
-/** One device can have several monitors of the same name. */
-const labelOf = ({ name, pack }: Choice) => (pack ? `${name} (${pack})` : name);
-
-export function DependencyDialog({ monitors, onClose }: DependencyDialogProps) {
+export function DependencyDialog({ monitors: selected = [], stored, onClose }: DependencyDialogProps) {
   const { t, i18n } = useTranslation();
-  const [parent, setParent] = useState<Choice>();
+  const before = stored?.object.spec;
+  const [parent, setParent] = useState<(NamedMonitor & Partial<MonitorChoice>) | undefined>(
+    before && { id: before.parent, name: stored.parent?.name ?? before.parent },
+  );
+  const [monitors, setMonitors] = useState(before ? named(before.monitors, stored.monitors) : selected);
   const [search, setSearch] = useState("");
-  const [q] = useDebouncedValue(parent && search === labelOf(parent) ? parent.name : search, 200);
-  const query = useQuery(parentChoices(q));
+  const [q] = useDebouncedValue(parent && search === labelOf(parent) ? "" : search, 200);
+  const query = useQuery(monitorChoices(q, before?.project ?? undefined));
   const mayCross = useMayChangeShared("dependency");
   const { save, busy, error } = useSave();
   const ids = monitors.map(({ id }) => id);
   const found = (query.data?.items ?? []).filter(({ id }) => !ids.includes(id));
   const choices = parent && !found.some(({ id }) => id === parent.id) ? [parent, ...found] : found;
-  const crosses = parent !== undefined && monitors.some(({ project }) => project !== parent.project);
+  const crosses = parent !== undefined && selected.some(({ project }) => project !== parent.project);
 
   const submit = (event: FormEvent) => {
     event.preventDefault();
     if (parent === undefined) return;
-    const project = (crosses ? "" : parent.project) || undefined;
-    const spec = { project, parent: parent.id, monitors: ids };
-    const document = { kind: "dependency", name: `dependency-${Date.now().toString(36)}`, spec };
-    const message = t("dependencies.saved", { count: ids.length, parent: parent.name });
-    void save(message, () => create("dependencies", document), onClose);
+    const spec = { ...before, parent: parent.id, monitors: ids };
+    const write = () => {
+      if (stored) {
+        const { kind, name, labels, revision } = stored.object;
+        return replace("dependencies", { kind, name, labels, spec }, revision);
+      }
+      const project = (crosses ? "" : parent.project) || undefined;
+      const name = `dependency-${Date.now().toString(36)}`;
+      return create("dependencies", { kind: "dependency", name, spec: { ...spec, project } });
+    };
+    void save(t("dependencies.saved", { count: ids.length, parent: parent.name }), write, onClose);
   };
   return (
     <Dialog opened title={t("dependencies.add")} close={onClose} size={480}>
       <form onSubmit={submit}>
         <Stack gap="sm">
-          <Text size="sm">{t("dependencies.lead", { names: nameList(monitors, i18n.language) })}</Text>
+          {before ? (
+            <MonitorsField project={before.project} value={monitors} change={setMonitors} />
+          ) : (
+            <Text size="sm">{t("dependencies.lead", { names: nameList(monitors, i18n.language) })}</Text>
+          )}
           <Select
             label={t("dependencies.parent")}
             description={t("dependencies.parent_help")}
@@ -62,7 +82,7 @@ export function DependencyDialog({ monitors, onClose }: DependencyDialogProps) {
             onSearchChange={setSearch}
             filter={({ options }) => options}
             nothingFoundMessage={t("dependencies.no_match")}
-            data-autofocus
+            data-autofocus={before ? undefined : true}
           />
           <Stale query={query} title={t("list.failed")} />
           {crosses ? (
@@ -71,7 +91,11 @@ export function DependencyDialog({ monitors, onClose }: DependencyDialogProps) {
             </Text>
           ) : null}
           {error ? <ProblemBox error={error} title={t("dependencies.failed")} /> : null}
-          <FormButtons cancel={onClose} loading={busy} disabled={!parent || (crosses && !mayCross)}>
+          <FormButtons
+            cancel={onClose}
+            loading={busy}
+            disabled={!parent || ids.length === 0 || (crosses && !mayCross)}
+          >
             {t("dependencies.save")}
           </FormButtons>
         </Stack>

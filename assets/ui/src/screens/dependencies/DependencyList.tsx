@@ -1,7 +1,7 @@
 /** What is behind what: all dependencies, or those of one monitor. */
 import { Button, Group, Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import { useState } from "react";
+import { lazy, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { dependencies, type ObservedDependency } from "../../api/maintenance";
 import { useMayChangeThis } from "../../app/session";
@@ -10,6 +10,11 @@ import { Card } from "../../parts/Card";
 import { Loading } from "../../parts/Loading";
 import { nameList } from "../../parts/nameList";
 import { Stale } from "../../parts/Stale";
+import { EditButton } from "../maintenance/EditButton";
+
+const DependencyDialog = lazy(async () => ({
+  default: (await import("./DependencyDialog")).DependencyDialog,
+}));
 
 export function DependencyList({ monitor }: { monitor?: { id: string } }) {
   const { t } = useTranslation();
@@ -19,7 +24,7 @@ export function DependencyList({ monitor }: { monitor?: { id: string } }) {
     <Card title={t("dependencies.title")}>
       <Stack gap="sm">
         <Stale query={query} title={t("list.failed")} />
-        {query.isPending ? <Loading /> : null}
+        {query.isPending ? <Loading rows={1} /> : null}
         {items?.length === 0 ? (
           <Text size="sm" c="dimmed">
             {t(monitor ? "dependencies.none_here" : "dependencies.none")}
@@ -57,9 +62,18 @@ function Item({
         ) : null}
       </Stack>
       {may ? (
-        <Button size="compact-sm" variant="default" onClick={() => setDeleting(true)}>
-          {t("action.delete")}
-        </Button>
+        <Group gap="xs">
+          <EditButton
+            kind="dependency"
+            name={name}
+            dialog={(object, close) => (
+              <DependencyDialog stored={{ object, parent, monitors }} onClose={close} />
+            )}
+          />
+          <Button size="compact-sm" variant="default" onClick={() => setDeleting(true)}>
+            {t("action.delete")}
+          </Button>
+        </Group>
       ) : null}
       {deleting ? (
         <ApplyDialog

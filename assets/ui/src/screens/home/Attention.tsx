@@ -1,4 +1,5 @@
 /** What somebody should look at: monitors that are down, alerts, faults of the cluster. */
+
 import { IconAlertTriangleFilled, IconCircleCheck } from "@tabler/icons-react";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -10,7 +11,9 @@ import { Chip, MonitorChip, SeverityChip } from "../../parts/Chip";
 import { Coded } from "../../parts/Coded";
 import { Empty } from "../../parts/Empty";
 import { TextLink } from "../../parts/links";
+import { ProjectTitle } from "../../parts/ProjectTitle";
 import { severityOf } from "../../parts/severity";
+import { subjectOf, withSubject } from "../../parts/subjectOf";
 import style from "./Home.module.css";
 import type { Mood } from "./summary";
 
@@ -52,12 +55,12 @@ export function Attention({ mood, alerts, monitors, faults }: AttentionProps) {
           <li key={alert.fingerprint}>
             <Link to="/alerts/$fingerprint" params={{ fingerprint: alert.fingerprint }} className={style.row}>
               <SeverityChip severity={alert.severity} />
-              <span className={style.what}>{alert.name}</span>
+              <span className={style.what}>{[alert.name, subjectOf(alert)].filter(Boolean).join(" · ")}</span>
               <span className={style.when}>
                 <Ago at={alert.starts_at} />
               </span>
               <span className={style.why}>
-                {alert.annotations.summary ?? alert.labels.instance ?? alert.project}
+                {withSubject(alert.annotations.summary ?? alert.project, alert)}
               </span>
             </Link>
           </li>
@@ -88,7 +91,9 @@ function monitorRow({ id, name, state, project, reason }: Monitor) {
       <Link to="/monitors/$id" params={{ id }} className={style.row}>
         <MonitorChip state={state} />
         <span className={style.what}>{name}</span>
-        <span className={style.when}>{project}</span>
+        <span className={style.when}>
+          <ProjectTitle name={project} />
+        </span>
         <span className={style.why}>{reason}</span>
       </Link>
     </li>

@@ -1,4 +1,5 @@
 /** One row a department, unfolded into its projects. */
+
 import { UnstyledButton } from "@mantine/core";
 import { IconChevronDown, IconChevronRight, IconFolders } from "@tabler/icons-react";
 import { Fragment, useState } from "react";
@@ -8,9 +9,9 @@ import { Card } from "../../parts/Card";
 import { Empty } from "../../parts/Empty";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
-import { Delivered, Firing, nameOf, ProjectName, Trend, UntoldSince, UpCount } from "../projects/cells";
+import { Delivered, Firing, ProjectName, Trend, UntoldSince, UpCount } from "../projects/cells";
 import { StateChip } from "../projects/StateChip";
-import { percent } from "../projects/words";
+import { nameOf, percent } from "../projects/words";
 import style from "./Home.module.css";
 import { availabilityOf, type ProjectAvailability } from "./week";
 

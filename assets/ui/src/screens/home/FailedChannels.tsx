@@ -1,5 +1,6 @@
 /** Channels over which notifications failed, as far as the newest failures tell. */
-import { IconCircleCheck, IconSendOff } from "@tabler/icons-react";
+import { Text } from "@mantine/core";
+import { IconSendOff } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -8,7 +9,6 @@ import { useScope } from "../../app/useScope";
 import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
 import { Chip } from "../../parts/Chip";
-import { Empty } from "../../parts/Empty";
 import { answerWords } from "../../parts/receipt";
 import { Stale } from "../../parts/Stale";
 import { failedChannels } from "./failed";
@@ -24,7 +24,9 @@ export function FailedChannels() {
   return (
     <Card title={t("projects.home.failed_channels")} flush>
       {failed.length === 0 ? (
-        <Empty icon={IconCircleCheck} tone="green" title={t("projects.home.no_failed_channels")} />
+        <Text size="sm" c="dimmed" px="md" py="sm">
+          {t("projects.home.no_failed_channels")}
+        </Text>
       ) : (
         <ul className={style.rows}>
           {failed.map(({ channel, receiver, count, at, answer }) => (

@@ -2,9 +2,11 @@
  * The machines that have most to do, and the disks that are full or will be, with the date. Each
  * leads to its graph.
  */
+
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
+import { useInstanceNames } from "../../api/instanceNames";
 import { valuesAt } from "../../api/values";
 import { useScope } from "../../app/useScope";
 import { Card } from "../../parts/Card";
@@ -25,6 +27,8 @@ export function Machines() {
   const busy = useQuery({ ...valuesAt(busiest(scope), {}), ...seldom }).data?.samples ?? [];
   const used = useQuery({ ...valuesAt(fullest(scope), {}), ...seldom });
   const ends = useQuery({ ...valuesAt(filling(scope), {}), ...seldom });
+  const names = useInstanceNames();
+  const nameOf = (instance: string) => names.get(instance) ?? instance;
   const disks = disksOf(used.data?.samples ?? [], ends.data?.samples ?? []);
   return (
     <div className={style.pair}>
@@ -33,7 +37,7 @@ export function Machines() {
           <ul className={style.disks}>
             {busy.map(({ labels: { instance = "" }, values: [value = "0"] }) => (
               <li key={instance}>
-                <Graph name={instance} expr={cpuOf(instance)} from="now-6h" />
+                <Graph name={nameOf(instance)} expr={cpuOf(instance)} from="now-6h" />
                 <span className={style.when}>{percent(Number(value))}</span>
                 <Bar share={Number(value)} />
               </li>
@@ -46,7 +50,11 @@ export function Machines() {
           <ul className={style.disks}>
             {disks.map(({ key, instance, mountpoint, used, full_s }) => (
               <li key={key}>
-                <Graph name={`${instance} ${mountpoint}`} expr={diskOf(instance, mountpoint)} from="now-7d" />
+                <Graph
+                  name={`${nameOf(instance)} ${mountpoint}`}
+                  expr={diskOf(instance, mountpoint)}
+                  from="now-7d"
+                />
                 <span className={style.when} data-pressing={(full_s ?? PRESSING_S) < PRESSING_S || undefined}>
                   {full_s === undefined
                     ? percent(used)

@@ -18,8 +18,8 @@ import style from "./Home.module.css";
 import { Neglected } from "./Neglected";
 import { isNeglected } from "./neglect";
 import { reportOf } from "./report";
-import { Week } from "./Week";
 
+const Week = lazy(async () => ({ default: (await import("./Week")).Week }));
 const DailySummary = lazy(async () => {
   const [module] = await Promise.all([import("../first/DailySummary"), texts("first")]);
   return { default: module.DailySummary };
@@ -86,7 +86,9 @@ export function Manager() {
         {/* What waits for somebody comes first, where it stands above. */}
         {isNeglected(data) ? <Neglected data={data} /> : null}
         <Departments data={data} availability={week.data?.items ?? []} />
-        <Week />
+        <Suspense>
+          <Week />
+        </Suspense>
         {isNeglected(data) ? null : <Neglected data={data} />}
       </div>
     </>

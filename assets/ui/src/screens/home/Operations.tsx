@@ -16,13 +16,14 @@ import { NoFallbackChannel } from "./NoFallbackChannel";
 import { ProjectsCard } from "./ProjectsCard";
 import { Sentence } from "./Sentence";
 import { AlertsStat, ClusterStat, MonitorsStat, NotificationsStat } from "./Stats";
-import { Storage } from "./Storage";
 import { canAlert, summarise } from "./summary";
 
+const AlertTrend = lazy(async () => ({ default: (await import("./AlertTrend")).AlertTrend }));
 const Trends = lazy(() => import("./Trends"));
 
 /** The worst; all of them have a page of their own. */
 const PROJECTS = 20;
+const DAY = { from: "now-24h" };
 
 export function Operations() {
   const { t } = useTranslation();
@@ -66,7 +67,9 @@ export function Operations() {
             <div className={style.stack}>
               {all.data?.lacking ? <NoFallbackChannel lacking={all.data.lacking} /> : null}
               <FailedChannels />
-              <Storage />
+              <Suspense>
+                <AlertTrend title={t("home.trend")} time={DAY} />
+              </Suspense>
             </div>
           </div>
           <Suspense>

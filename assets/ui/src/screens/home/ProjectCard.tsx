@@ -1,10 +1,11 @@
 /** One project at a glance. */
+
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import type { ProjectHealth } from "../../api/types";
-import { Firing, nameOf, Trend, UpCount } from "../projects/cells";
+import { Firing, Trend, UpCount } from "../projects/cells";
 import { StateChip } from "../projects/StateChip";
-import { sentence } from "../projects/words";
+import { nameOf, sentence } from "../projects/words";
 import style from "./Home.module.css";
 
 export function ProjectCard({ project }: { project: ProjectHealth }) {

@@ -1,4 +1,5 @@
 /** The worst projects: how they are, what fires, whose they are. */
+
 import { IconFolders } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
 import type { Overview } from "../../api/types";
@@ -7,8 +8,9 @@ import { Empty } from "../../parts/Empty";
 import { TextLink } from "../../parts/links";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
-import { Firing, nameOf, ProjectName, UpCount } from "../projects/cells";
+import { Firing, ProjectName, UpCount } from "../projects/cells";
 import { StateChip } from "../projects/StateChip";
+import { nameOf } from "../projects/words";
 
 export function ProjectsCard({ data }: { data: Overview }) {
   const { t } = useTranslation();

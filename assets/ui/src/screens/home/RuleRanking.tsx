@@ -33,7 +33,7 @@ export function RuleRanking({ rules }: { rules: readonly ObservedRule[] }) {
             >
               {rule.rule}
             </Link>
-            <span className={cells.sub}>{`${rule.group} · ${rule.project}`}</span>
+            <span className={cells.sub}>{[rule.group, rule.project].filter(Boolean).join(" · ")}</span>
           </td>
           <td data-wide>
             <SeverityChip severity={rule.severity} />

@@ -1,4 +1,5 @@
 /** What was critical in the last seven days, for how long, and who took care. */
+import { Text } from "@mantine/core";
 import { useQueries, useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -11,7 +12,6 @@ import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
 import { shortSpan } from "../../parts/time";
 import { clock } from "../projects/words";
-import style from "./Home.module.css";
 import { carersOf, criticalOf, weekBegan } from "./week";
 
 /** More are no subject of one meeting. */
@@ -54,7 +54,7 @@ export function Week() {
           </tr>
         }
       >
-        {critical.map(({ fingerprint, alert, project, from, lasted, since }, at) => {
+        {critical.map(({ fingerprint, alert, project, subject, from, lasted, since }, at) => {
           const carers = carersOf(alerts[at]?.data?.timeline ?? [], began);
           const seconds = (lasted + (since === undefined ? 0 : now - since)) / 1000;
           return (
@@ -63,18 +63,20 @@ export function Week() {
                 <Link to="/alerts/$fingerprint" params={{ fingerprint }} className={cells.link}>
                   {alert}
                 </Link>
-                <span className={cells.sub}>{project}</span>
+                <span className={cells.sub}>{[subject, project].filter(Boolean).join(" · ")}</span>
               </td>
               <td data-nowrap>{clock(new Date(from).toISOString(), i18n.language)}</td>
               <td data-nowrap>
-                {duration(seconds)}
+                {duration(seconds, i18n.language)}
                 {since === undefined ? null : <span className={cells.sub}>{t("projects.week.still")}</span>}
               </td>
               <td>
                 {carers.length > 0 ? (
                   carers.join(", ")
                 ) : alerts[at]?.isPending ? null : (
-                  <span className={style.nobody}>{t("projects.nobody")}</span>
+                  <Text span inherit fw={600} c="var(--wk-critical)">
+                    {t("projects.nobody")}
+                  </Text>
                 )}
               </td>
             </tr>

@@ -1,8 +1,9 @@
 /** The weekly report: one line a project, for a spreadsheet. */
+
 import type { TFunction } from "i18next";
 import type { ProjectHealth } from "../../api/types";
 import { csv } from "../../parts/csv";
-import { nameOf } from "../projects/cells";
+import { nameOf } from "../projects/words";
 
 export function reportOf(t: TFunction, projects: readonly ProjectHealth[]): string {
   const head = [

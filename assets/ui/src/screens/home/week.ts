@@ -1,6 +1,8 @@
 /** The last seven days for a report: availability, critical alerts, and who handled them. */
+
 import type { Schemas, TimelineEntry, Transition } from "../../api/types";
 import { severityOf } from "../../parts/severity";
+import { subjectOf } from "../../parts/subjectOf";
 
 const DAYS = 7;
 
@@ -32,6 +34,7 @@ export interface Critical {
   fingerprint: string;
   alert: string;
   project: string;
+  subject: string | undefined;
   /** When it first fired, in milliseconds. */
   from: number;
   /** All its firings that are over, in milliseconds. */
@@ -43,13 +46,22 @@ export interface Critical {
 /** The critical alerts of a time, the longest first; `changes` are the newest first. */
 export function criticalOf(changes: readonly Transition[], began: number, now: number): Critical[] {
   const found = new Map<string, Critical>();
-  for (const { fingerprint, alert, project, labels, state, at } of [...changes].reverse()) {
+  for (const change of [...changes].reverse()) {
+    const { fingerprint, alert, project, labels, state, at } = change;
     if (severityOf(labels.severity ?? "") !== "critical") continue;
     const time = Date.parse(at);
     // One that ends without having begun fired before.
     const from = state === "firing" ? time : began;
     const known = found.get(fingerprint);
-    const it = known ?? { fingerprint, alert, project, from, lasted: 0, since: from };
+    const it = known ?? {
+      fingerprint,
+      alert,
+      project,
+      subject: subjectOf(change),
+      from,
+      lasted: 0,
+      since: from,
+    };
     found.set(fingerprint, it);
     if (state === "firing") it.since ??= time;
     else if (it.since !== undefined) {

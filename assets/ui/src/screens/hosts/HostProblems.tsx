@@ -6,11 +6,11 @@ import { binaryBytes, duration } from "../../parts/number";
 import style from "./Hosts.module.css";
 
 function useWords(): (wrong: Wrong) => string {
-  const { t } = useTranslation();
+  const { t, i18n } = useTranslation();
   return ({ what, about, value, message }) => {
     switch (what) {
       case "clock": {
-        const by = duration(Math.abs(value ?? 0) / 1000);
+        const by = duration(Math.abs(value ?? 0) / 1000, i18n.language);
         return (value ?? 0) < 0
           ? t("hosts.wrong.clock_behind", { by })
           : t("hosts.wrong.clock_ahead", { by });

@@ -6,12 +6,12 @@ import { Facts } from "../../parts/Facts";
 import { binaryBytes, duration } from "../../parts/number";
 
 export function Machine({ seen }: { seen: ObservedHost }) {
-  const { t } = useTranslation();
+  const { t, i18n } = useTranslation();
   const ahead = seen.clock_ahead_ms ?? 0;
   const off =
     Math.abs(ahead) < 1000
       ? t("hosts.clock_right")
-      : `${ahead < 0 ? "−" : "+"}${duration(Math.abs(ahead) / 1000)}`;
+      : `${ahead < 0 ? "−" : "+"}${duration(Math.abs(ahead) / 1000, i18n.language)}`;
   return (
     <Facts
       facts={[

@@ -1,9 +1,10 @@
 import { cleanup, fireEvent, screen, waitFor } from "@testing-library/react";
 import { afterEach, expect, it, vi } from "vitest";
+import type { MaintenanceSpec } from "../../api/maintenance";
 import { ownZone } from "../../parts/zones";
 import { renderAt } from "../../testing/renderAt";
 import { MaintenanceDialog } from "./MaintenanceDialog";
-import { defaultSchedule, specOf } from "./schedule";
+import { defaultSchedule, editedSpec, scheduleOf, specOf } from "./schedule";
 
 afterEach(() => {
   cleanup();
@@ -45,4 +46,34 @@ it("each mode has its spec", () => {
     specOf({ ...base, mode: "monthly", position }, [], now).repeat;
   expect(monthly("second")).toEqual({ weekdays: ["tuesday"], week: 2 });
   expect([monthly("day"), monthly("last_day")]).toEqual([{ day: 1 }, { day: -1 }]);
+});
+
+it("an edit keeps what the form cannot show", () => {
+  const now = new Date("2026-10-25T12:30:15Z");
+  const once = { monitors: ["a"], duration: "2h", starts: "2026-01-13T22:00:30", ended_early: ["x"] };
+  const repeats: NonNullable<MaintenanceSpec["repeat"]>[] = [
+    { weekdays: ["monday", "friday"], week: -1, until: "2027-01-01" },
+    { weekdays: ["sunday"] },
+    { day: 15 },
+    { day: -1 },
+  ];
+  const edited = (stored: MaintenanceSpec, part: Partial<ReturnType<typeof scheduleOf>>) =>
+    editedSpec(stored, { ...scheduleOf(stored, now), ...part }, now);
+  for (const stored of [once, ...repeats.map((repeat) => ({ ...once, repeat, zone: "Asia/Shanghai" }))]) {
+    expect(edited(stored, { duration: "3h" })).toEqual({ ...stored, duration: "3h" });
+    expect(edited(stored, { time: "03:00" })).toEqual({ ...stored, starts: "2026-01-13T03:00" });
+    const started = edited(stored, { mode: "now" });
+    expect([started.starts, started.zone, started.repeat]).toEqual([
+      "2026-10-25T12:30:15",
+      undefined,
+      undefined,
+    ]);
+  }
+  const monthly = { ...once, repeat: repeats[0] };
+  expect(scheduleOf(monthly, now)).toMatchObject({ mode: "monthly", position: "last", weekday: "monday" });
+  expect(edited(monthly, { position: "first" }).repeat).toEqual({
+    weekdays: ["monday"],
+    week: 1,
+    until: "2027-01-01",
+  });
 });

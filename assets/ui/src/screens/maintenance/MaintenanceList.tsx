@@ -2,7 +2,7 @@
 import { Button, Group, Stack, Text } from "@mantine/core";
 import { IconClock, IconTool } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
-import { useState } from "react";
+import { lazy, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { endMaintenance, maintenances, type ObservedMaintenance } from "../../api/maintenance";
 import { useMayChangeThis } from "../../app/session";
@@ -14,7 +14,12 @@ import { nameList } from "../../parts/nameList";
 import { ProblemBox } from "../../parts/Problem";
 import { Stale } from "../../parts/Stale";
 import { useSave } from "../../parts/useSave";
+import { EditButton } from "./EditButton";
 import { windowText } from "./windowText";
+
+const MaintenanceDialog = lazy(async () => ({
+  default: (await import("./MaintenanceDialog")).MaintenanceDialog,
+}));
 
 export function MaintenanceList({ monitor }: { monitor?: { id: string } }) {
   const { t } = useTranslation();
@@ -24,7 +29,7 @@ export function MaintenanceList({ monitor }: { monitor?: { id: string } }) {
     <Card title={t("maintenance.title")}>
       <Stack gap="sm">
         <Stale query={query} title={t("list.failed")} />
-        {query.isPending ? <Loading /> : null}
+        {query.isPending ? <Loading rows={1} /> : null}
         {items?.length === 0 ? (
           <Text size="sm" c="dimmed">
             {t(monitor ? "maintenance.none_here" : "maintenance.none")}
@@ -57,7 +62,7 @@ function Item({ maintenance }: { maintenance: ObservedMaintenance }) {
             {title}
           </Text>
           <Chip
-            tone={isActive ? "info" : "pending"}
+            tone={isActive ? "info" : "muted"}
             icon={isActive ? IconTool : IconClock}
             text={t(isActive ? "maintenance.active" : "maintenance.upcoming")}
           />
@@ -87,6 +92,13 @@ function Item({ maintenance }: { maintenance: ObservedMaintenance }) {
               {t("maintenance.end")}
             </Button>
           ) : null}
+          <EditButton
+            kind="maintenance"
+            name={name}
+            dialog={(stored, close) => (
+              <MaintenanceDialog monitors={monitors} stored={stored} onClose={close} />
+            )}
+          />
           <Button size="compact-sm" variant="default" onClick={() => setDeleting(true)}>
             {t("action.delete")}
           </Button>

@@ -1,4 +1,5 @@
 /** A monitor's alerts: those that are active, and those that ended. */
+
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
@@ -10,6 +11,7 @@ import { SeverityChip } from "../../parts/Chip";
 import { Loading } from "../../parts/Loading";
 import { TextLink } from "../../parts/links";
 import { Stale } from "../../parts/Stale";
+import { withSubject } from "../../parts/subjectOf";
 import rows from "../home/Home.module.css";
 import style from "./Monitors.module.css";
 
@@ -17,7 +19,8 @@ const SHOWN = 8;
 /** The history is searched by words, which also finds `web-30` for `web-3`; those are dropped here. */
 const SEARCHED = 200;
 
-export function MonitorAlerts({ monitor: { alerts } }: { monitor: Monitor }) {
+export function MonitorAlerts({ monitor }: { monitor: Monitor }) {
+  const { alerts, labels } = monitor;
   const { t } = useTranslation();
   if (alerts.length === 0) return null;
   return (
@@ -32,7 +35,7 @@ export function MonitorAlerts({ monitor: { alerts } }: { monitor: Monitor }) {
                 {`${t(`alerts.state.${state}`)} · `}
                 <Ago at={starts_at} />
               </span>
-              <span className={rows.why}>{summary}</span>
+              <span className={rows.why}>{withSubject(summary ?? "", { monitor, labels })}</span>
             </Link>
           </li>
         ))}
@@ -69,7 +72,7 @@ export function MonitorHistory({ monitor: { labels, project, source } }: { monit
             {alert}
           </Link>
           <span className={style.quiet}>
-            {t("alerts.over_since")} <Ago at={at} />
+            <Ago at={at} phrase={(time) => t("alerts.over_since", { time })} />
           </span>
         </p>
       ))}

@@ -1,4 +1,6 @@
 /** The cards of a monitor's page that state facts: its availability, who is notified, and where it is declared. */
+
+import { Group } from "@mantine/core";
 import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
@@ -8,7 +10,9 @@ import { Card } from "../../parts/Card";
 import { Facts } from "../../parts/Facts";
 import { useKindWords } from "../../parts/kindWords";
 import { LabelChips } from "../../parts/Labels";
-import { TextLink } from "../../parts/links";
+import { ButtonLink, TextLink } from "../../parts/links";
+import { ProjectTitle } from "../../parts/ProjectTitle";
+import { NotifyMe } from "../first/NotifyMe";
 import { percent } from "../projects/words";
 import { DayBar } from "./DayBar";
 import style from "./Monitors.module.css";
@@ -40,6 +44,7 @@ export function MonitorDetails({ monitor }: { monitor: Monitor }) {
   const { project, source, labels, usage, notifies } = monitor;
   const seesAll = useMayEverywhere("viewer");
   const mayRoute = useMayChange("policy");
+  const mayWriteRules = useMayChange("rule-group");
   const declared = called(source.kind, source.name);
   const facts: [string, ReactNode][] = [
     ...(usage
@@ -49,7 +54,7 @@ export function MonitorDetails({ monitor }: { monitor: Monitor }) {
       t("dimension.project"),
       project ? (
         <Link key="project" to="/projects/$id" params={{ id: project }} search={{}}>
-          {project}
+          <ProjectTitle name={project} />
         </Link>
       ) : (
         t("form.none")
@@ -86,6 +91,20 @@ export function MonitorDetails({ monitor }: { monitor: Monitor }) {
           <Notifies monitor={monitor} />
         </p>
         <p className={style.quiet}>{t(notifies.length > 0 ? "monitors.who_note" : "monitors.nobody_note")}</p>
+        {/* Nothing above this card loads late, so these do not move under the pointer. */}
+        <Group gap="xs" mt="sm" className={style.tools}>
+          <NotifyMe place={{ job: labels.job, project: labels.project, instance: labels.instance }} />
+          {mayWriteRules ? (
+            <ButtonLink
+              to="/rules/new"
+              search={{ project: project || undefined }}
+              size="xs"
+              variant="default"
+            >
+              {t("monitors.new_rule")}
+            </ButtonLink>
+          ) : null}
+        </Group>
       </Card>
       <Card title={t("monitors.details")}>
         <Facts facts={facts} />

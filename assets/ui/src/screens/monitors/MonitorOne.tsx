@@ -1,5 +1,6 @@
 /** One monitor: its state and the reason, its alerts, graphs, who is notified, and its history. */
-import { Button, Group } from "@mantine/core";
+
+import { Button } from "@mantine/core";
 import { IconPencil, IconRefresh } from "@tabler/icons-react";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
@@ -19,7 +20,6 @@ import { Page } from "../../parts/Page";
 import { ProblemBox } from "../../parts/Problem";
 import { Stale } from "../../parts/Stale";
 import { DependencyList } from "../dependencies/DependencyList";
-import { NotifyMe } from "../first/NotifyMe";
 import { MaintenanceList } from "../maintenance/MaintenanceList";
 import { MonitorChecks } from "../thresholds/MonitorChecks";
 import { EditMonitor } from "./EditMonitor";
@@ -28,6 +28,7 @@ import { MonitorAlerts, MonitorHistory } from "./MonitorAlerts";
 import { Availability, MonitorDetails } from "./MonitorDetails";
 import style from "./Monitors.module.css";
 import { RemoveMonitor } from "./RemoveMonitor";
+import { reasonOf } from "./reasonOf";
 
 const route = getRouteApi("/monitors/$id");
 
@@ -81,7 +82,6 @@ function MonitorPage({ monitor, removing, setRemoving, children }: MonitorPagePr
   const search = route.useSearch();
   const navigate = route.useNavigate();
   const may = useMayChange(source.kind);
-  const mayWriteRules = useMayChange("rule-group");
   const [editing, setEditing] = useState(false);
   const check = useMutation({ mutationFn: () => checkMonitor(id) });
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new state outdates the result of a check
@@ -123,33 +123,20 @@ function MonitorPage({ monitor, removing, setRemoving, children }: MonitorPagePr
         <div className={style.stack}>
           <MonitorAlerts monitor={monitor} />
           <Availability monitor={monitor} />
-          <MonitorChecks monitor={monitor} paused={removing} />
-          <MonitorHistory monitor={monitor} />
+          <div className={style.late}>
+            <MonitorChecks monitor={monitor} paused={removing} />
+            <MonitorHistory monitor={monitor} />
+          </div>
         </div>
         <div className={style.stack}>
           <MonitorDetails monitor={monitor} />
-          <MaintenanceList monitor={monitor} />
-          <DependencyList monitor={monitor} />
+          <div className={style.late}>
+            <MaintenanceList monitor={monitor} />
+            <DependencyList monitor={monitor} />
+          </div>
         </div>
       </div>
-      <Card
-        title={t("monitors.graphs")}
-        action={
-          <Group gap="xs">
-            {mayWriteRules ? (
-              <ButtonLink
-                to="/rules/new"
-                search={{ project: monitor.project || undefined }}
-                size="xs"
-                variant="default"
-              >
-                {t("monitors.new_rule")}
-              </ButtonLink>
-            ) : null}
-            <NotifyMe place={{ job: labels.job, project: labels.project, instance: labels.instance }} />
-          </Group>
-        }
-      >
+      <Card title={t("monitors.graphs")}>
         <Suspense fallback={<Loading rows={8} />}>
           <LazyGraphs
             labels={labels}
@@ -173,7 +160,7 @@ function Status({ monitor, check }: { monitor: Monitor; check: CheckResult | und
     <section className={style.status} data-state={state} aria-label={t("alerts.column.state")}>
       <MonitorChip state={state} />
       <div>
-        <p className={style.sentence}>{reason}</p>
+        <p className={style.sentence}>{reasonOf(monitor)}</p>
         {error && !reason.includes(error) ? <code className={style.error}>{error}</code> : null}
         <p role="status" className={style.check}>
           {check

@@ -1,15 +1,18 @@
 /** The rows of monitors, one line each; only those in sight exist. */
+
 import { useMediaQuery } from "@mantine/hooks";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import type { Monitor, monitors } from "../../api/monitors";
 import { MonitorChip } from "../../parts/Chip";
 import { LongTable } from "../../parts/LongTable";
+import { ProjectTitle } from "../../parts/ProjectTitle";
 import cells from "../../parts/Table.module.css";
 import { percent } from "../projects/words";
 import { DayBar } from "./DayBar";
 import style from "./Monitors.module.css";
 import { Notifies } from "./Notifies";
+import { reasonOf } from "./reasonOf";
 import { typeIcons } from "./typeIcons";
 import { Usage } from "./Usage";
 import type { MonitorSelection } from "./useMonitorSelection";
@@ -79,7 +82,8 @@ interface CellsProps {
 
 function Cells({ monitor, selection, isNarrow }: CellsProps) {
   const { t, i18n } = useTranslation();
-  const { id, name, state, reason, type, availability, usage } = monitor;
+  const { id, name, state, type, availability, usage } = monitor;
+  const reason = reasonOf(monitor);
   const Icon = typeIcons[type];
   return (
     <>
@@ -116,7 +120,7 @@ function Cells({ monitor, selection, isNarrow }: CellsProps) {
         )}
       </td>
       <td data-wide data-quiet data-nowrap>
-        {monitor.project}
+        <ProjectTitle name={monitor.project} />
       </td>
       <td data-wide data-quiet data-nowrap>
         <Notifies monitor={monitor} />

@@ -18,6 +18,7 @@ import panel from "../../parts/Panel.module.css";
 import { answerOf, answerWords, isWaiting, receiverWords } from "../../parts/receipt";
 import { ServiceResponse } from "../../parts/ServiceResponse";
 import { Stale } from "../../parts/Stale";
+import { subjectOf } from "../../parts/subjectOf";
 import cells from "../../parts/Table.module.css";
 import { wayKey } from "../../parts/useReach";
 import { SIZE } from "./Notifications";
@@ -97,7 +98,7 @@ function Details({ receipt }: { receipt: Receipt }) {
                 {alert.name}
               </Link>
               <span className={style.quiet}>
-                {[alert.project, alert.labels.instance].filter(Boolean).join(" · ")}
+                {[alert.project, subjectOf(alert)].filter(Boolean).join(" · ")}
               </span>
             </Group>
           </li>

@@ -1,4 +1,5 @@
 /** Who is on call: now, and day by day in a week; and who takes whose day. */
+
 import { Button, Group, Text } from "@mantine/core";
 import { IconCalendarUser, IconChevronLeft, IconChevronRight, IconPlus } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -6,7 +7,7 @@ import { getRouteApi, Outlet } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
 import { objects } from "../../api/objects";
 import { onCall } from "../../api/onCall";
-import { useMayChange } from "../../app/session";
+import { useMayChange, useMayEverywhere } from "../../app/session";
 import { Card } from "../../parts/Card";
 import { addDays, isDate, midnight, mondayOf, today } from "../../parts/days";
 import { Empty } from "../../parts/Empty";
@@ -19,6 +20,7 @@ import { DAYS, Week } from "./Week";
 const route = getRouteApi("/on-call");
 
 export function OnCall() {
+  const seesAll = useMayEverywhere("viewer");
   const { t, i18n } = useTranslation();
   const { week } = route.useSearch();
   const navigate = route.useNavigate();
@@ -75,7 +77,11 @@ export function OnCall() {
         )
       ) : query.data.items.length === 0 ? (
         <Card>
-          <Empty icon={IconCalendarUser} title={t("oncall.none")} text={t("oncall.none_text")} />
+          <Empty
+            icon={IconCalendarUser}
+            title={t(seesAll ? "oncall.none" : "list.none_visible")}
+            text={t("oncall.none_text")}
+          />
         </Card>
       ) : (
         query.data.items.map((rotation) => (

@@ -129,7 +129,7 @@ function Input({ of, fields: { draft, set, field } }: { of: PackField; fields: F
           value={text}
           onChange={({ currentTarget: { value } }) => change(value)}
           autoComplete="new-password"
-          visibilityToggleButtonProps={{ "aria-label": t("signin.show") }}
+          visibilityToggleButtonProps={{ "aria-label": t("form.show_password") }}
           withAsterisk={!optional}
         />
       );

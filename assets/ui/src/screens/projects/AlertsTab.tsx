@@ -1,4 +1,5 @@
 /** The alerts of one project, the worst first. */
+
 import { IconCircleCheck } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
@@ -11,6 +12,7 @@ import { AlertStateChip, SeverityChip } from "../../parts/Chip";
 import { Empty } from "../../parts/Empty";
 import { Loading } from "../../parts/Loading";
 import { Stale } from "../../parts/Stale";
+import { subjectOf, withSubject } from "../../parts/subjectOf";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
 
@@ -68,7 +70,9 @@ function Row({ alert }: { alert: Alert }) {
         <Link to="/alerts/$fingerprint" params={{ fingerprint: alert.fingerprint }} className={cells.link}>
           {alert.name}
         </Link>
-        <span className={cells.sub}>{alert.annotations.summary ?? alert.labels.instance}</span>
+        <span className={cells.sub}>
+          {withSubject(alert.annotations.summary ?? "", alert) || subjectOf(alert)}
+        </span>
       </td>
       <td>
         <AlertStateChip state={alert.state} maintenance={alert.maintenance} />

@@ -10,7 +10,7 @@ export function Freshness({ data }: { data: Overview | undefined }) {
   return (
     <>
       {data.alertmanager ? null : `${t("projects.no_alertmanager")} `}
-      {t("projects.as_of", { count: data.total })} <Ago at={data.as_of} focusable />
+      <Ago at={data.as_of} focusable phrase={(time) => t("projects.as_of", { count: data.total, time })} />
     </>
   );
 }

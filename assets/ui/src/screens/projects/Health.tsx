@@ -1,4 +1,5 @@
 /** The first view of a project: what is left to set up, how it does, who is responsible now. */
+
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { lazy, Suspense } from "react";
@@ -10,10 +11,10 @@ import { Card } from "../../parts/Card";
 import { Facts } from "../../parts/Facts";
 import { ShareLine } from "../../parts/Spark";
 import { Checklist } from "./Checklist";
-import { Firing, nameOf, Trend, UpCount } from "./cells";
+import { Firing, Trend, UpCount } from "./cells";
 import { Duty } from "./Duty";
 import style from "./Projects.module.css";
-import { clock, percent } from "./words";
+import { clock, nameOf, percent } from "./words";
 
 const STEP_S = 1800;
 

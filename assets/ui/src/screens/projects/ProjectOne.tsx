@@ -1,4 +1,5 @@
 /** One project: how it is in a sentence, and behind it its monitors, alerts, rules and people. */
+
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Link } from "@tanstack/react-router";
 import { type ComponentType, lazy, Suspense } from "react";
@@ -10,11 +11,11 @@ import { Loading } from "../../parts/Loading";
 import { Page } from "../../parts/Page";
 import { Stale } from "../../parts/Stale";
 import { Tabs, tab as tabClass } from "../../parts/Tabs";
-import { nameOf } from "./cells";
 import { Health } from "./Health";
 import { Missing } from "./Missing";
 import { Sentence } from "./Sentence";
 import { type ProjectTab, projectTabs } from "./tabs";
+import { nameOf } from "./words";
 
 const route = getRouteApi("/projects/$id");
 const views: Record<ProjectTab, ComponentType<{ project: ProjectHealth }>> = {

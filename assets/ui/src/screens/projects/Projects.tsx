@@ -1,4 +1,5 @@
 /** Every project: how it is, whose it is, what is wrong. */
+
 import { Button, Group, Select } from "@mantine/core";
 import { IconFolders } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -18,10 +19,11 @@ import { Page } from "../../parts/Page";
 import { SearchBox } from "../../parts/SearchBox";
 import { Stale } from "../../parts/Stale";
 import cells from "../../parts/Table.module.css";
-import { Delivered, Firing, nameOf, ProjectName, Trend, UpCount } from "./cells";
+import { Delivered, Firing, ProjectName, Trend, UpCount } from "./cells";
 import { Freshness } from "./Freshness";
 import { StateChip } from "./StateChip";
 import { type ProjectSort, projectSorts, projectStates } from "./tabs";
+import { nameOf } from "./words";
 
 const route = getRouteApi("/projects");
 const SIZE = 100;

@@ -44,12 +44,12 @@ function WasTold({ project }: { project: ProjectHealth }) {
 
   function toldWords({ what, people, ways }: Notified): string {
     const join = (texts: string[]) =>
-      new Intl.ListFormat(i18n.language, { type: "conjunction" }).format(texts);
+      i18n.language === "zh" ? texts.join("、") : new Intl.ListFormat(i18n.language).format(texts);
     if (what !== "told") return t(`projects.told.${what}`, { people: join(people) });
     const by = join(ways.map((way) => t(wayKey(way))));
     return t("projects.told.told", {
       people: join(people),
-      by: by.toLocaleLowerCase(i18n.language),
+      by: i18n.language === "zh" ? by : by.toLowerCase(),
       count: people.length,
     });
   }

@@ -22,11 +22,6 @@ export function ProjectName({ project }: { project: ProjectHealth }) {
   );
 }
 
-/** Title or name of a department, a contact, a team. */
-export function nameOf(named: { name: string; title: string } | null | undefined): string {
-  return named ? named.title || named.name : "";
-}
-
 export function UpCount({ of: { targets } }: { of: Both }) {
   const { t } = useTranslation();
   const total = targets.up + targets.down + targets.unknown;

@@ -61,3 +61,8 @@ export function percent(share: number, language: string): string {
     digits === 0 && floored < 1 ? Math.floor(floored * 100) / 100 : floored,
   );
 }
+
+/** Title or name of a department, a contact, a team. */
+export function nameOf(named: { name: string; title: string } | null | undefined): string {
+  return named ? named.title || named.name : "";
+}

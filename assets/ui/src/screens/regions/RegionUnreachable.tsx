@@ -8,7 +8,8 @@ export function RegionUnreachable({ region }: { region: ObservedRegion }) {
   if (!region.lost) return null;
   return (
     <>
-      {t(`regions.meaning.${region.lost.meaning}`)} {t("regions.since")} <Ago at={region.lost.since} />
+      {t(`regions.meaning.${region.lost.meaning}`)}{" "}
+      <Ago at={region.lost.since} phrase={(time) => t("regions.since", { time })} />
     </>
   );
 }

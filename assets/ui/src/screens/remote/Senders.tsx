@@ -53,6 +53,7 @@ export function Senders({ name, wantsReading }: { name: string; wantsReading: bo
 }
 
 function Row({ sender }: { sender: Sender }) {
+  const { i18n } = useTranslation();
   const { node, state, behind_seconds: behind, pending, failed, dropped } = sender;
   return (
     <tr>
@@ -60,7 +61,7 @@ function Row({ sender }: { sender: Sender }) {
         <StateChip state={state} />
       </td>
       <td>{node}</td>
-      <td>{typeof behind === "number" ? duration(behind) : "–"}</td>
+      <td>{typeof behind === "number" ? duration(behind, i18n.language) : "–"}</td>
       <td data-wide>{humanNumber(pending)}</td>
       <td>{humanNumber(failed + dropped)}</td>
     </tr>

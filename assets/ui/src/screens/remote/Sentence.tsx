@@ -5,12 +5,14 @@ import { duration } from "../../parts/number";
 import { sentenceOf } from "./draft";
 
 export function Sentence({ of }: { of: ObservedStorage }) {
-  const { t } = useTranslation();
+  const { t, i18n } = useTranslation();
   const sentence = sentenceOf(of);
   switch (sentence.key) {
     case "behind":
     case "too_late":
-      return <span>{t(`remote.says.${sentence.key}`, { time: duration(sentence.seconds) })}</span>;
+      return (
+        <span>{t(`remote.says.${sentence.key}`, { time: duration(sentence.seconds, i18n.language) })}</span>
+      );
     case "lost":
       return <span>{t("remote.says.lost", { count: sentence.count })}</span>;
     default:

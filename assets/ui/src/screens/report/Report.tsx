@@ -1,20 +1,25 @@
 /** Availability and the load of machines over any period, for print and as CSV. */
 import { Button, Group, SegmentedControl, TextInput } from "@mantine/core";
-import { IconPrinter } from "@tabler/icons-react";
+import { IconMail, IconPrinter } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
+import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { ALL_PROJECTS, overview, periodReport } from "../../api/overview";
+import { useMayEverywhere } from "../../app/session";
 import { useScope } from "../../app/useScope";
 import { Card } from "../../parts/Card";
 import { isDate, midnight, today } from "../../parts/days";
 import { Loading } from "../../parts/Loading";
 import { Page } from "../../parts/Page";
 import { ProblemBox } from "../../parts/Problem";
+import { AlertTrend } from "../home/AlertTrend";
 import style from "../home/Home.module.css";
 import { instants, PRESETS, presetPeriod } from "./period";
 import { GROUPINGS, groupsOf } from "./rows";
 import { AvailabilityTable, MachineTable } from "./Tables";
+
+const Schedules = lazy(async () => ({ default: (await import("./Schedules")).Schedules }));
 
 const route = getRouteApi("/report");
 
@@ -31,8 +36,12 @@ export function Report() {
   };
   const by = search.by === "owner" ? "owner" : "department";
   const scope = useScope();
+  const isAdmin = useMayEverywhere("admin");
+  const [isScheduling, setScheduling] = useState(false);
   const report = useQuery(periodReport(scope, instants(period)));
   const projects = useQuery(overview(scope, { limit: ALL_PROJECTS }));
+  const { from, to } = instants(period);
+  const time = period.to < today() ? { from, to } : { from };
   const error = report.error ?? projects.error;
   const days = new Intl.DateTimeFormat(i18n.language, { dateStyle: "long", timeZone: "UTC" });
   const file = `watchkeep-${period.from}-${period.to}`;
@@ -44,15 +53,31 @@ export function Report() {
         to: days.format(midnight(period.to)),
       })}
       actions={
-        <Button
-          variant="default"
-          leftSection={<IconPrinter size={16} aria-hidden />}
-          onClick={() => window.print()}
-        >
-          {t("projects.home.print")}
-        </Button>
+        <>
+          {isAdmin ? (
+            <Button
+              variant="default"
+              leftSection={<IconMail size={16} aria-hidden />}
+              onClick={() => setScheduling(true)}
+            >
+              {t("report.send.open")}
+            </Button>
+          ) : null}
+          <Button
+            variant="default"
+            leftSection={<IconPrinter size={16} aria-hidden />}
+            onClick={() => window.print()}
+          >
+            {t("projects.home.print")}
+          </Button>
+        </>
       }
     >
+      {isScheduling ? (
+        <Suspense>
+          <Schedules by={by} close={() => setScheduling(false)} />
+        </Suspense>
+      ) : null}
       <Group align="end" gap="sm" className={style.unprinted}>
         {(["from", "to"] as const).map((edge) => (
           <TextInput
@@ -95,6 +120,7 @@ export function Report() {
             by={by}
             file={file}
           />
+          <AlertTrend title={t("home.stat.alerts")} time={time} />
           <MachineTable machines={report.data.machines} projects={projects.data.items} file={file} />
         </>
       )}

@@ -50,7 +50,7 @@ export function AvailabilityTable({ groups, by, file }: { groups: Group[]; by: G
     <>
       <td data-number>{monitors}</td>
       <td data-number>{availability === undefined ? NO_DATA : percent(availability, i18n.language)}</td>
-      <td data-number>{maintenanceSeconds === 0 ? NO_DATA : duration(maintenanceSeconds)}</td>
+      <td data-number>{maintenanceSeconds === 0 ? NO_DATA : duration(maintenanceSeconds, i18n.language)}</td>
     </>
   );
   return (

@@ -1,7 +1,8 @@
 /** The rows of a report, for the page and for its CSV. */
+
 import type { ProjectHealth, Schemas } from "../../api/types";
 import { availabilityOf } from "../home/week";
-import { nameOf } from "../projects/cells";
+import { nameOf } from "../projects/words";
 
 export const GROUPINGS = ["department", "owner"] as const;
 export type Grouping = (typeof GROUPINGS)[number];

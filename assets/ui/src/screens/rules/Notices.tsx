@@ -21,7 +21,11 @@ export default function Notices({ restored, discard, error }: NoticesProps) {
         <Alert color="blue" variant="outline" py="xs" icon={<IconHistory aria-hidden />} role="status">
           <Group justify="space-between" gap="xs">
             <span>
-              {t("rules.draft.restored")} <Ago at={new Date(restored).toISOString()} focusable />
+              <Ago
+                at={new Date(restored).toISOString()}
+                focusable
+                phrase={(time) => t("rules.draft.restored", { time })}
+              />
             </span>
             <Button size="compact-sm" variant="default" onClick={discard}>
               {t("rules.draft.discard")}

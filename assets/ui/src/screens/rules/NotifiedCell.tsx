@@ -1,28 +1,23 @@
-/** Whom a rule's alerts go to, in a word; asked for the rules in sight only. */
-import { useQuery } from "@tanstack/react-query";
-import { useMemo } from "react";
+/** The receivers of a rule's alerts, and the projects in which there is none. */
 import { useTranslation } from "react-i18next";
-import { explain } from "../../api/notifications";
 import type { ObservedRule } from "../../api/types";
+import cells from "../../parts/Table.module.css";
+import { projectNames } from "./audiences";
 import style from "./Rules.module.css";
-import { useAlertLabels } from "./useAlertLabels";
 
-export function NotifiedCell({ rule }: { rule: ObservedRule }) {
-  const { t } = useTranslation();
-  const { rule: alertname, project, severity } = rule;
-  const labels = useMemo(
-    () => ({ alertname, project, ...(severity === "" ? {} : { severity }) }),
-    [alertname, project, severity],
+export function NotifiedCell({ rule }: { rule: Pick<ObservedRule, "audiences" | "receivers_words"> }) {
+  const { t, i18n } = useTranslation();
+  const words = rule.receivers_words ?? "";
+  const unrouted = rule.audiences.find(({ receivers }) => receivers.length === 0);
+  if (unrouted === undefined) return <span title={words}>{words}</span>;
+  if (words === "") return <span className={style.bad}>{t("rules.nobody")}</span>;
+  const gap = t("rules.who.nobody_for", { projects: projectNames(t, i18n.language, unrouted) });
+  return (
+    <>
+      <span title={words}>{words}</span>
+      <span className={cells.sub} title={gap}>
+        <span className={style.bad}>{gap}</span>
+      </span>
+    </>
   );
-  const { data } = useQuery({
-    ...explain({ labels: useAlertLabels(labels) }),
-    retry: false,
-    staleTime: 60_000,
-    placeholderData: undefined,
-  });
-  if (data === undefined) return null;
-  const titles = data.told.flatMap((one) => (one.receiver ? [one.receiver_title || one.receiver] : []));
-  if (titles.length === 0) return <span className={style.bad}>{t("rules.nobody")}</span>;
-  const words = [...new Set(titles)].join(", ");
-  return <span title={words}>{words}</span>;
 }

@@ -1,13 +1,15 @@
 /** What the rule would have done with recent data; asked again shortly after the last key. */
+
 import { Alert, SegmentedControl } from "@mantine/core";
 import { IconInfoCircle } from "@tabler/icons-react";
 import type { UseQueryResult } from "@tanstack/react-query";
 import { Suspense, useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { useInstanceNames } from "../../api/instanceNames";
 import type { PreviewRange, Preview as Tried } from "../../api/types";
 import { Card } from "../../parts/Card";
 import { LazyChart } from "../../parts/chart/LazyChart";
-import { namesOf } from "../../parts/chart/names";
+import { namesOf, withNames } from "../../parts/chart/names";
 import { Empty } from "../../parts/Empty";
 import { unitOfExpr } from "../../parts/graphs/exprUnit";
 import { Loading } from "../../parts/Loading";
@@ -77,10 +79,16 @@ interface ShownProps {
 
 function Shown({ tried, expr, alerting, moveThreshold }: ShownProps) {
   const { t } = useTranslation();
+  const machines = useInstanceNames();
   const lines = useMemo(() => {
-    const names = namesOf(tried.series.map(({ labels }) => labels));
+    const names = namesOf(
+      withNames(
+        tried.series.map(({ labels }) => labels),
+        machines,
+      ),
+    );
     return tried.series.map(({ values }, at) => ({ name: names[at] ?? "", values }));
-  }, [tried]);
+  }, [tried, machines]);
   const title = t("rules.preview.figure", { count: tried.n_series });
   return (
     <>
@@ -121,7 +129,7 @@ function Shown({ tried, expr, alerting, moveThreshold }: ShownProps) {
 
 /** How often, where, how long, and now. */
 function Verdict({ tried }: { tried: Tried }) {
-  const { t } = useTranslation();
+  const { t, i18n } = useTranslation();
   return (
     <>
       <p className={style.verdict} role="status">
@@ -130,7 +138,7 @@ function Verdict({ tried }: { tried: Tried }) {
           : t("rules.preview.times", {
               count: tried.n_firings,
               series: t("rules.preview.series", { count: tried.n_series_fired }),
-              longest: duration(tried.longest_s),
+              longest: duration(tried.longest_s, i18n.language),
             })}
       </p>
       <div className={style.numbers}>

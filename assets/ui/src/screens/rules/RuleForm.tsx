@@ -11,7 +11,7 @@ import style from "./Rules.module.css";
 import { slots, Texts } from "./Texts";
 import type { RuleValidation } from "./useRuleValidation";
 
-const WhoGets = lazy(async () => ({ default: (await import("./WhoGets")).WhoGets }));
+const DraftAudiences = lazy(async () => ({ default: (await import("./WhoGets")).DraftAudiences }));
 const Templates = lazy(async () => ({ default: (await import("./Templates")).Templates }));
 
 export interface RuleFormProps {
@@ -80,7 +80,7 @@ export function RuleForm(props: RuleFormProps & { template?: string | undefined 
             <p className={style.help}>{t("rules.who.needs_project")}</p>
           ) : (
             <Suspense>
-              <WhoGets labels={judged.labels} />
+              <DraftAudiences rule={judged.routed} />
             </Suspense>
           )}
         </Card>

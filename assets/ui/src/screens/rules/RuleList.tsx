@@ -79,6 +79,7 @@ function Cells({ rule, selection, narrow }: CellsProps) {
             type="checkbox"
             className={cells.check}
             aria-label={t("rules.bulk.select", { name: rule.rule })}
+            disabled={rule.shared !== undefined}
             checked={selection.has(rule)}
             onChange={() => selection.toggle(rule)}
           />

@@ -2,10 +2,10 @@
 
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
-import { type ReactNode, useMemo, useState } from "react";
+import { type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { observedRules, preview } from "../../api/rules";
-import type { ActiveSeries, ObservedRule, PreviewRange, RuleGroup } from "../../api/types";
+import type { ActiveSeries, ObservedRule, PreviewRange, Rule } from "../../api/types";
 import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
 import { SeverityChip } from "../../parts/Chip";
@@ -18,7 +18,7 @@ import panel from "../../parts/Panel.module.css";
 import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
-import { watched } from "../../parts/threshold";
+import { thresholdLast, watched } from "../../parts/threshold";
 import { Preview } from "./Preview";
 import { RuleStateChip } from "./RuleStateChip";
 import style from "./Rules.module.css";
@@ -29,33 +29,28 @@ const told = "alertname severity cluster project department owner system module 
 /** So many series are listed; the rest is on the alerts page. */
 const LISTED = 100;
 
-export function RuleNow({ group, index }: { group: RuleGroup; index: number }) {
+interface RuleNowProps {
+  rule: Rule;
+  project: string;
+  group: string;
+  index: number;
+}
+
+export function RuleNow({ rule, project, group, index }: RuleNowProps) {
   const { t } = useTranslation();
-  const rule = group.spec.rules[index];
   const [range, setRange] = useState<PreviewRange>("24h");
-  const query = useQuery(observedRules({}, { group: group.name, limit: 1000 }));
-  const seen = query.data?.items.find((each) => each.group === group.name && each.index === index);
-  const alerting = rule?.alert != null;
+  const query = useQuery(observedRules({}, { group, limit: 1000 }));
+  const seen = query.data?.items.find((each) => each.group === group && each.index === index);
+  const alerting = rule.alert != null;
   const tried = useQuery(
     preview({
-      project: group.spec.project,
-      expr: rule?.expr ?? "",
-      for: rule?.for ?? "",
-      keep_firing_for: rule?.keep_firing_for ?? "",
+      project,
+      expr: alerting ? thresholdLast(rule.expr) : rule.expr,
+      for: rule.for ?? "",
+      keep_firing_for: rule.keep_firing_for ?? "",
       range,
     }),
   );
-  const labels = useMemo(
-    () => ({
-      ...tried.data?.series[0]?.labels,
-      ...group.spec.labels,
-      ...rule?.labels,
-      alertname: rule?.alert ?? "",
-      project: group.spec.project,
-    }),
-    [tried.data, group, rule],
-  );
-  if (rule === undefined) return null;
   return (
     <>
       <Stale query={query} title={t("rules.failed")} />
@@ -74,9 +69,9 @@ export function RuleNow({ group, index }: { group: RuleGroup; index: number }) {
               <ActiveTable active={seen.active.slice(0, LISTED)} />
             </Card>
           ) : null}
-          {alerting ? (
+          {alerting && seen ? (
             <Card title={t("rules.form.who")}>
-              <WhoGets labels={labels} project={group.spec.project} />
+              <WhoGets audiences={seen.audiences} offersPolicy />
             </Card>
           ) : null}
         </div>

@@ -5,9 +5,9 @@ import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 import { lazy, Suspense, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { ruleGroup } from "../../api/rules";
+import { observedRules, ruleGroup } from "../../api/rules";
 import type { RuleGroup } from "../../api/types";
-import { useMayChange } from "../../app/session";
+import { useMayChange, useMayEverywhere } from "../../app/session";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Empty } from "../../parts/Empty";
 import { Loading } from "../../parts/Loading";
@@ -30,7 +30,21 @@ export type RuleTab = (typeof ruleTabs)[number];
 export function RuleOne() {
   const { t } = useTranslation();
   const { group: name, rule } = route.useParams();
-  const query = useQuery(ruleGroup(name));
+  // With a scope, the group of a rule for all projects cannot be read; the list of rules has the rule itself.
+  const isConfined = !useMayEverywhere("viewer");
+  const listed = useQuery({ ...observedRules({}, { group: name, limit: 1000 }), enabled: isConfined });
+  const shared = listed.data?.items.find(
+    (each) => each.shared && each.group === name && [String(each.index), each.rule].includes(rule),
+  );
+  const isKnown = !isConfined || !(listed.isPending || listed.isPlaceholderData);
+  const query = useQuery({ ...ruleGroup(name), enabled: isKnown && shared === undefined });
+  if (shared?.shared) {
+    return (
+      <Page title={shared.rule} lead={t("rules.shared", { group: name })}>
+        <RuleNow rule={shared.shared} project="" group={name} index={shared.index} />
+      </Page>
+    );
+  }
   const index = query.data ? placeOf(query.data, rule) : -1;
   if (query.data === undefined || index < 0) {
     return (
@@ -89,7 +103,7 @@ function Loaded({ group, index }: { group: RuleGroup; index: number }) {
         </Tabs.List>
         <Suspense fallback={<Loading />}>
           <Tabs.Panel value="now">
-            <RuleNow group={group} index={index} />
+            <RuleNow rule={rule} project={group.spec.project} group={group.name} index={index} />
           </Tabs.Panel>
           <Tabs.Panel value="edit">
             <Edit group={group} index={index} start={start} done={() => show("now")} />

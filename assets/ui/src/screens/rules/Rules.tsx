@@ -1,4 +1,5 @@
 /** Every rule with how it does: its state, how often it fires, whom it tells. */
+
 import { Button, Group, Menu } from "@mantine/core";
 import {
   IconChevronDown,
@@ -22,12 +23,13 @@ import { Card } from "../../parts/Card";
 import { download } from "../../parts/download";
 import { Empty } from "../../parts/Empty";
 import { Facets } from "../../parts/Facets";
+import { FilterBar } from "../../parts/FilterBar";
 import { Loading } from "../../parts/Loading";
 import { ButtonLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { SearchBox } from "../../parts/SearchBox";
 import { Stale } from "../../parts/Stale";
-import { severityRank } from "../../parts/severity";
+import { severityRank, severityText } from "../../parts/severity";
 import { useKeys } from "../../shell/keys";
 import { RuleList } from "./RuleList";
 import { useRuleSelection } from "./useRuleSelection";
@@ -58,8 +60,11 @@ export function Rules() {
 
   return (
     <Page title={t("rules.title")} lead={<Freshness rules={query.data} />} actions={<Actions />}>
-      <Group gap="sm">
-        <SearchBox label={t("rules.search")} value={q ?? ""} search={(text) => filter({ q: text })} />
+      <FilterBar
+        search={
+          <SearchBox label={t("rules.search")} value={q ?? ""} search={(text) => filter({ q: text })} />
+        }
+      >
         <Facets<RuleState>
           label={t("rules.filter_state")}
           chosen={list<RuleState>(state)}
@@ -75,10 +80,14 @@ export function Rules() {
             label={t("rules.filter_severity")}
             chosen={list(severity)}
             choose={(values) => filter({ severity: values.join(",") })}
-            values={severities.map((value) => ({ value, text: value, count: facets.severity?.[value] ?? 0 }))}
+            values={severities.map((value) => ({
+              value,
+              text: severityText(t, value),
+              count: facets.severity?.[value] ?? 0,
+            }))}
           />
         )}
-      </Group>
+      </FilterBar>
       <Stale query={query} title={t("rules.failed")} />
       {selection.picked.length > 0 ? (
         <Suspense>
@@ -112,11 +121,7 @@ function Freshness({ rules }: { rules: ObservedRules | undefined }) {
   const { t } = useTranslation();
   if (rules === undefined) return t("rules.about");
   if (!rules.as_of) return t("rules.no_prometheus");
-  return (
-    <>
-      {t("rules.as_of", { count: rules.total })} <Ago at={rules.as_of} focusable />
-    </>
-  );
+  return <Ago at={rules.as_of} focusable phrase={(time) => t("rules.as_of", { count: rules.total, time })} />;
 }
 
 function Actions() {

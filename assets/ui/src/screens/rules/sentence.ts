@@ -3,7 +3,7 @@
  * Written as PromQL in exactly one way, and read back from PromQL of that shape only; anything
  * else keeps its text and stays with the editor.
  */
-import { NUMBER, type Operator, splitThreshold } from "../../parts/threshold";
+import { NUMBER, type Operator, splitGuarded, splitThreshold } from "../../parts/threshold";
 
 export const manners = ["each", "avg", "max", "min", "sum", "count"] as const;
 export type Manner = (typeof manners)[number];
@@ -95,8 +95,8 @@ export function isPart(expr: string): boolean {
 
 /** The same condition with another number; unchanged where there is none. */
 export function withThreshold(expr: string, threshold: number): string {
-  const split = splitThreshold(expr);
-  return split === undefined ? expr : `${split.left} ${split.op} ${shortNumber(threshold)}`;
+  const split = splitGuarded(expr);
+  return split === undefined ? expr : `${split.left} ${split.op} ${shortNumber(threshold)}${split.guard}`;
 }
 
 /** Four significant digits: what a hand on a line can mean. */

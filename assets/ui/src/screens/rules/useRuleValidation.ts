@@ -1,9 +1,11 @@
 /** What the server says about a draft while it is typed: checked, tried on recent data, routed. */
+
 import { useDebouncedValue } from "@mantine/hooks";
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
-import { checked, preview } from "../../api/rules";
+import { type AudienceRequest, checked, preview } from "../../api/rules";
 import type { FieldError, Labels, Preview, PreviewRange } from "../../api/types";
+import { thresholdLast } from "../../parts/threshold";
 import { type Field, type RuleDraft, ruleOf } from "./draft";
 
 /** After the last key; with the request itself well within half a second. */
@@ -16,8 +18,8 @@ export interface RuleValidation {
   /** Faults of single annotations, by their names. */
   annotations: Record<string, string>;
   warnings: FieldError[];
-  /** The labels an alert of it would carry. */
-  labels: Labels;
+  /** What decides who is notified. */
+  routed: AudienceRequest;
   /** The series that is furthest over the threshold now. */
   worst: { labels: Labels; value: number | null } | undefined;
 }
@@ -28,7 +30,7 @@ export function useRuleValidation(draft: RuleDraft, range: PreviewRange): RuleVa
   const { project, expr } = settled;
   const tried = {
     project,
-    expr,
+    expr: alerting ? thresholdLast(expr) : expr,
     for: alerting ? settled.for : "",
     keep_firing_for: alerting ? settled.keep : "",
     range,
@@ -38,12 +40,12 @@ export function useRuleValidation(draft: RuleDraft, range: PreviewRange): RuleVa
   // A verdict on what stood there before says nothing about what stands there now.
   const current = settled.expr === draft.expr ? check.data : undefined;
   const worst = useMemo(() => worstOf(query.data), [query.data]);
-  const labels = useMemo(() => labelsOf(settled, worst?.labels ?? {}), [settled, worst]);
+  const { group, name } = settled;
   return {
     preview: query,
     ...placesOf(current?.errors ?? []),
     warnings: current?.warnings ?? [],
-    labels,
+    routed: { project, group, alert: name.trim(), expr, labels: ruleOf(settled).labels ?? {} },
     worst,
   };
 }
@@ -92,14 +94,4 @@ function worstOf(tried: Preview | undefined): RuleValidation["worst"] {
   }));
   const size = (value: number | null) => (value === null ? Number.NEGATIVE_INFINITY : low ? -value : value);
   return last.sort((a, b) => size(b.value) - size(a.value))[0];
-}
-
-function labelsOf(draft: RuleDraft, series: Labels): Labels {
-  const { __name__: _, ...labels } = series;
-  return {
-    ...labels,
-    ...ruleOf(draft).labels,
-    alertname: draft.name.trim(),
-    project: draft.project,
-  };
 }

@@ -1,4 +1,4 @@
-/** The settings of the cluster. Storage, shards, sign-in and the daily summary have forms of their own. */
+/** The settings of the cluster. Storage, shards, sign-in, the daily summary and reports have forms of their own. */
 import { Autocomplete, Checkbox, Select, Stack, Textarea, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";

@@ -40,7 +40,7 @@ it("every setting has a field with the server's default, or a form elsewhere", (
   };
   const all = new Map<string, Schema>();
   for (const [name, schema] of Object.entries<Schema>(settings.properties.spec.properties)) {
-    if (["storage", "daily_summary", "sign_in"].includes(name)) continue;
+    if (["storage", "daily_summary", "reports", "sign_in"].includes(name)) continue;
     const inner = Object.entries(resolve(schema).properties ?? {});
     if (inner.length === 0) all.set(name, schema);
     for (const [part, each] of inner) all.set(`${name}.${part}`, each);

@@ -41,7 +41,7 @@ export function SignInForm({ user: known }: { user?: string }) {
           </Alert>
         )}
         <TextInput
-          label={t("signin.user")}
+          label={t("form.username")}
           name="user"
           autoComplete="username"
           autoCapitalize="none"
@@ -57,12 +57,12 @@ export function SignInForm({ user: known }: { user?: string }) {
           autoComplete="current-password"
           value={password}
           data-autofocus={known === undefined ? undefined : true}
-          visibilityToggleButtonProps={{ "aria-label": t("signin.show") }}
+          visibilityToggleButtonProps={{ "aria-label": t("form.show_password") }}
           onChange={(event) => setPassword(event.currentTarget.value)}
         />
         {code === null ? null : (
           <TextInput
-            label={t("signin.code")}
+            label={t("form.code")}
             description={t("signin.code_hint")}
             name="totp"
             inputMode="numeric"

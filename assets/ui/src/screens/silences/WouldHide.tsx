@@ -1,4 +1,5 @@
 /** What a silence would hide right now, with a warning where it may be too much. */
+
 import { Alert } from "@mantine/core";
 import { IconAlertTriangle } from "@tabler/icons-react";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
@@ -6,6 +7,7 @@ import { useTranslation } from "react-i18next";
 import { type SilenceMatcher, wouldHide } from "../../api/notifications";
 import { SeverityChip } from "../../parts/Chip";
 import { ProblemBox } from "../../parts/Problem";
+import { subjectOf } from "../../parts/subjectOf";
 import style from "./Silences.module.css";
 
 /** Hiding more than this at once is rarely meant. */
@@ -36,7 +38,7 @@ export function WouldHide({ matchers }: { matchers: SilenceMatcher[] }) {
               {/* No link: it would leave the form. */}
               <b>{alert.name}</b>
               <span className={style.quiet}>
-                {[alert.project, alert.labels.instance].filter(Boolean).join(" · ")}
+                {[alert.project, subjectOf(alert)].filter(Boolean).join(" · ")}
               </span>
             </li>
           ))}

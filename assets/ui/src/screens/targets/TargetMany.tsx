@@ -1,5 +1,5 @@
 /** Many targets at once: paste or choose a file, see every row, correct the bad ones, apply the good. */
-import { Button, FileButton, Group, List, Textarea, TextInput } from "@mantine/core";
+import { Autocomplete, Button, FileButton, Group, List, Textarea, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { IconDownload, IconUpload } from "@tabler/icons-react";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
@@ -188,22 +188,20 @@ function UsualFields({ usual, change, jobs, projects }: UsualFieldsProps) {
   const { t } = useTranslation();
   return (
     <div className={style.usual}>
-      <TextInput
+      <Autocomplete
         label={t("targets.form.job")}
         description={t("targets.many.usual")}
-        list="many-job"
+        data={jobs}
         value={usual.job}
-        onChange={(event) => change({ ...usual, job: event.currentTarget.value.trim() })}
+        onChange={(job) => change({ ...usual, job: job.trim() })}
       />
-      <Suggestions id="many-job" names={jobs} />
-      <TextInput
+      <Autocomplete
         label={t("dimension.project")}
         description={t("targets.many.usual")}
-        list="many-project"
+        data={projects}
         value={usual.project}
-        onChange={(event) => change({ ...usual, project: event.currentTarget.value.trim() })}
+        onChange={(project) => change({ ...usual, project: project.trim() })}
       />
-      <Suggestions id="many-project" names={projects} />
       <TextInput
         label={t("targets.many.port")}
         description={t("targets.many.port_help")}
@@ -214,14 +212,6 @@ function UsualFields({ usual, change, jobs, projects }: UsualFieldsProps) {
     </div>
   );
 }
-
-const Suggestions = ({ id, names }: { id: string; names: string[] }) => (
-  <datalist id={id}>
-    {names.map((name) => (
-      <option key={name} value={name} />
-    ))}
-  </datalist>
-);
 
 interface FilesProps {
   take: (chosen: File | null) => Promise<void>;

@@ -195,7 +195,7 @@ function Address({ item }: { item: ObservedTarget }) {
         <HealthChip state={item.state} />
         {item.address}
         <span className={style.quiet}>
-          {t("targets.scraped")} <Ago at={item.last_scrape} focusable />
+          <Ago at={item.last_scrape} focusable phrase={(time) => t("targets.scraped", { time })} />
         </span>
       </div>
       {item.error ? <p className={style.error}>{item.error}</p> : null}

@@ -88,9 +88,7 @@ function Freshness({ targets }: { targets: ObservedTargets | undefined }) {
   if (targets === undefined) return t("targets.lead");
   if (!targets.as_of) return t("targets.no_prometheus");
   return (
-    <>
-      {t("targets.as_of", { count: targets.total })} <Ago at={targets.as_of} focusable />
-    </>
+    <Ago at={targets.as_of} focusable phrase={(time) => t("targets.as_of", { count: targets.total, time })} />
   );
 }
 

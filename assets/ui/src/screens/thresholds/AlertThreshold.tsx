@@ -4,18 +4,23 @@ import { IconAdjustmentsHorizontal } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
-import { monitorChecks, monitorOfAlert } from "../../api/thresholds";
+import { type MonitorRef, monitorChecks } from "../../api/thresholds";
 import type { Labels } from "../../api/types";
 import { useMayChangeThis } from "../../app/session";
 import { ThresholdDialog } from "./ThresholdDialog";
 
-export default function AlertThreshold({ alert, labels }: { alert: string; labels: Labels }) {
+interface AlertThresholdProps {
+  alert: string;
+  labels: Labels;
+  monitor: MonitorRef;
+}
+
+export default function AlertThreshold({ alert, labels, monitor }: AlertThresholdProps) {
   const { t } = useTranslation();
   const [open, setOpen] = useState(false);
-  const monitor = useQuery(monitorOfAlert(labels)).data ?? undefined;
   const may = useMayChangeThis("threshold", monitor);
-  const checks = useQuery({ ...monitorChecks(monitor?.id ?? ""), enabled: may && monitor !== undefined });
-  if (monitor === undefined || !checks.data?.some((check) => check.alert === alert)) return null;
+  const checks = useQuery({ ...monitorChecks(monitor.id), enabled: may });
+  if (!checks.data?.some((check) => check.alert === alert)) return null;
   return (
     <>
       <Button

@@ -1,22 +1,25 @@
 /** The alerting rules that watch a monitor, with their thresholds. A click on one changes its threshold. */
+
 import { Anchor, CloseButton, Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { type CheckThreshold, type MonitorCheck, type MonitorRef, monitorChecks } from "../../api/thresholds";
 import { useMayChangeThis } from "../../app/session";
+import { secondsOf } from "../../app/timeRange";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Card } from "../../parts/Card";
 import { SeverityChip } from "../../parts/Chip";
 import { Empty } from "../../parts/Empty";
 import { Loading } from "../../parts/Loading";
+import { duration } from "../../parts/number";
 import { Stale } from "../../parts/Stale";
 import { Table } from "../../parts/Table";
 
 const ThresholdDialog = lazy(async () => ({ default: (await import("./ThresholdDialog")).ThresholdDialog }));
 
 export function MonitorChecks({ monitor, paused = false }: { monitor: MonitorRef; paused?: boolean }) {
-  const { t } = useTranslation();
+  const { t, i18n } = useTranslation();
   const query = useQuery({ ...monitorChecks(monitor.id), enabled: !paused });
   const may = useMayChangeThis("threshold", monitor);
   const [open, setOpen] = useState<MonitorCheck>();
@@ -54,7 +57,7 @@ export function MonitorChecks({ monitor, paused = false }: { monitor: MonitorRef
                 ))}
                 <RuleNumber check={check} />
               </td>
-              <td data-nowrap>{check.for ?? t("thresholds.at_once")}</td>
+              <td data-nowrap>{check.for ? waitText(check.for, i18n.language) : t("thresholds.at_once")}</td>
               <td>{check.severity ? <SeverityChip severity={check.severity} /> : null}</td>
             </tr>
           ))}
@@ -72,6 +75,11 @@ export function MonitorChecks({ monitor, paused = false }: { monitor: MonitorRef
       ) : null}
     </Card>
   );
+}
+
+function waitText(wait: string, language: string): string {
+  const seconds = secondsOf(wait);
+  return seconds === undefined ? wait : duration(seconds, language);
 }
 
 function RuleNumber({ check }: { check: MonitorCheck }) {

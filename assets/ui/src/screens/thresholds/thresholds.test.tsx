@@ -33,14 +33,7 @@ const disk: MonitorCheck = {
 
 async function serve() {
   await texts("thresholds");
-  const labels = { instance: "web-3", job: "node" };
-  const items = [
-    { ...web, id: "exporter:redis:web-3", labels: { ...labels, job: "redis" } },
-    { ...web, labels },
-  ];
-  vi.stubGlobal("fetch", async (address: string) =>
-    Response.json(address.endsWith("/checks") ? [disk] : { items }),
-  );
+  vi.stubGlobal("fetch", async () => Response.json([disk]));
 }
 
 async function save(value: string) {
@@ -65,7 +58,7 @@ it("another disk threshold takes a click on the check, a number and Save", async
 it("an alert's page changes the threshold of its own mount point", async () => {
   await serve();
   const labels = { instance: "web-3", job: "node", mountpoint: "/data", fstype: "ext4" };
-  renderAt("/", () => <AlertThreshold alert={disk.alert} labels={labels} />);
+  renderAt("/", () => <AlertThreshold alert={disk.alert} labels={labels} monitor={web} />);
   fireEvent.click(await screen.findByRole("button", { name: "Change threshold" }));
   expect(await screen.findByLabelText("Alert below")).toHaveValue("2");
   await save("1");

@@ -36,22 +36,23 @@ function Own({ screen, name }: Named) {
 function BuiltIn({ screen, name }: Named) {
   const { i18n } = useTranslation();
   const query = useQuery(builtInDashboard(name, i18n.language));
-  return <Drawn {...{ screen, name }} model={query.data?.spec} error={query.error} />;
+  return <Drawn {...{ screen, name }} isBuiltIn model={query.data?.spec} error={query.error} />;
 }
 
 interface DrawnProps extends Named {
   model: Model | undefined;
   error: unknown;
+  isBuiltIn?: boolean;
 }
 
-function Drawn({ screen, name, model, error }: DrawnProps) {
+function Drawn({ screen, name, model, error, isBuiltIn = false }: DrawnProps) {
   const problem = useProblemText(error);
   return (
     <>
       <Head title={model ? titleOfModel(model, name) : name} screen={screen} />
       <main className={style.main}>
         {model ? (
-          <Board model={model} search={search} show={nothing} isWall />
+          <Board model={model} search={search} show={nothing} isBuiltIn={isBuiltIn} isWall />
         ) : error ? (
           <p className={style.old} role="alert">
             {problem}

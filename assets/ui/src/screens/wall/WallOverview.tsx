@@ -1,4 +1,5 @@
 /** How all projects are doing, the worst first, and who looks after what fires. */
+
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { ALL_PROJECTS, overview } from "../../api/overview";
@@ -8,7 +9,9 @@ import { useScope } from "../../app/useScope";
 import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
 import { SeverityChip } from "../../parts/Chip";
+import { handlerWords } from "../../parts/handlerWords";
 import { Loading } from "../../parts/Loading";
+import { subjectOf, withSubject } from "../../parts/subjectOf";
 import home from "../home/Home.module.css";
 import { ProjectCard } from "../home/ProjectCard";
 import { Sentence } from "../home/Sentence";
@@ -67,19 +70,19 @@ function Firing({ items, total }: Pick<Alerts, "items" | "total">) {
 
 function Row({ alert }: { alert: Alert }) {
   const { t } = useTranslation();
-  const { severity, name, project, starts_at, annotations, labels, acknowledged: holder } = alert;
+  const { severity, name, project, starts_at, annotations, acknowledged: holder } = alert;
   return (
     <li className={home.row}>
       <SeverityChip severity={severity} />
-      <span className={home.what}>{[name, project].filter(Boolean).join(" · ")}</span>
+      <span className={home.what}>{[name, subjectOf(alert) ?? project].filter(Boolean).join(" · ")}</span>
       <span className={home.when}>
         <Ago at={starts_at} />
       </span>
       <span className={home.why}>
         <span className={holder ? style.holder : style.nobody}>
-          {holder ? t("alerts.care.theirs", { name: holder.name }) : t("alerts.care.nobody")}
+          {holder ? handlerWords(t, holder) : t("alerts.care.nobody")}
         </span>{" "}
-        {annotations.summary ?? labels.instance}
+        {withSubject(annotations.summary ?? "", alert)}
       </span>
     </li>
   );

@@ -1,0 +1,198 @@
+//! The report of a period as a message: availability by department or owner, outages, and the use of machines.
+//! [`crate::daily::Summaries`] sends it on schedule.
+
+mod words;
+
+use crate::{
+    Replicas,
+    daily::{Incident, critical_incidents},
+    declared::{DeclaredProjects, Project},
+    monitor::{
+        Catalog, Observation, Signals, Status,
+        history::{History, Period},
+        load::Load,
+    },
+    targets::see,
+};
+use jiff::tz::TimeZone;
+use std::{collections::BTreeMap, sync::Arc};
+use watchkeep_base::clock::now;
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    duration::duration_ms,
+    maintenance::Window,
+    spec::{ReportGrouping, ScheduledReport, Settings},
+    wall_clock,
+};
+use watchkeep_notify::sending::push::Push;
+use watchkeep_store::Store;
+
+/// Sums over monitors.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+struct Totals {
+    /// Those that were checked outside of maintenance.
+    monitors: u32,
+    /// The sum of their availabilities.
+    shares: f64,
+    maintenance_ms: u64,
+}
+
+/// A department or an owner.
+#[derive(Debug, Default)]
+struct Group {
+    /// Empty for projects without one.
+    title: String,
+    totals: Totals,
+    /// By title; an empty one for monitors without a project.
+    projects: BTreeMap<String, Totals>,
+}
+
+#[derive(Debug, Default)]
+struct Report {
+    groups: Vec<Group>,
+    /// Monitors that were down, with their availability; the lowest first.
+    down: Vec<(String, f64)>,
+    incidents: Vec<Incident>,
+    /// The busiest first.
+    machines: Vec<(String, Load)>,
+    /// Prometheus' retention, if that is shorter than the period.
+    retention: Option<String>,
+}
+
+/// The message for `period`, without a sender or key.
+///
+/// # Errors
+/// Prometheus does not respond or the store cannot be read; the reason in words.
+pub async fn message(
+    store: &Store,
+    replicas: &Replicas,
+    spec: &ScheduledReport,
+    period: Window,
+) -> Result<Push, String> {
+    let state = store.state();
+    let settings = state.get(Kind::Settings, "default").and_then(|it| it.spec_as().ok());
+    let settings: Settings = settings.unwrap_or_default();
+    let (of, projects) = (store.clone(), spec.projects.clone());
+    let incidents = move || critical_incidents(&of, period, &projects, now());
+    let incidents = tokio::task::spawn_blocking(incidents).await.map_err(|it| it.to_string())?;
+    let kept = &settings.prometheus.retention_time;
+    let is_short = duration_ms(kept).is_some_and(|ms| ms < period.end.since(period.start));
+    let report = Report {
+        incidents: incidents.map_err(|error| error.to_string())?,
+        retention: (is_short && settings.storage.is_none()).then(|| kept.clone()),
+        ..measure(replicas, &state, spec, period).await?
+    };
+    let zone = zone(spec, &settings)?;
+    let [first, last] = [period.start, UnixMs(period.end.0.saturating_sub(1))]
+        .map(|at| wall_clock::shown(&zone, at).0);
+    let by = if spec.group_by == ReportGrouping::Owner { "&by=owner" } else { "" };
+    let link = |portal: &String| {
+        let portal = portal.trim_end_matches('/');
+        (String::new(), format!("{portal}/report?first={first}&last={last}{by}"))
+    };
+    Ok(Push {
+        receiver: spec.receiver.clone(),
+        title: words::title(spec, first, last),
+        text: words::text(spec, &report),
+        // A message with `info` would be given up too soon.
+        severity: "warning",
+        links: settings.public_url.iter().map(link).collect(),
+        sender: String::new(),
+        key: None,
+    })
+}
+
+/// The report's own, or else the site's.
+pub(crate) fn zone(spec: &ScheduledReport, settings: &Settings) -> Result<TimeZone, String> {
+    wall_clock::zone(if spec.location.is_empty() { &settings.time_zone } else { &spec.location })
+}
+
+async fn measure(
+    replicas: &Replicas,
+    state: &Arc<DeclaredState>,
+    spec: &ScheduledReport,
+    period: Window,
+) -> Result<Report, String> {
+    let of = Arc::clone(state);
+    let (declared, scrapes, signals, past_signals) = tokio::join!(
+        tokio::task::spawn_blocking(move || (Catalog::of(&of), DeclaredProjects::of(&of))),
+        see(replicas, state),
+        Signals::current(replicas, state),
+        Signals::past(replicas, state),
+    );
+    let (catalog, declared) = declared.map_err(|error| error.to_string())?;
+    let observation = Observation {
+        catalog: catalog.into(),
+        scrapes: scrapes.into(),
+        signals: signals.into(),
+        past_signals: past_signals.into(),
+    };
+    let statuses = observation.statuses(None, period.end);
+    let is_covered = |status: &&Status<'_>| covers(&spec.projects, status.entry.monitor.project());
+    let statuses: Vec<&Status<'_>> = statuses.iter().filter(is_covered).collect();
+    let history = History { replicas, state, catalog: &observation.catalog };
+    let periods = history.period(&statuses, period).await?;
+    let loads = history.load(&statuses, period).await?;
+    let projects = statuses.iter().map(|status| status.entry.monitor.project());
+    let groups = groups(&declared.projects, spec.group_by, projects.zip(&periods));
+    let names = || statuses.iter().map(|status| status.entry.monitor.name.clone());
+    let shares =
+        names().zip(periods).filter_map(|(name, it)| Some((name, it.checks.availability()?)));
+    let mut down: Vec<_> = shares.filter(|(_, share)| *share < 1.0).collect();
+    down.sort_by(|a, b| a.1.total_cmp(&b.1));
+    let machines = names().zip(loads).filter_map(|(name, load)| Some((name, load?)));
+    let mut machines: Vec<_> = machines.filter(|(_, load)| highest(load).is_some()).collect();
+    machines.sort_by(|a, b| highest(&b.1).unwrap_or(0.0).total_cmp(&highest(&a.1).unwrap_or(0.0)));
+    Ok(Report { groups, down, machines, ..Report::default() })
+}
+
+/// No names stand for all projects.
+pub(crate) fn covers(projects: &[String], project: &str) -> bool {
+    projects.is_empty() || projects.iter().any(|it| it == project)
+}
+
+fn highest(load: &Load) -> Option<f64> {
+    [load.average.cpu, load.average.memory, load.peak.disk].into_iter().flatten().reduce(f64::max)
+}
+
+/// By title; the group without one comes last.
+fn groups<'m>(
+    projects: &[Project],
+    by: ReportGrouping,
+    monitors: impl Iterator<Item = (&'m str, &'m Period)>,
+) -> Vec<Group> {
+    let title = |title: &str, name: &str| if title.is_empty() { name } else { title }.to_owned();
+    let projects: BTreeMap<&str, &Project> = projects.iter().map(|it| (&*it.name, it)).collect();
+    let mut groups: BTreeMap<Option<&str>, Group> = BTreeMap::new();
+    for (name, period) in monitors {
+        let project = projects.get(name);
+        let parent = project.and_then(|project| match by {
+            ReportGrouping::Department => project.department.as_ref(),
+            ReportGrouping::Owner => project.owner.as_ref(),
+        });
+        let group = groups.entry(parent.map(|it| &*it.name)).or_default();
+        group.title = parent.map(|it| title(&it.title, &it.name)).unwrap_or_default();
+        group.totals.add(period);
+        let project = title(project.map_or("", |it| it.title.as_str()), name);
+        group.projects.entry(project).or_default().add(period);
+    }
+    let mut groups: Vec<Group> = groups.into_values().collect();
+    groups.sort_by_key(|group| (group.title.is_empty(), group.title.to_lowercase()));
+    groups
+}
+
+impl Totals {
+    fn add(&mut self, period: &Period) {
+        self.maintenance_ms += period.maintenance_ms;
+        if let Some(share) = period.checks.availability() {
+            self.monitors += 1;
+            self.shares += share;
+        }
+    }
+
+    /// The average of the monitors, as in `/api/v1/availability`.
+    fn availability(self) -> Option<f64> {
+        (self.monitors > 0).then(|| self.shares / f64::from(self.monitors))
+    }
+}
