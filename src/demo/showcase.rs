@@ -15,7 +15,7 @@ use std::{
     path::Path,
     time::Duration,
 };
-use watchkeep_base::clock::now_unix_ms;
+use watchkeep_base::{atomic_file, clock::now_unix_ms};
 use watchkeep_bundle::Installed;
 use watchkeep_model::{
     cluster::dimension_labels,
@@ -77,7 +77,7 @@ impl Demo {
         run::make_dir(&dir)?;
         let text = history::open_metrics(&monitors, now_unix_ms() / 1_000);
         let failed = |source| DemoError::File { path: dir.clone(), source };
-        fs::write(dir.join("samples"), text).map_err(failed)?;
+        atomic_file::write(&dir.join("samples"), text.as_bytes(), 0o644).map_err(failed)?;
         // It reads the file once for each block.
         let args = "tsdb create-blocks-from --max-block-duration=8760h openmetrics samples blocks";
         let output = run_once(RunOnce {

@@ -156,7 +156,7 @@ async fn overview(
     let window =
         list::window(query.limit.as_deref(), query.offset.as_deref().or(query.cursor.as_deref()))?;
     let strong = query.consistency.as_deref() == Some("strong");
-    let counted = counted(&front, &deps, strong).await?;
+    let counted = Box::pin(counted(&front, &deps, strong)).await?;
     answer(&counted, &deps, &query, window).map(axum::Json)
 }
 
