@@ -106,7 +106,7 @@ pub(super) fn difference(
     after: &Rendered,
 ) -> Vec<Affected> {
     let name = state.members.get(&node).map(|member| member.name.clone()).unwrap_or_default();
-    let line = |changed: Changed<'_>| Affected {
+    let line = |changed: ChangedComponent<'_>| Affected {
         node,
         node_name: name.clone(),
         component: changed.name.to_owned(),
@@ -122,7 +122,7 @@ pub(super) fn difference(
 }
 
 /// One component that does not stay as it is.
-struct Changed<'a> {
+struct ChangedComponent<'a> {
     name: &'a str,
     effect: Effect,
     old: Option<&'a Component>,
@@ -132,7 +132,7 @@ struct Changed<'a> {
 /// Content before and after; `None` = there is no such file.
 type Sides<'a> = (Option<&'a [u8]>, Option<&'a [u8]>);
 
-impl Changed<'_> {
+impl ChangedComponent<'_> {
     fn files(&self, change: &mut impl FnMut(&str, Sides<'_>) -> FileChange) -> Vec<FileChange> {
         let (old, new) = (contents(self.old), contents(self.new));
         let paths: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
@@ -148,12 +148,12 @@ impl Changed<'_> {
     }
 }
 
-fn changed<'a>(before: &'a Rendered, after: &'a Rendered) -> Vec<Changed<'a>> {
+fn changed<'a>(before: &'a Rendered, after: &'a Rendered) -> Vec<ChangedComponent<'a>> {
     let names: BTreeSet<&String> =
         before.components.keys().chain(after.components.keys()).collect();
     let changes = names.into_iter().filter_map(|name| {
         let (old, new) = (before.components.get(name), after.components.get(name));
-        Some(Changed { name, effect: effect(old, new)?, old, new })
+        Some(ChangedComponent { name, effect: effect(old, new)?, old, new })
     });
     changes.collect()
 }

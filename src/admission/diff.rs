@@ -7,7 +7,7 @@ use watchkeep_model::{Kind, label::Labels, resource::Key};
 use watchkeep_render::yaml;
 
 #[derive(Serialize)]
-struct Shown<'a> {
+struct ObjectView<'a> {
     kind: Kind,
     name: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -31,7 +31,7 @@ pub(super) fn unified(key: &Key, before: Side<'_>, after: Side<'_>) -> String {
 
 fn text(key: &Key, side: Side<'_>) -> String {
     let Some((labels, spec)) = side else { return String::new() };
-    let shown = Shown {
+    let shown = ObjectView {
         kind: key.kind,
         name: key.name.as_str(),
         labels: (!labels.is_empty()).then_some(labels),

@@ -32,12 +32,12 @@ pub mod sync;
 pub mod undo;
 pub mod versions;
 
-mod bad_before;
-mod deep;
 mod diff;
-mod judge;
+mod evaluate;
 mod newer_promql;
+mod preexisting_errors;
 mod prepare;
+mod rule_checks;
 mod settings;
 mod shadowed;
 mod shards;

@@ -11,7 +11,7 @@ use watchkeep_model::{Kind, cluster::DeclaredState, resource::Key};
 
 /// What preparing a request has found.
 #[derive(Default)]
-pub(super) struct Prepared {
+pub(super) struct PreparedRequest {
     /// With `partial`, the objects that have them were taken out of the request.
     pub(super) errors: Vec<FieldError>,
     /// Warnings, each with the object that it is about.
@@ -19,8 +19,8 @@ pub(super) struct Prepared {
     pub(super) narrowings: Vec<Narrowing>,
 }
 
-pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> Prepared {
-    let mut prepared = Prepared::default();
+pub(super) fn prepare(state: &DeclaredState, request: &mut Request) -> PreparedRequest {
+    let mut prepared = PreparedRequest::default();
     if request.is_undo {
         return prepared;
     }

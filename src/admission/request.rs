@@ -1,6 +1,6 @@
 //! What somebody wants changed.
 
-use super::document::Places;
+use super::document::Positions;
 use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind, Name, Revision, UnixMs,
@@ -29,7 +29,7 @@ pub struct Put {
     /// Guard against lost updates.
     pub expect: Expect,
     /// Where its parts stand in the text it came from, for error messages.
-    pub places: Places,
+    pub places: Positions,
 }
 
 /// One object to remove; one that is not there is no error unless a revision is expected.
@@ -79,7 +79,7 @@ impl Put {
     /// An unconditional put of an object that did not come from a text.
     #[must_use]
     pub fn new(declared: Declared) -> Self {
-        Self { declared, expect: Expect::Any, places: Places::default() }
+        Self { declared, expect: Expect::Any, places: Positions::default() }
     }
 
     /// Writes out what may be left out now and had to be there once: members that are older read

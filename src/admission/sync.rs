@@ -24,14 +24,14 @@ use watchkeep_model::{
 /// What a source says of one object. What it leaves out it says nothing of.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Said {
+pub struct SourceObject {
     /// Labels of the object.
     pub labels: Labels,
     /// Fields of its spec.
     pub spec: Map<String, Value>,
 }
 
-impl Said {
+impl SourceObject {
     /// A rule group as admission stores it.
     fn confined(&self) -> Self {
         let mut spec = Value::Object(self.spec.clone());
@@ -43,9 +43,9 @@ impl Said {
 
 /// What is known of an object of a source.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Known {
+pub struct SyncRecord {
     /// What the source said last.
-    pub said: Said,
+    pub said: SourceObject,
     /// It was declared for the source: without it, it goes.
     pub made: bool,
 }
@@ -58,7 +58,7 @@ pub struct Changes {
     /// Objects that go.
     pub deletes: Vec<Delete>,
     /// What is to be known from now on, where that changes; `None` = nothing any more.
-    pub known: BTreeMap<Name, Option<Known>>,
+    pub known: BTreeMap<Name, Option<SyncRecord>>,
     /// So many objects that the source spoke of before it leaves out.
     pub left_out: usize,
     /// So many more are gone already: it takes nothing away with them.
@@ -76,8 +76,8 @@ pub struct Changes {
 pub fn changes(
     kind: Kind,
     state: &DeclaredState,
-    known: &BTreeMap<Name, Known>,
-    said: &BTreeMap<Name, Said>,
+    known: &BTreeMap<Name, SyncRecord>,
+    said: &BTreeMap<Name, SourceObject>,
     prune: bool,
 ) -> Changes {
     let mut changes = Changes::default();
@@ -95,7 +95,7 @@ pub fn changes(
         let last = before.map(|it| it.said.clone()).unwrap_or_default();
         changes.put(kind, name, state, (&last, now));
         let made = !is_there || before.is_some_and(|it| it.made);
-        let next = Known { said: now.clone(), made };
+        let next = SyncRecord { said: now.clone(), made };
         if before != Some(&next) {
             changes.known.insert(name.clone(), Some(next));
         }
@@ -112,7 +112,7 @@ pub fn changes(
             let expect = Expect::Revision(there.revision);
             changes.deletes.push(Delete { key: there.key(), expect });
         } else if kind == Kind::Host {
-            changes.put(kind, name, state, (&it.said, &Said::default()));
+            changes.put(kind, name, state, (&it.said, &SourceObject::default()));
         }
         // Else somebody has declared it before the source first spoke of it: theirs, as a whole.
     }
@@ -126,7 +126,13 @@ const fn is_whole(kind: Kind) -> bool {
 
 impl Changes {
     /// Makes an object what a source says, if it is not so.
-    fn put(&mut self, kind: Kind, name: &Name, state: &DeclaredState, (last, now): (&Said, &Said)) {
+    fn put(
+        &mut self,
+        kind: Kind,
+        name: &Name,
+        state: &DeclaredState,
+        (last, now): (&SourceObject, &SourceObject),
+    ) {
         let there = state.get(kind, name.as_str());
         let confined = there.filter(|_| kind == Kind::RuleGroup).and_then(|there| {
             // Admission has confined what the source said, which is no change by a person.
@@ -161,7 +167,7 @@ struct Merged {
 }
 
 /// Joins what a source said before and says now with what is there.
-fn merged(last: &Said, now: &Said, labels: &Labels, spec: &Value) -> Merged {
+fn merged(last: &SourceObject, now: &SourceObject, labels: &Labels, spec: &Value) -> Merged {
     let mut stays = Vec::new();
     let mut labels = labels.clone();
     for name in last.labels.keys().chain(now.labels.keys()) {
@@ -231,17 +237,21 @@ mod tests {
     use serde_json::json;
     use watchkeep_model::fixture;
 
-    fn said(labels: Value, spec: Value) -> Said {
-        Said {
+    fn said(labels: Value, spec: Value) -> SourceObject {
+        SourceObject {
             labels: serde_json::from_value(labels).unwrap(),
             spec: serde_json::from_value(spec).unwrap(),
         }
     }
 
-    fn merge(last: &Said, now: &Said, there: &Said) -> (Said, Vec<String>) {
+    fn merge(
+        last: &SourceObject,
+        now: &SourceObject,
+        there: &SourceObject,
+    ) -> (SourceObject, Vec<String>) {
         let Merged { labels, spec, stays } =
             merged(last, now, &there.labels, &there.spec.clone().into());
-        (Said { labels, spec: serde_json::from_value(spec).unwrap() }, stays)
+        (SourceObject { labels, spec: serde_json::from_value(spec).unwrap() }, stays)
     }
 
     #[test]
@@ -268,11 +278,11 @@ mod tests {
         let own = said(json!({}), json!({"title": "mine"}));
         let stays = vec!["spec/title".to_owned()];
         assert_eq!(merge(&first, &second, &own), (own.clone(), stays.clone()));
-        assert_eq!(merge(&second, &Said::default(), &own), (own.clone(), stays.clone()));
+        assert_eq!(merge(&second, &SourceObject::default(), &own), (own.clone(), stays.clone()));
         assert_eq!(merge(&second, &own, &own), (own.clone(), Vec::new()));
         assert_eq!(merge(&own, &first, &own), (first, Vec::new()));
         // What was there before the source first spoke is somebody's, too.
-        assert_eq!(merge(&Said::default(), &second, &own), (own, stays));
+        assert_eq!(merge(&SourceObject::default(), &second, &own), (own, stays));
     }
 
     fn names(puts: &[Put]) -> Vec<String> {
@@ -286,7 +296,7 @@ mod tests {
         fixture::put(&mut state, Kind::Target, "own", json!({"targets": ["own:1"]}));
         let of = |targets: &str| said(json!({}), json!({"targets": [targets]}));
         let name = |name: &str| -> Name { name.parse().unwrap() };
-        let known = |it: Said, made| Known { said: it, made };
+        let known = |it: SourceObject, made| SyncRecord { said: it, made };
         let before = BTreeMap::from([
             (name("a"), known(of("a:1"), true)),
             (name("gone"), known(of("gone:1"), true)),
@@ -322,7 +332,7 @@ mod tests {
         let list = BTreeMap::from([(name("db-1"), title.clone()), (name("db-2"), title.clone())]);
         let first = changes(Kind::Host, &state, &BTreeMap::new(), &list, true);
         assert_eq!((first.missing, first.puts.len()), (vec![name("db-2")], 0));
-        let known = BTreeMap::from([(name("db-1"), Known { said: title, made: false })]);
+        let known = BTreeMap::from([(name("db-1"), SyncRecord { said: title, made: false })]);
         let left = changes(Kind::Host, &state, &known, &BTreeMap::new(), true);
         assert_eq!((left.deletes.len(), left.left_out), (0, 1));
         assert_eq!(left.puts[0].declared.spec, json!({"address": "10.0.0.1"}));
@@ -336,7 +346,7 @@ mod tests {
         let list = BTreeMap::from([(name.clone(), said(json!({}), json!({"interval": "1m"})))]);
         let own = changes(Kind::RuleGroup, &state, &BTreeMap::new(), &list, true);
         assert_eq!((own.puts.len(), own.stays), (0, vec!["rule-group/disks".to_owned()]));
-        let made = Known { said: said(json!({}), json!({"rules": []})), made: true };
+        let made = SyncRecord { said: said(json!({}), json!({"rules": []})), made: true };
         let made = BTreeMap::from([(name, made)]);
         let changes = changes(Kind::RuleGroup, &state, &made, &list, true);
         assert_eq!(changes.puts[0].declared.spec, json!({"interval": "1m"}));

@@ -19,7 +19,7 @@ use std::{collections::BTreeSet, sync::Arc};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{Action, Put};
 use watchkeep_dashboard::{self as dashboard, PanelReport};
-use watchkeep_import::{self as import, FileKind, Source, Wishes};
+use watchkeep_import::{self as import, FileKind, ImportOptions, Source};
 use watchkeep_model::{
     Kind, Resource, cluster::DeclaredState, label::Labels, resource::Key, spec::RoleName,
 };
@@ -192,7 +192,7 @@ async fn import(
     let dry_run = only_read || flag("dry_run", query.dry_run.as_deref())?;
     let partial = flag("partial", query.partial.as_deref())?;
     let may_share = identity.access.is_everywhere(RoleName::Operator);
-    let wishes = Wishes {
+    let options = ImportOptions {
         project: query.project.filter(|text| !text.is_empty()),
         job: query.job.filter(|text| !text.is_empty()),
         port: query.port,
@@ -200,12 +200,12 @@ async fn import(
         by_name: flag("by_name", query.by_name.as_deref())?,
         may_share,
         hidden: Arc::new(hidden(&deps)),
-        ..Wishes::default()
+        ..ImportOptions::default()
     };
     let ChangeRequest { author, mime, body } = apply::receive(&front, identity, request).await?;
     let sources = sources(&mime, query.file, body.to_vec())?;
     let state = deps.state();
-    let read = tokio::task::spawn_blocking(move || import::read(&sources, &wishes, &state));
+    let read = tokio::task::spawn_blocking(move || import::read(&sources, &options, &state));
     let read = read.await.map_err(|error| Problem::internal(error.to_string()))?;
     let mut plan = ImportPlan::new(read, partial);
     plan.settle_values(&deps, &author.identity)?;

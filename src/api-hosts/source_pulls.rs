@@ -4,7 +4,7 @@
 use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy};
-use watchkeep_discovery::rows::{self, Ask, Pull};
+use watchkeep_discovery::rows::{self, Pull, PullRequest};
 use watchkeep_model::Kind;
 use watchkeep_web::{
     error::Problem,
@@ -129,7 +129,7 @@ async fn pull_source(
     if deps.state().get(Kind::Source, &name).is_none() {
         return Err(Problem::missing(format!("{}/{name}", Kind::Source)));
     }
-    let ask = Ask { by: identity.actor.clone(), let_pass };
+    let ask = PullRequest { by: identity.actor.clone(), let_pass };
     let ask = ask.put(&name).map_err(|error| Problem::internal(error.to_string()))?;
     let why = if let_pass { "a list may pass" } else { "a source is to be asked" };
     deps.write(&identity.actor, why, Vec::new(), vec![ask]).await?;

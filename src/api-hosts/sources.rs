@@ -17,7 +17,7 @@ use watchkeep_admission::{
     Put,
     authorize::plain_jobs as brought_jobs,
     kept_fault::{self, KeptFault},
-    sync::{Changes, Known, Said, changes, may_remove},
+    sync::{Changes, SourceObject, SyncRecord, changes, may_remove},
 };
 use watchkeep_base::clock::now;
 use watchkeep_discovery::rows::{self, HELD};
@@ -272,8 +272,8 @@ fn keep_to(
     own: &Projects,
     kind: Kind,
     state: &DeclaredState,
-    known: &mut BTreeMap<Name, Known>,
-    list: &BTreeMap<Name, Said>,
+    known: &mut BTreeMap<Name, SyncRecord>,
+    list: &BTreeMap<Name, SourceObject>,
 ) -> Result<String, Problem> {
     let Some(names) = own.names() else { return Ok(String::new()) };
     let is_own = |project: Option<&Value>| {
@@ -297,7 +297,7 @@ fn keep_to(
 }
 
 /// The list by name. What only agents say of hosts is refused: it would be taken for somebody's change.
-fn read(kind: Kind, list: Vec<SaidObject>) -> Result<BTreeMap<Name, Said>, Problem> {
+fn read(kind: Kind, list: Vec<SaidObject>) -> Result<BTreeMap<Name, SourceObject>, Problem> {
     let (mut read, mut wrong) = (BTreeMap::new(), Vec::new());
     for (at, SaidObject { name, labels, spec }) in list.into_iter().enumerate() {
         let mut refuse = |field: &str, code: &str, message: String| {
@@ -318,7 +318,7 @@ fn read(kind: Kind, list: Vec<SaidObject>) -> Result<BTreeMap<Name, Said>, Probl
         if read.contains_key(&name) {
             refuse("name", "WK-1005", format!("{kind}/{name} is in the list twice"));
         }
-        read.insert(name, Said { labels, spec });
+        read.insert(name, SourceObject { labels, spec });
     }
     if wrong.is_empty() { Ok(read) } else { Err(Problem::invalid(wrong)) }
 }

@@ -14,7 +14,7 @@ pub struct Classic {
 
 /// Why something becomes no dashboard.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Refused {
+pub enum ConvertError {
     /// None of its fields is one of a dashboard.
     #[error("this is not a dashboard: it has neither `panels` nor a `title`")]
     NoDashboard,
@@ -32,15 +32,15 @@ pub enum Refused {
 /// already stays as it is, but for the names of datasources.
 ///
 /// # Errors
-/// [`Refused`].
-pub fn convert(export: Value) -> Result<Classic, Refused> {
+/// [`ConvertError`].
+pub fn convert(export: Value) -> Result<Classic, ConvertError> {
     let mut model = unwrapped(export)?;
     let mut notes = Vec::new();
     if newer::is_one(&model) {
         model = newer::to_classic(model, &mut notes);
     }
     if !["title", "panels", "rows"].iter().any(|field| model.contains_key(*field)) {
-        return Err(Refused::NoDashboard);
+        return Err(ConvertError::NoDashboard);
     }
     inputs::resolve(&mut model);
     layout::settle(&mut model);
@@ -51,8 +51,8 @@ pub fn convert(export: Value) -> Result<Classic, Refused> {
 }
 
 /// The dashboard itself, out of what Grafana's API and Kubernetes put around it.
-fn unwrapped(export: Value) -> Result<Fields, Refused> {
-    let Value::Object(mut object) = export else { return Err(Refused::NoDashboard) };
+fn unwrapped(export: Value) -> Result<Fields, ConvertError> {
+    let Value::Object(mut object) = export else { return Err(ConvertError::NoDashboard) };
     if let Some(inner) = object.get_mut("dashboard").filter(|inner| inner.is_object()) {
         return unwrapped(inner.take());
     }
@@ -65,7 +65,7 @@ fn unwrapped(export: Value) -> Result<Fields, Refused> {
     if kind == "GrafanaDashboard" {
         let json = spec["json"].as_str().and_then(|text| serde_json::from_str(text).ok());
         let format = "GrafanaDashboard without `json`".to_owned();
-        return unwrapped(json.ok_or(Refused::Format { format })?);
+        return unwrapped(json.ok_or(ConvertError::Format { format })?);
     }
     let is_known = ["v0", "v1", "v2"]
         .iter()
@@ -77,7 +77,7 @@ fn unwrapped(export: Value) -> Result<Fields, Refused> {
             "" => kind,
             _ => version,
         };
-        return Err(Refused::Format { format });
+        return Err(ConvertError::Format { format });
     }
     let mut model = spec.take();
     let uid = object.get("metadata").map(|metadata| metadata["name"].clone());

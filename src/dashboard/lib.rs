@@ -24,9 +24,9 @@ pub mod testing;
 pub(crate) mod tests;
 pub mod uid;
 
-pub use convert::{Classic, Refused, convert};
+pub use convert::{Classic, ConvertError, convert};
 pub use metrics::Metrics;
-pub use report::{Hindrance, PanelReport, report};
+pub use report::{PanelReport, Unsupported, report};
 
 use serde_json::{Map, Value};
 

@@ -17,12 +17,12 @@ pub struct PanelReport {
     /// Its type: `timeseries`, ….
     pub kind: String,
     /// Why it is shown as a table of its queries; `None` = it is drawn.
-    pub hindrance: Option<Hindrance>,
+    pub hindrance: Option<Unsupported>,
 }
 
 /// Why a panel cannot be drawn.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Hindrance {
+pub enum Unsupported {
     /// Panels of this type are not; empty = it says none.
     Type(String),
     /// A query asks this, which is not Prometheus.
@@ -33,7 +33,7 @@ pub enum Hindrance {
     Library,
 }
 
-impl fmt::Display for Hindrance {
+impl fmt::Display for Unsupported {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Type(kind) if kind.is_empty() => f.write_str("it has no type"),
@@ -70,13 +70,13 @@ fn plugin(variable: &Value) -> Option<(&str, &str)> {
     Some((variable["name"].as_str()?, plugin))
 }
 
-fn hindrance(panel: &Value, plugins: &Plugins<'_>) -> Option<Hindrance> {
+fn hindrance(panel: &Value, plugins: &Plugins<'_>) -> Option<Unsupported> {
     let kind = panel["type"].as_str().unwrap_or_default();
     if kind.is_empty() && panel["libraryPanel"].is_object() {
-        return Some(Hindrance::Library);
+        return Some(Unsupported::Library);
     }
     if !DRAWN.contains(&kind) {
-        return Some(Hindrance::Type(kind.to_owned()));
+        return Some(Unsupported::Type(kind.to_owned()));
     }
     if kind == "text" {
         return None;
@@ -91,14 +91,14 @@ fn hindrance(panel: &Value, plugins: &Plugins<'_>) -> Option<Hindrance> {
 }
 
 /// What stands in the place of Prometheus.
-fn foreign(source: &Value, plugins: &Plugins<'_>) -> Option<Hindrance> {
+fn foreign(source: &Value, plugins: &Plugins<'_>) -> Option<Unsupported> {
     match Source::of(source) {
         Source::Prometheus | Source::Mixed => None,
-        Source::Panel => Some(Hindrance::OtherPanel),
-        Source::Other(name) => Some(Hindrance::Source(name.to_owned())),
+        Source::Panel => Some(Unsupported::OtherPanel),
+        Source::Other(name) => Some(Unsupported::Source(name.to_owned())),
         Source::Variable(name) => {
             let plugin = plugins.get(name).filter(|plugin| !speaks_promql(plugin))?;
-            Some(Hindrance::Source((*plugin).to_owned()))
+            Some(Unsupported::Source((*plugin).to_owned()))
         }
     }
 }

@@ -3,7 +3,7 @@
 mod built_in;
 mod chance;
 
-use super::{Refused, convert, panels, report};
+use super::{ConvertError, convert, panels, report};
 use serde_json::{Value, json};
 
 fn classic(export: Value) -> Value {
@@ -35,7 +35,7 @@ fn whatever_is_around_a_dashboard_is_taken_off() {
     }
     let refused = |export: Value| convert(export).unwrap_err();
     for nothing in [json!([]), json!({}), json!({"dashboard": 1}), json!({"kind": "x"})] {
-        assert_eq!(refused(nothing), Refused::NoDashboard);
+        assert_eq!(refused(nothing), ConvertError::NoDashboard);
     }
     for (export, format) in [
         (resource("dashboard.grafana.app/v3", json!({})), "dashboard.grafana.app/v3"),

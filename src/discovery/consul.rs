@@ -4,7 +4,7 @@
 //! A service is its own scrape job, and its metadata are labels. Its address is that of its node where it
 //! names none.
 
-use super::fetch::{Answer, Server};
+use super::fetch::{FetchResponse, Server};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use reqwest::Url;
 use serde::Deserialize;
@@ -55,7 +55,7 @@ struct Service {
 ///
 /// # Errors
 /// It did not answer everything, in words.
-pub(super) async fn ask(source: &Source, server: &Server) -> Result<Answer, String> {
+pub(super) async fn ask(source: &Source, server: &Server) -> Result<FetchResponse, String> {
     let (names, index) = services(source, server, None).await?;
     let wanted = names.into_iter().filter(|name| match &source.services[..] {
         [] => name != ITSELF,
@@ -78,7 +78,7 @@ pub(super) async fn ask(source: &Source, server: &Server) -> Result<Answer, Stri
     });
     let asked: Vec<_> = asked.collect();
     let found: Vec<Vec<Instance>> = stream::iter(asked).buffered(AT_ONCE).try_collect().await?;
-    Ok(Answer { index, ..Answer::list(entries(&found.concat())) })
+    Ok(FetchResponse { index, ..FetchResponse::list(entries(&found.concat())) })
 }
 
 /// Returns once the catalogue has changed since `index`, or may have.

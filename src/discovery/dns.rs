@@ -1,6 +1,6 @@
 //! Records of names as a list in Prometheus' own form.
 
-use super::fetch::Answer;
+use super::fetch::FetchResponse;
 use serde_json::json;
 use std::{collections::BTreeSet, net::IpAddr};
 use watchkeep_model::spec::{RecordType, Source};
@@ -10,7 +10,7 @@ use watchkeep_peer::resolve;
 ///
 /// # Errors
 /// One of them has no answer, in words: what the others say is not all there is.
-pub(super) async fn ask(source: &Source) -> Result<Answer, String> {
+pub(super) async fn ask(source: &Source) -> Result<FetchResponse, String> {
     let port = source.port.unwrap_or_default();
     let mut found = BTreeSet::new();
     for name in &source.names {
@@ -29,7 +29,7 @@ pub(super) async fn ask(source: &Source) -> Result<Answer, String> {
             }
         }
     }
-    Ok(Answer::list(found.into_iter().map(|it| json!({"targets": [it]})).collect()))
+    Ok(FetchResponse::list(found.into_iter().map(|it| json!({"targets": [it]})).collect()))
 }
 
 fn with_port(address: IpAddr, port: u16) -> String {

@@ -29,14 +29,14 @@ const CONSUL_TOKEN: HeaderName = HeaderName::from_static("x-consul-token");
 
 /// What a source says, as it says it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Answer {
+pub(super) struct FetchResponse {
     /// A list in whatever form.
     pub(super) bytes: Vec<u8>,
     /// Consul's index, by which it can be asked to wait for a change.
     pub(super) index: Option<u64>,
 }
 
-impl Answer {
+impl FetchResponse {
     /// In Prometheus' own form: `{"targets": […], "labels": {…}}`.
     pub(super) fn list(entries: Vec<Value>) -> Self {
         let bytes = Value::Array(entries).to_string().into_bytes();

@@ -2,7 +2,7 @@
 //! host: whoever stops that has the last word, until the host is deleted.
 
 use super::{
-    refused::{Basis, Refused, why},
+    refused::{Basis, RefusalCache, why},
     writes::{DEADLINE, Failure, begin, write},
 };
 use bytes::Bytes;
@@ -47,14 +47,14 @@ fn key(host: &Name, found: &DetectedService) -> String {
 impl Finder {
     /// Runs until `shutdown`.
     pub async fn run(self, shutdown: Shutdown) {
-        let mut refused = Refused::default();
+        let mut refused = RefusalCache::default();
         loop {
             tokio::select! {
                 () = shutdown.cancelled() => return,
                 () = tokio::time::sleep(LOOK) => {}
             }
             if !self.store.raft().borrow().is_leader {
-                refused = Refused::default();
+                refused = RefusalCache::default();
             } else if let Err(error) = self.look(&mut refused).await {
                 tracing::debug!(error = error.to_string(), "what was found on hosts waits");
             }
@@ -62,7 +62,7 @@ impl Finder {
     }
 
     /// Monitors what is new.
-    pub async fn look(&self, refused: &mut Refused) -> Result<(), Failure> {
+    pub async fn look(&self, refused: &mut RefusalCache) -> Result<(), Failure> {
         let settings = render::settings(&self.store.state())?;
         let language = settings.language.unwrap_or_default();
         let mut missing = Vec::new();
@@ -134,7 +134,7 @@ impl Finder {
         host: &Resource,
         found: DetectedService,
         language: Language,
-        refused: &mut Refused,
+        refused: &mut RefusalCache,
     ) -> Result<(), Failure> {
         let (key, pack, state) = (key(&host.name, &found), found.pack, self.store.state());
         let puts = match declare(host, found, language, &state) {

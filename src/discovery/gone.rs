@@ -47,9 +47,9 @@ async fn forget_one(store: &Store, name: &Name, most: usize) -> Result<(), Failu
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rows::{Ask, Pull, known, learnt, prefix};
+    use crate::rows::{Pull, PullRequest, known, learnt, prefix};
     use std::collections::BTreeMap;
-    use watchkeep_admission::sync::{Known, Said};
+    use watchkeep_admission::sync::{SourceObject, SyncRecord};
     use watchkeep_membership::command;
     use watchkeep_model::label::Labels;
     use watchkeep_store::testing::{PATIENCE, single};
@@ -63,7 +63,10 @@ mod tests {
         let mut changes = Vec::new();
         for source in ["gone", "there", "sent"] {
             let of = |n: usize| {
-                (name(&format!("t{n}")), Some(Known { said: Said::default(), made: true }))
+                (
+                    name(&format!("t{n}")),
+                    Some(SyncRecord { said: SourceObject::default(), made: true }),
+                )
             };
             let known: BTreeMap<_, _> = (0..5).map(of).collect();
             changes.extend(learnt(&prefix(&name(source), Kind::Target), &known).unwrap());
@@ -71,7 +74,7 @@ mod tests {
         // Others send their lists: they are nobody's to take.
         for source in ["gone", "there"] {
             changes.push(Pull::default().put(source).unwrap());
-            changes.push(Ask { by: "ann".into(), let_pass: true }.put(source).unwrap());
+            changes.push(PullRequest { by: "ann".into(), let_pass: true }.put(source).unwrap());
         }
         let (kind, labels, spec) = (Kind::Source, Labels::new(), serde_json::json!({}));
         changes.push(Change::Put { kind, name: name("there"), labels, spec });

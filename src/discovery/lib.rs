@@ -25,9 +25,9 @@ mod tests;
 pub use found::Finder;
 pub use list::{SOURCE_LABEL, fitting};
 pub use refused::REFUSED;
-pub use refused::Refused;
+pub use refused::RefusalCache;
 
-use pull::Turn;
+use pull::PullInput;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio_util::task::AbortOnDropHandle;
 use watchkeep_admission::Admission;
@@ -53,15 +53,15 @@ pub struct Puller {
 }
 
 /// One source that is being asked again and again.
-struct Running {
+struct PullTask {
     revision: Revision,
     ask: Option<Revision>,
     task: AbortOnDropHandle<()>,
 }
 
-impl Running {
+impl PullTask {
     /// Whether it does what `turn` wants. An ask that is gone was done.
-    fn does(&self, turn: &Turn) -> bool {
+    fn does(&self, turn: &PullInput) -> bool {
         let is_asked = turn.ask.as_ref().is_none_or(|(ask, _)| self.ask == Some(*ask));
         self.revision == turn.revision && is_asked && !self.task.is_finished()
     }
@@ -71,7 +71,7 @@ impl Puller {
     /// Runs until `shutdown`.
     pub async fn run(self, shutdown: Shutdown) {
         let me = Arc::new(self);
-        let mut running: BTreeMap<Name, Running> = BTreeMap::new();
+        let mut running: BTreeMap<Name, PullTask> = BTreeMap::new();
         loop {
             tokio::select! {
                 () = shutdown.cancelled() => return,
@@ -96,14 +96,14 @@ impl Puller {
                 running.entry(name).or_insert_with_key(|name| {
                     let (revision, ask) = (turn.revision, turn.ask.as_ref().map(|it| it.0));
                     let task = Arc::clone(&me).follow(name.clone(), turn);
-                    Running { revision, ask, task: AbortOnDropHandle::new(tokio::spawn(task)) }
+                    PullTask { revision, ask, task: AbortOnDropHandle::new(tokio::spawn(task)) }
                 });
             }
         }
     }
 
     /// The sources that this node has to ask: all, or none where another one leads.
-    fn wanted(&self) -> Result<BTreeMap<Name, Turn>, StoreError> {
+    fn wanted(&self) -> Result<BTreeMap<Name, PullInput>, StoreError> {
         if !self.store.raft().borrow().is_leader {
             return Ok(BTreeMap::new());
         }
@@ -114,7 +114,7 @@ impl Puller {
             let Ok(source) = it.spec_as::<Source>() else { continue };
             // One from before its last change was meant for another list, or for another source of this name.
             let ask = rows::ask(&self.store, it.name.as_str())?.filter(|(at, _)| *at > it.revision);
-            wanted.insert(it.name.clone(), Turn { revision: it.revision, source, ask });
+            wanted.insert(it.name.clone(), PullInput { revision: it.revision, source, ask });
         }
         Ok(wanted)
     }

@@ -1,7 +1,7 @@
 //! What a source answers → the targets that it speaks of. Pure. Read by what reads lists that people
 //! import, so any encoding, separator and form will do.
 
-use super::fetch::Answer;
+use super::fetch::FetchResponse;
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 use std::{
@@ -10,10 +10,10 @@ use std::{
 };
 use watchkeep_admission::{
     Expect, Put, steers_scrape,
-    sync::{Known, Said},
+    sync::{SourceObject, SyncRecord},
 };
 use watchkeep_egress::{outgoing::Guard, target_address};
-use watchkeep_import::{self as import, FileKind, FileRead, Wishes};
+use watchkeep_import::{self as import, FileKind, FileRead, ImportOptions};
 use watchkeep_model::{
     Kind, Name,
     cluster::DeclaredState,
@@ -30,7 +30,7 @@ pub const SOURCE_LABEL: &str = "source";
 #[derive(Debug, Default)]
 pub(super) struct List {
     /// All targets that it speaks of and that are not somebody else's.
-    pub(super) said: BTreeMap<Name, Said>,
+    pub(super) said: BTreeMap<Name, SourceObject>,
     /// So many that somebody else has declared.
     pub(super) elsewhere: usize,
     /// Addresses that lead into the cluster itself: nobody's list may send Prometheus there.
@@ -52,8 +52,8 @@ pub(super) struct List {
 pub(super) fn read(
     name: &Name,
     source: &Source,
-    answer: &Answer,
-    known: &BTreeMap<Name, Known>,
+    answer: &FetchResponse,
+    known: &BTreeMap<Name, SyncRecord>,
     guard: &Guard,
     state: &DeclaredState,
 ) -> Result<List, String> {
@@ -96,10 +96,10 @@ pub(super) fn read(
         needed.insert((Kind::Project, target.project.clone()));
         let Value::Object(spec) = json!(target) else { continue };
         let labels = Labels::from([(SOURCE_LABEL.to_owned(), name.to_string())]);
-        list.said.insert(own, Said { labels, spec });
+        list.said.insert(own, SourceObject { labels, spec });
     }
     needed.retain(|(kind, name)| state.get(*kind, name).is_none());
-    list.beside = needed.into_iter().filter_map(|it| missing(it, &beside)).collect();
+    list.upload = needed.into_iter().filter_map(|it| missing(it, &beside)).collect();
     Ok(list)
 }
 
@@ -107,18 +107,18 @@ pub(super) fn read(
 fn read_file(
     name: &Name,
     source: &Source,
-    answer: &Answer,
+    answer: &FetchResponse,
     others: &DeclaredState,
 ) -> Result<FileRead, String> {
-    let wishes = Wishes {
+    let options = ImportOptions {
         project: source.project.clone(),
         job: source.job.clone(),
         port: source.port,
-        ..Wishes::default()
+        ..ImportOptions::default()
     };
     let ending = if source.system == SourceType::Csv { "csv" } else { "json" };
     let file = import::Source { name: format!("{name}.{ending}"), bytes: answer.bytes.clone() };
-    let mut files = import::read(&[file], &wishes, others);
+    let mut files = import::read(&[file], &options, others);
     let Some(file) = files.pop() else { return Err("it says nothing".to_owned()) };
     let is_list = file.kind == FileKind::Targets;
     if is_list && file.puts.iter().any(is_target) {

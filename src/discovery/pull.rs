@@ -2,9 +2,9 @@
 
 use super::{
     Puller, consul, dns,
-    fetch::{Answer, Server},
+    fetch::{FetchResponse, Server},
     list::{self, List},
-    rows::{self, Ask, HELD, Held, Pull, UNREADABLE},
+    rows::{self, HELD, HeldRemoval, Pull, PullRequest, UNREADABLE},
     writes::{DEADLINE, Failure, begin, write},
 };
 use std::{future::pending, sync::Arc, time::Duration};
@@ -36,19 +36,19 @@ const ERRORS: usize = 5;
 const KEPT: (usize, usize) = (50, 500);
 
 /// What is wanted of a source.
-pub(super) struct Turn {
+pub(super) struct PullInput {
     /// Of the declared object.
     pub(super) revision: Revision,
     /// What it says.
     pub(super) source: Source,
     /// Somebody wants a pull now.
-    pub(super) ask: Option<(Revision, Ask)>,
+    pub(super) ask: Option<(Revision, PullRequest)>,
 }
 
 impl Puller {
     /// Asks a source until it is dropped.
-    pub(super) async fn follow(self: Arc<Self>, name: Name, turn: Turn) {
-        let Turn { source, mut ask, .. } = turn;
+    pub(super) async fn follow(self: Arc<Self>, name: Name, turn: PullInput) {
+        let PullInput { source, mut ask, .. } = turn;
         let interval = parse_duration(&source.interval).unwrap_or(Duration::from_mins(1));
         loop {
             let answer = self.ask(&source).await;
@@ -77,7 +77,7 @@ impl Puller {
         }
     }
 
-    async fn ask(&self, source: &Source) -> Result<Answer, String> {
+    async fn ask(&self, source: &Source) -> Result<FetchResponse, String> {
         if source.system == SourceType::Dns {
             return dns::ask(source).await;
         }
@@ -86,7 +86,7 @@ impl Puller {
             return consul::ask(source, &server).await;
         }
         let (_, bytes) = server.get(server.url.clone(), Duration::ZERO).await?;
-        Ok(Answer { bytes, index: None })
+        Ok(FetchResponse { bytes, index: None })
     }
 
     /// Returns when a source says that it has changed; never, where it cannot say so.
@@ -104,8 +104,8 @@ impl Puller {
         &self,
         name: &Name,
         source: &Source,
-        answer: Result<Answer, String>,
-        wish: Option<&(Revision, Ask)>,
+        answer: Result<FetchResponse, String>,
+        wish: Option<&(Revision, PullRequest)>,
     ) -> Result<bool, Failure> {
         // What a leader before has written of it counts.
         self.store.barrier(DEADLINE).await?;
@@ -122,8 +122,8 @@ impl Puller {
         let mut changes = self.faults(name, &pull)?;
         changes.push(pull.put(name.as_str())?);
         // A newer wish is still to be carried out.
-        let still = wish.map(|(revision, _)| Ask::at(name.as_str(), *revision));
-        changes.extend(wish.map(|_| Ask::done(name.as_str())));
+        let still = wish.map(|(revision, _)| PullRequest::at(name.as_str(), *revision));
+        changes.extend(wish.map(|_| PullRequest::done(name.as_str())));
         write(&self.store, "a source was asked", still, changes).await?;
         Ok(pull.is_read)
     }
@@ -133,8 +133,8 @@ impl Puller {
         &self,
         name: &Name,
         source: &Source,
-        answer: Answer,
-        ask: Option<&Ask>,
+        answer: FetchResponse,
+        ask: Option<&PullRequest>,
         before: &Pull,
     ) -> Result<Pull, Failure> {
         let answer = Arc::new(answer);
@@ -152,8 +152,8 @@ impl Puller {
         &self,
         name: &Name,
         source: &Source,
-        answer: Arc<Answer>,
-        ask: Option<&Ask>,
+        answer: Arc<FetchResponse>,
+        ask: Option<&PullRequest>,
         before: Pull,
     ) -> Result<Option<Pull>, Failure> {
         let (store, called, asked) = (self.store.clone(), name.clone(), source.clone());
@@ -194,7 +194,7 @@ impl Puller {
         let pull = Pull { found, held: None, is_read: true, errors, notes, ..before };
         let all = count - changes.gone;
         if !may_remove(changes.left_out, all, most) {
-            let held = Some(Held { gone: changes.left_out, of: all });
+            let held = Some(HeldRemoval { gone: changes.left_out, of: all });
             return Ok(Some(Pull { held, ..pull }));
         }
         if found == 0 && count == 0 {
@@ -207,7 +207,7 @@ impl Puller {
     async fn carry_out(
         &self,
         name: &Name,
-        ask: Option<&Ask>,
+        ask: Option<&PullRequest>,
         list: List,
         changes: Changes,
         mut pull: Pull,
@@ -256,7 +256,7 @@ impl Puller {
     /// What changes of the faults that are kept of a source.
     fn faults(&self, name: &Name, pull: &Pull) -> Result<Vec<Change>, Failure> {
         let object = Key { kind: Kind::Source, name: name.clone() }.to_string();
-        let held = pull.held.map(|Held { gone, of }| {
+        let held = pull.held.map(|HeldRemoval { gone, of }| {
             format!(
                 "the new list leaves out {gone} of {of} targets, so nothing was changed. If that is right, let \
                  it pass: `watchkeep source pull {name} --let-pass`"

@@ -26,7 +26,7 @@ const TOLD: usize = 50;
 
 /// What was refused, by the row that would say that it was done. Known to the node that leads.
 #[derive(Debug, Default)]
-pub struct Refused(BTreeMap<String, Refusal>);
+pub struct RefusalCache(BTreeMap<String, Refusal>);
 
 #[derive(Debug)]
 struct Refusal {
@@ -58,7 +58,7 @@ impl Basis {
     }
 }
 
-impl Refused {
+impl RefusalCache {
     /// Forgets all that is not found, or not wanted, any more.
     pub(super) fn keep(&mut self, wanted: &BTreeSet<String>) {
         self.0.retain(|key, _| wanted.contains(key));
@@ -137,7 +137,7 @@ mod tests {
     fn what_is_refused_is_tried_less_often_until_something_changes() {
         let (key, host): (&str, Name) = ("found/db-1/redis", "db-1".parse().unwrap());
         let basis = |revision| Basis(vec![Some(Revision(revision)), None]);
-        let (mut refused, began) = (Refused::default(), Instant::now());
+        let (mut refused, began) = (RefusalCache::default(), Instant::now());
         assert!(refused.is_due(key, &basis(1), began));
         let mut now = began;
         for n in 0..20 {

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use watchkeep_admission::sync::Known;
+use watchkeep_admission::sync::SyncRecord;
 use watchkeep_model::{Kind, Name, Revision, UnixMs};
 use watchkeep_store::{
     Store, StoreError,
@@ -45,7 +45,7 @@ pub struct Pull {
     /// Fields that people have changed and that stay. Level 4.
     pub stays: usize,
     /// Nothing was changed, because so many would have gone. Level 4.
-    pub held: Option<Held>,
+    pub held: Option<HeldRemoval>,
     /// Why there is no list, or what is wrong with some of it. Level 4.
     pub errors: Vec<String>,
     /// How its list was understood, where that had to be guessed. Level 4.
@@ -56,7 +56,7 @@ pub struct Pull {
 
 /// So many targets that a list leaves out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Held {
+pub struct HeldRemoval {
     /// Left out. Level 4.
     pub gone: usize,
     /// Of so many. Level 4.
@@ -65,7 +65,7 @@ pub struct Held {
 
 /// A pull that somebody wants now.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ask {
+pub struct PullRequest {
     /// Who. Level 4.
     pub by: String,
     /// Whatever it takes away. Level 4.
@@ -82,7 +82,7 @@ pub fn prefix(source: &Name, kind: Kind) -> String {
 ///
 /// # Errors
 /// [`StoreError::Storage`].
-pub fn known(store: &Store, prefix: &str) -> Result<BTreeMap<Name, Known>, StoreError> {
+pub fn known(store: &Store, prefix: &str) -> Result<BTreeMap<Name, SyncRecord>, StoreError> {
     known_in(store, prefix, STRIDE)
 }
 
@@ -91,7 +91,7 @@ fn known_in(
     store: &Store,
     prefix: &str,
     stride: usize,
-) -> Result<BTreeMap<Name, Known>, StoreError> {
+) -> Result<BTreeMap<Name, SyncRecord>, StoreError> {
     let (mut known, mut start) = (BTreeMap::new(), prefix.as_bytes().to_vec());
     loop {
         let page = store.rows(Space::Source, &start, stride)?;
@@ -114,9 +114,9 @@ fn known_in(
 /// Never for what can be declared; for JSON's sake.
 pub fn learnt(
     prefix: &str,
-    known: &BTreeMap<Name, Option<Known>>,
+    known: &BTreeMap<Name, Option<SyncRecord>>,
 ) -> Result<Vec<Change>, serde_json::Error> {
-    let row = |(name, known): (&Name, &Option<Known>)| {
+    let row = |(name, known): (&Name, &Option<SyncRecord>)| {
         let key = format!("{prefix}{name}").into();
         let Some(known) = known else { return Ok(Change::DeleteRow(Space::Source, key)) };
         Ok(Change::PutRow(Space::Source, key, serde_json::to_vec(known)?.into()))
@@ -153,7 +153,7 @@ pub fn pulled(store: &Store, source: &str) -> Result<Option<Pull>, StoreError> {
 ///
 /// # Errors
 /// [`StoreError::Storage`].
-pub fn ask(store: &Store, source: &str) -> Result<Option<(Revision, Ask)>, StoreError> {
+pub fn ask(store: &Store, source: &str) -> Result<Option<(Revision, PullRequest)>, StoreError> {
     let row = store.row(Space::Discovery, format!("{ASK}{source}").as_bytes())?;
     Ok(row.and_then(|(revision, row)| Some((revision, serde_json::from_slice(&row).ok()?))))
 }
@@ -169,7 +169,7 @@ impl Pull {
     }
 }
 
-impl Ask {
+impl PullRequest {
     /// The change that wants it.
     ///
     /// # Errors
@@ -195,7 +195,7 @@ impl Ask {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use watchkeep_admission::sync::Said;
+    use watchkeep_admission::sync::SourceObject;
     use watchkeep_membership::command;
     use watchkeep_store::testing::{PATIENCE, single};
 
@@ -206,9 +206,9 @@ mod tests {
         let name = |n: usize| -> Name { format!("t{n}").parse().unwrap() };
         let mut changes = Vec::new();
         for (source, n) in [("a", 2), ("b", 5), ("b-2", 3), ("c", 1)] {
-            let known = Known { said: Said::default(), made: true };
+            let known = SyncRecord { said: SourceObject::default(), made: true };
             let known = (0..n).map(|n| (name(n), Some(known.clone())));
-            let known: BTreeMap<Name, Option<Known>> = known.collect();
+            let known: BTreeMap<Name, Option<SyncRecord>> = known.collect();
             let source: Name = source.parse().unwrap();
             changes.extend(learnt(&prefix(&source, Kind::Target), &known).unwrap());
         }

@@ -2,13 +2,13 @@
 
 use super::{
     consul, dns,
-    fetch::Answer,
+    fetch::FetchResponse,
     list::{List, leads_inside, read},
 };
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use watchkeep_admission::sync::{Changes, Known, Said, changes, may_remove};
+use watchkeep_admission::sync::{Changes, SourceObject, SyncRecord, changes, may_remove};
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_model::{Kind, Name, cluster::DeclaredState, fixture, spec::Source};
 
@@ -31,7 +31,7 @@ fn csv() -> Source {
 }
 
 fn list(state: &DeclaredState, source: &Source, bytes: impl Into<Vec<u8>>) -> Result<List, String> {
-    let answer = Answer { bytes: bytes.into(), index: None };
+    let answer = FetchResponse { bytes: bytes.into(), index: None };
     read(&name("cmdb"), source, &answer, &BTreeMap::new(), &Guard::of(state), state)
 }
 
@@ -150,11 +150,11 @@ fn a_job_shows_its_password_to_what_is_found_where_the_source_names_it() {
     for (name, said) in named.unwrap().said {
         fixture::put(&mut state, Kind::Target, name.as_str(), said.spec.into());
     }
-    let known: BTreeMap<Name, Known> = state
+    let known: BTreeMap<Name, SyncRecord> = state
         .of(Kind::Target)
-        .map(|it| (it.name.clone(), Known { said: Said::default(), made: true }))
+        .map(|it| (it.name.clone(), SyncRecord { said: SourceObject::default(), made: true }))
         .collect();
-    let answer = Answer { bytes: entries.into_bytes(), index: None };
+    let answer = FetchResponse { bytes: entries.into_bytes(), index: None };
     let all = source(json!({"type": "consul", "url": "http://c", "project": "shop"}));
     let read = read(&name("cmdb"), &all, &answer, &known, &Guard::of(&state), &state).unwrap();
     assert_eq!((read.said.len(), read.strangers.len()), (1, 0));
@@ -183,7 +183,7 @@ async fn addresses_of_names_have_the_port_of_their_source() {
     for (record, wanted) in [("A", "10.0.0.5:9100"), ("AAAA", "[fd00::5]:9100")] {
         let names = json!({"type": "dns", "names": ["10.0.0.5", "fd00::5"], "record": record, "port": 9100});
         let answer = dns::ask(&source(names)).await.unwrap();
-        assert_eq!(answer, Answer::list(vec![json!({"targets": [wanted]})]));
+        assert_eq!(answer, FetchResponse::list(vec![json!({"targets": [wanted]})]));
     }
 }
 
@@ -227,12 +227,12 @@ proptest! {
             fixture::put(&mut state, Kind::Target, name.as_str(), said.spec.clone().into());
             let object = state.resources.get_mut(&Kind::Target).unwrap().get_mut(name).unwrap();
             std::sync::Arc::make_mut(object).labels = said.labels.clone();
-            known.insert(name.clone(), Known { said: said.clone(), made: true });
+            known.insert(name.clone(), SyncRecord { said: said.clone(), made: true });
         }
         let n_hosts = hosts.len();
         hosts.rotate_left(turn % n_hosts);
         let again = |hosts: &[u8]| {
-            let answer = Answer { bytes: text(hosts), index: None };
+            let answer = FetchResponse { bytes: text(hosts), index: None };
             let read = read(&name("cmdb"), &source, &answer, &known, &guard, &state).unwrap();
             changes(Kind::Target, &state, &known, &read.said, true)
         };

@@ -2,7 +2,7 @@
 //! must become stands here; a file that is not listed must be read without a panic.
 
 use super::{
-    FileKind, Source, Wishes, read,
+    FileKind, ImportOptions, Source, read,
     tests::{one, shop},
 };
 use std::path::{Path, PathBuf};
@@ -110,8 +110,8 @@ fn columns_the_other_way_round_and_names_on_wish() {
     let state = shop();
     let text = "ip,port,hostname\n10.0.0.5,9100,web01\n";
     let source = Source { name: "x".into(), bytes: text.into() };
-    let wishes = Wishes { by_name: true, ..super::tests::wishes() };
-    let puts = read(&[source], &wishes, &state).remove(0).puts;
+    let options = ImportOptions { by_name: true, ..super::tests::options() };
+    let puts = read(&[source], &options, &state).remove(0).puts;
     assert_eq!(targets(&state, &puts), ["web01:9100 ip=10.0.0.5"]);
     assert_eq!(
         targets(&state, &one("x", text.as_bytes(), &state).puts),

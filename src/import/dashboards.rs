@@ -1,7 +1,7 @@
 //! Dashboards of Grafana → `dashboard` objects. What they look like in which format is
 //! [`watchkeep_dashboard`]'s to know.
 
-use super::{Wishes, names, report::FileRead};
+use super::{ImportOptions, names, report::FileRead};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use watchkeep_admission::{
@@ -46,7 +46,7 @@ pub(super) fn of_document(document: Raw) -> Value {
 pub(super) fn read(
     export: Value,
     line: u32,
-    wishes: &Wishes,
+    options: &ImportOptions,
     state: &DeclaredState,
     file: &mut FileRead,
 ) {
@@ -55,7 +55,7 @@ pub(super) fn read(
         Err(refused) => return file.problem(line, Code::NotSupported, refused.to_string()),
     };
     let mut model = classic.model;
-    let Some(project) = owner(&model, wishes, state) else {
+    let Some(project) = owner(&model, options, state) else {
         let message = "say which project this dashboard belongs to: `--project NAME`";
         return file.problem(line, Code::MissingReference, message);
     };
@@ -63,7 +63,7 @@ pub(super) fn read(
     if !project.is_empty() {
         model.insert("project".to_owned(), project.into());
     }
-    let name = name(&model, wishes, state, &file.file);
+    let name = name(&model, options, state, &file.file);
     let spec = Value::Object(model);
     classic.notes.into_iter().for_each(|note| file.note(line, note));
     if let Some(note) = not_drawn(&dashboard::report(&spec)) {
@@ -78,12 +78,12 @@ pub(super) fn read(
 
 /// The project that a dashboard is to belong to; empty = it is for everybody. `None` = nobody can
 /// tell.
-fn owner(model: &Fields, wishes: &Wishes, state: &DeclaredState) -> Option<String> {
-    let named = wishes.project.as_deref();
+fn owner(model: &Fields, options: &ImportOptions, state: &DeclaredState) -> Option<String> {
+    let named = options.project.as_deref();
     // A project of another site gives way to one that was named.
     let is_there = |name: &&str| named.is_none() || state.get(Kind::Project, name).is_some();
     let said = text(model, "project").filter(is_there).or(named);
-    if said.is_some() || wishes.may_share {
+    if said.is_some() || options.may_share {
         return Some(said.unwrap_or_default().to_owned());
     }
     let mut all = state.of(Kind::Project);
@@ -92,14 +92,19 @@ fn owner(model: &Fields, wishes: &Wishes, state: &DeclaredState) -> Option<Strin
 }
 
 /// What it is called: as before where the same one is declared, else after its title.
-pub(super) fn name(model: &Fields, wishes: &Wishes, state: &DeclaredState, file: &str) -> Name {
+pub(super) fn name(
+    model: &Fields,
+    options: &ImportOptions,
+    state: &DeclaredState,
+    file: &str,
+) -> Name {
     if let Some(before) = state.of(Kind::Dashboard).find(|it| is_same(it, model)) {
         return before.name.clone();
     }
     let stem = file.rsplit('/').next().unwrap_or_default().split('.').next();
     let texts = [text(model, "title"), text(model, "uid"), stem, Some("dashboard")];
     let mut slugs = texts.into_iter().flatten().map(names::slug).filter(|slug| !slug.is_empty());
-    let is_free = |text: &str| wishes.is_free(state, Kind::Dashboard, text);
+    let is_free = |text: &str| options.is_free(state, Kind::Dashboard, text);
     names::free(&slugs.next().into_iter().collect::<Vec<_>>(), is_free)
 }
 
@@ -142,13 +147,13 @@ fn not_drawn(panels: &[PanelReport]) -> Option<String> {
 }
 
 /// Gives names of their own to dashboards of one file that are different and would have the same.
-pub(super) fn tell_apart(file: &mut FileRead, wishes: &Wishes, state: &DeclaredState) {
+pub(super) fn tell_apart(file: &mut FileRead, options: &ImportOptions, state: &DeclaredState) {
     let mut given: BTreeMap<Name, Value> = BTreeMap::new();
     for put in file.puts.iter_mut().filter(|put| put.declared.kind == Kind::Dashboard) {
         let it = &mut put.declared;
         if given.get(&it.name).is_some_and(|other| *other != it.spec) {
             let is_free = |text: &str| {
-                wishes.is_free(state, Kind::Dashboard, text) && !given.contains_key(text)
+                options.is_free(state, Kind::Dashboard, text) && !given.contains_key(text)
             };
             it.name = names::free(&[it.name.to_string()], is_free);
         }

@@ -7,7 +7,7 @@ use watchkeep_base::text_file::utf16_without_mark;
 
 /// A text, and how it was written.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Decoded {
+pub(super) struct DecodedText {
     pub(super) text: String,
     pub(super) encoding: String,
     /// Nothing in the file says it: it was recognised by its letters.
@@ -18,7 +18,7 @@ pub(super) struct Decoded {
 ///
 /// # Errors
 /// What stands against it, for the one who sent them, and in which line.
-pub(super) fn decode(bytes: &[u8], wanted: Option<&str>) -> Result<Decoded, (u32, String)> {
+pub(super) fn decode(bytes: &[u8], wanted: Option<&str>) -> Result<DecodedText, (u32, String)> {
     if let Some(label) = wanted {
         let encoding = Encoding::for_label(label.trim().as_bytes())
             .ok_or_else(|| (1, format!("unknown encoding `{label}`")))?;
@@ -40,7 +40,7 @@ fn with(
     bytes: &[u8],
     encoding: &'static Encoding,
     is_guess: bool,
-) -> Result<Decoded, (u32, String)> {
+) -> Result<DecodedText, (u32, String)> {
     let name = name_of(encoding, bytes);
     let (text, _, is_broken) = encoding.decode(bytes);
     let line = |found: &str| {
@@ -64,7 +64,7 @@ fn with(
         return Err((line("\0"), "this is not a text file: it contains zero bytes".to_owned()));
     }
     let text = without_colours(text.replace("\r\n", "\n").replace('\r', "\n"));
-    Ok(Decoded { text, encoding: name, is_guess })
+    Ok(DecodedText { text, encoding: name, is_guess })
 }
 
 /// As people call it.

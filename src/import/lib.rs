@@ -17,9 +17,11 @@ mod alertmanager;
 #[cfg(test)]
 mod corpus;
 mod dashboards;
+mod duplicates;
 mod encoding;
 mod form;
 mod names;
+mod nested;
 mod passwords;
 mod prometheus;
 mod recognise;
@@ -27,9 +29,7 @@ mod report;
 mod rule_files;
 mod spreadsheet;
 mod targets;
-mod twice;
 mod values;
-mod within;
 
 #[cfg(test)]
 mod cases;
@@ -40,12 +40,12 @@ mod posted;
 #[cfg(test)]
 mod tests;
 
-pub use alertmanager::{Compared, alertmanager};
-pub use passwords::Given;
+pub use alertmanager::{RouteComparison, alertmanager};
+pub use passwords::SecretValue;
 pub use recognise::begins_with_ipv6;
 pub use report::{FileKind, FileRead, Finding};
 
-use encoding::{Decoded, composed};
+use encoding::{DecodedText, composed};
 use recognise::Content;
 use std::{collections::BTreeSet, sync::Arc};
 use watchkeep_admission::{
@@ -68,7 +68,7 @@ pub struct Source {
 
 /// What holds where a file does not say it.
 #[derive(Debug, Clone, Default)]
-pub struct Wishes {
+pub struct ImportOptions {
     /// Project of targets, rules and dashboards.
     pub project: Option<String>,
     /// Scrape job of targets.
@@ -84,17 +84,17 @@ pub struct Wishes {
     /// Objects that the author cannot see: their names are not free.
     pub hidden: Arc<BTreeSet<Key>>,
     /// What is known of the files that came together; [`read`] fills it in.
-    pub beside: Beside,
+    pub upload: Upload,
 }
 
 /// The files that came together.
 #[derive(Debug, Clone, Default)]
-pub struct Beside {
+pub struct Upload {
     names: Arc<Vec<String>>,
-    kept: passwords::Kept,
+    credentials: passwords::CredentialFiles,
 }
 
-impl Wishes {
+impl ImportOptions {
     /// Whether an object may be called so.
     fn is_free(&self, state: &DeclaredState, kind: Kind, name: &str) -> bool {
         let is_hidden = || {
@@ -108,27 +108,27 @@ impl Wishes {
 /// What a dashboard is called that is brought: as before where the same one is declared, else after its title.
 #[must_use]
 pub fn dashboard_name(model: &Fields, state: &DeclaredState) -> Name {
-    dashboards::name(model, &Wishes::default(), state, "")
+    dashboards::name(model, &ImportOptions::default(), state, "")
 }
 
 /// Reads files, each in the light of those before it.
 #[must_use]
-pub fn read(sources: &[Source], wishes: &Wishes, state: &DeclaredState) -> Vec<FileRead> {
+pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) -> Vec<FileRead> {
     let decode = |source: &Source| match spreadsheet::is_one(&source.bytes) {
         true => Err((0, String::new())),
-        false => encoding::decode(&source.bytes, wishes.encoding.as_deref())
-            .map(|it| Decoded { text: composed(it.text), ..it }),
+        false => encoding::decode(&source.bytes, options.encoding.as_deref())
+            .map(|it| DecodedText { text: composed(it.text), ..it }),
     };
     let texts: Vec<_> = sources.iter().map(decode).collect();
     let documents: Vec<Raw> = texts.iter().flatten().flat_map(|it| jobs(&it.text)).collect();
     let names: Arc<Vec<String>> =
         Arc::new(sources.iter().map(|source| composed(source.name.clone())).collect());
-    let kept = passwords::Kept::of(sources, &names, &documents);
-    let wishes = Wishes {
-        project: wishes.project.clone().map(composed),
-        job: wishes.job.clone().map(composed),
-        beside: Beside { names: names.clone(), kept },
-        ..wishes.clone()
+    let credentials = passwords::CredentialFiles::of(sources, &names, &documents);
+    let options = ImportOptions {
+        project: options.project.clone().map(composed),
+        job: options.job.clone().map(composed),
+        upload: Upload { names: names.clone(), credentials },
+        ..options.clone()
     };
     let links: prometheus::Links = documents.iter().flat_map(prometheus::links).collect();
     let mut state = state.clone();
@@ -141,10 +141,11 @@ pub fn read(sources: &[Source], wishes: &Wishes, state: &DeclaredState) -> Vec<F
         let name = &names[at];
         let link = links.iter().find(|(pattern, _)| prometheus::is_meant(pattern, name));
         let job = link.and_then(|(_, job)| prometheus::job_name(job));
-        let job = job.map(|job| job.to_string()).or_else(|| wishes.job.clone());
-        let wishes = Wishes { job, ..wishes.clone() };
-        let known = wishes.beside.kept.read(name).or_else(|| book(&sources[at], &wishes, &state));
-        let mut file = known.unwrap_or_else(|| one(name, text, &wishes, &state));
+        let job = job.map(|job| job.to_string()).or_else(|| options.job.clone());
+        let options = ImportOptions { job, ..options.clone() };
+        let known =
+            options.upload.credentials.read(name).or_else(|| book(&sources[at], &options, &state));
+        let mut file = known.unwrap_or_else(|| one(name, text, &options, &state));
         file.file.clone_from(&sources[at].name);
         // Each list declares the projects and jobs that it needs: another may not be taken.
         let is_own =
@@ -178,7 +179,7 @@ const FOREIGN: [(&[u8], &str); 4] = [
 ];
 
 /// Reads what is no text, if it is that.
-fn book(source: &Source, wishes: &Wishes, state: &DeclaredState) -> Option<FileRead> {
+fn book(source: &Source, options: &ImportOptions, state: &DeclaredState) -> Option<FileRead> {
     if let Some((_, message)) = FOREIGN.iter().find(|(begin, _)| source.bytes.starts_with(begin)) {
         let mut file = FileRead::new(&source.name, FileKind::Targets, "binary");
         file.problem(0, Code::NotSupported, *message);
@@ -192,7 +193,7 @@ fn book(source: &Source, wishes: &Wishes, state: &DeclaredState) -> Option<FileR
         Ok(sheets) => {
             for (name, rows) in sheets {
                 let mut part = FileRead::new(&source.name, FileKind::Targets, "XLSX");
-                targets::of_rows(rows, wishes, state, &mut part);
+                targets::of_rows(rows, options, state, &mut part);
                 file.add(part, |finding| Finding {
                     message: format!("{name}: {}", finding.message),
                     ..finding
@@ -206,8 +207,8 @@ fn book(source: &Source, wishes: &Wishes, state: &DeclaredState) -> Option<FileR
 
 fn one(
     name: &str,
-    decoded: Result<encoding::Decoded, (u32, String)>,
-    wishes: &Wishes,
+    decoded: Result<encoding::DecodedText, (u32, String)>,
+    options: &ImportOptions,
     state: &DeclaredState,
 ) -> FileRead {
     let mut file = FileRead::new(name, FileKind::Targets, "");
@@ -231,9 +232,9 @@ fn one(
         file.note(0, "a certificate or key: nothing of it is taken");
         return file;
     }
-    text(&recognise::unwrapped(&decoded.text), wishes, state, &mut file);
+    text(&recognise::unwrapped(&decoded.text), options, state, &mut file);
     if file.kind == FileKind::Dashboard {
-        dashboards::tell_apart(&mut file, wishes, state);
+        dashboards::tell_apart(&mut file, options, state);
     }
     if file.puts.is_empty() && file.problems.is_empty() && file.notes.is_empty() {
         file.note(0, "there is nothing in this file");
@@ -242,15 +243,15 @@ fn one(
 }
 
 /// Reads a text into `file`, which says from then on what it is.
-fn text(text: &str, wishes: &Wishes, state: &DeclaredState, file: &mut FileRead) {
+fn text(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mut FileRead) {
     if let Some(dashboard) = dashboards::of_json(text) {
         file.kind = FileKind::Dashboard;
-        dashboards::read(dashboard, 1, wishes, state, file);
+        dashboards::read(dashboard, 1, options, state, file);
         return;
     }
     match recognise::content(text) {
-        Content::Plain => targets::of_text(text, wishes, state, file),
-        Content::Values(documents) => values::read(text, documents, wishes, state, file),
+        Content::Plain => targets::of_text(text, options, state, file),
+        Content::Values(documents) => values::read(text, documents, options, state, file),
         Content::Broken(error) => {
             file.kind = form::meant(text);
             file.problems.push(error.into());
@@ -266,24 +267,24 @@ fn text(text: &str, wishes: &Wishes, state: &DeclaredState, file: &mut FileRead)
 
 /// What an `alertmanager.yml` became.
 #[derive(Debug, Clone, Default)]
-pub struct Imported {
+pub struct RoutingImport {
     /// The objects; those that are referred to come first.
     pub puts: Vec<Put>,
     /// Values of secrets among them.
-    pub values: Vec<Given>,
+    pub values: Vec<SecretValue>,
     /// What is still to be done, in the order of the file.
-    pub to_do: Vec<LeftOut>,
+    pub to_do: Vec<Omission>,
     /// What the program that the file is for would refuse. Nothing should be written then.
     pub errors: Vec<FieldError>,
     /// What it would take and Watchkeep cannot say, in the order of the file.
-    pub left_out: Vec<LeftOut>,
+    pub left_out: Vec<Omission>,
     /// Whether the same alerts would go to the same places.
-    pub compared: Option<Compared>,
+    pub compared: Option<RouteComparison>,
 }
 
 /// A part of a file that was not taken over.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LeftOut {
+pub struct Omission {
     /// Where: `receivers/0/slack_configs/0`.
     pub path: String,
     /// Line in the text, from 1.

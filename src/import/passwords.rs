@@ -19,7 +19,7 @@ const FILE: &str = "_file";
 
 /// The value of a secret that a file declares.
 #[derive(Debug, Clone)]
-pub struct Given {
+pub struct SecretValue {
     /// Which.
     pub secret: Name,
     /// Where it stands, from 1.
@@ -30,16 +30,16 @@ pub struct Given {
 
 /// Files that others of the same import name as passwords, certificates or keys.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Kept(Arc<Vec<(String, Secret<String>)>>);
+pub(super) struct CredentialFiles(Arc<Vec<(String, Secret<String>)>>);
 
 /// What is shown to a target, as its job says it.
-pub(super) enum Shown {
+pub(super) enum Credential {
     Value(Secret<String>),
     /// It stands somewhere else: in this file, or it was hidden before the file was saved.
     Elsewhere(String),
 }
 
-impl Kept {
+impl CredentialFiles {
     /// Picks them from `sources`, which are called `names`, by what `documents` say.
     pub(super) fn of(sources: &[Source], names: &[String], documents: &[Raw]) -> Self {
         let mut named = Vec::new();
@@ -62,19 +62,22 @@ impl Kept {
     }
 
     /// What a job says as `field` or by the name of a file.
-    pub(super) fn shown(&self, field: &str, text: String) -> Option<Shown> {
+    pub(super) fn shown(&self, field: &str, text: String) -> Option<Credential> {
         if text.is_empty() {
             return None;
         }
         if is_hidden(&text) {
-            return Some(Shown::Elsewhere("what the file was made from".to_owned()));
+            return Some(Credential::Elsewhere("what the file was made from".to_owned()));
         }
         if !field.ends_with(FILE) {
-            return Some(Shown::Value(Secret::new(text)));
+            return Some(Credential::Value(Secret::new(text)));
         }
         let there =
             self.0.iter().find(|(name, value)| is_meant(&text, name) && !value.expose().is_empty());
-        Some(there.map_or(Shown::Elsewhere(text), |(_, value)| Shown::Value(value.clone())))
+        Some(
+            there
+                .map_or(Credential::Elsewhere(text), |(_, value)| Credential::Value(value.clone())),
+        )
     }
 }
 

@@ -6,7 +6,7 @@ mod logins;
 mod remote;
 
 use super::{
-    Wishes,
+    ImportOptions,
     form::{find, get},
     names,
     report::FileRead,
@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 use watchkeep_admission::{
     code::Code,
     document::{
-        Places,
+        Positions,
         raw::{Raw, RawValue},
     },
     request::{Expect, Put},
@@ -41,9 +41,14 @@ const OWN: [(&str, &str); 5] = [
 ];
 
 /// Reads one document: a whole file, or jobs alone.
-pub(super) fn read(document: Raw, wishes: &Wishes, state: &DeclaredState, file: &mut FileRead) {
+pub(super) fn read(
+    document: Raw,
+    options: &ImportOptions,
+    state: &DeclaredState,
+    file: &mut FileRead,
+) {
     let mut reader =
-        Reader { wishes, state: state.clone(), file, global: Map::new(), given: BTreeSet::new() };
+        Reader { options, state: state.clone(), file, global: Map::new(), given: BTreeSet::new() };
     match document.value {
         RawValue::List(jobs) => reader.jobs(jobs),
         RawValue::Map(pairs) if pairs.iter().any(|(key, _)| key == "job_name") => {
@@ -106,7 +111,7 @@ pub(super) fn job_name(text: &str) -> Option<Name> {
 }
 
 struct Reader<'a> {
-    wishes: &'a Wishes,
+    options: &'a ImportOptions,
     /// With the jobs of this file.
     state: DeclaredState,
     file: &'a mut FileRead,
@@ -192,7 +197,7 @@ impl Reader<'_> {
             return;
         };
         let RawValue::Map(pairs) = job.value else { return };
-        let (mut spec, mut places, mut statics) = (Map::new(), Places::default(), Vec::new());
+        let (mut spec, mut places, mut statics) = (Map::new(), Positions::default(), Vec::new());
         let (mut logins, mut discovery) = (Vec::new(), Vec::new());
         places.set("", job.place);
         for (key, value) in pairs {
@@ -255,7 +260,7 @@ impl Reader<'_> {
     fn files(&mut self, job: &str, value: &Raw) {
         let RawValue::List(configs) = &value.value else { return };
         for pattern in configs.iter().flat_map(|it| list(it, "files")).filter_map(text) {
-            if !self.wishes.beside.names.iter().any(|file| is_meant(&pattern, file)) {
+            if !self.options.upload.names.iter().any(|file| is_meant(&pattern, file)) {
                 let message = format!(
                     "job {job}: its targets are in {pattern}, which was not included: import it \
                      together with this file"
@@ -301,9 +306,12 @@ impl Reader<'_> {
             }
             kept.push(entry);
         }
-        let wishes =
-            Wishes { job: Some(name.to_string()), port: Some(usual), ..self.wishes.clone() };
-        targets::of_list(targets::List::Entries(kept, notes), &wishes, &self.state, self.file);
+        let options = ImportOptions {
+            job: Some(name.to_string()),
+            port: Some(usual),
+            ..self.options.clone()
+        };
+        targets::of_list(targets::List::Entries(kept, notes), &options, &self.state, self.file);
     }
 }
 

@@ -1,6 +1,6 @@
 //! What became of one file: its objects, and everything that somebody has to know of it.
 
-use super::Given;
+use super::SecretValue;
 use serde::Serialize;
 use watchkeep_admission::{code::Code, field_error::FieldError, request::Put};
 
@@ -49,7 +49,7 @@ pub struct FileRead {
     /// among them, too.
     pub puts: Vec<Put>,
     /// Values of secrets among them.
-    pub values: Vec<Given>,
+    pub values: Vec<SecretValue>,
     /// What is wrong with it, or cannot be held.
     pub problems: Vec<Finding>,
     /// What was decided for the one who sent it.

@@ -1,7 +1,7 @@
 //! Rule files → `rule-group` objects, beside the groups that are declared already.
 //! Whose they are is [`home`]'s to say.
 
-use super::{Wishes, form::find, names, report::FileRead, values::take};
+use super::{ImportOptions, form::find, names, report::FileRead, values::take};
 use std::collections::BTreeSet;
 use watchkeep_admission::{
     code::Code,
@@ -17,7 +17,7 @@ use watchkeep_model::{Kind, Name, cluster::DeclaredState, resource::Declared};
 /// Declares the groups of a rule file.
 pub(super) fn read(
     documents: Vec<Raw>,
-    wishes: &Wishes,
+    options: &ImportOptions,
     state: &DeclaredState,
     file: &mut FileRead,
 ) {
@@ -26,21 +26,21 @@ pub(super) fn read(
     let mut given = BTreeSet::new();
     for group in groups {
         let line = group.place.0;
-        let Some(home) = owner(&group, wishes, state) else {
+        let Some(home) = owner(&group, options, state) else {
             let message = "say which project these rules belong to: `--project NAME`";
             file.problem(line, Code::MissingReference, message);
             continue;
         };
-        let put = declare(group, &home, wishes, state, &given, file);
+        let put = declare(group, &home, options, state, &given, file);
         given.insert(put.declared.name.clone());
         file.puts.push(put);
     }
 }
 
 /// The project that a group is to belong to; empty = none of its own. `None` = nobody can tell.
-fn owner(group: &Group, wishes: &Wishes, state: &DeclaredState) -> Option<String> {
-    let named = wishes.project.as_deref();
-    if wishes.may_share {
+fn owner(group: &Group, options: &ImportOptions, state: &DeclaredState) -> Option<String> {
+    let named = options.project.as_deref();
+    if options.may_share {
         return Some(home::of(group, named, state));
     }
     let mut all = state.of(Kind::Project).map(|project| project.name.as_str());
@@ -51,7 +51,7 @@ fn owner(group: &Group, wishes: &Wishes, state: &DeclaredState) -> Option<String
 fn declare(
     group: Group,
     home: &str,
-    wishes: &Wishes,
+    options: &ImportOptions,
     state: &DeclaredState,
     given: &BTreeSet<Name>,
     file: &mut FileRead,
@@ -91,7 +91,7 @@ fn declare(
         format!("{stem}-{slug}")
     };
     let is_free =
-        |text: &str| wishes.is_free(state, Kind::RuleGroup, text) && !given.contains(text);
+        |text: &str| options.is_free(state, Kind::RuleGroup, text) && !given.contains(text);
     let name = names::free(&[slug.clone(), longer], is_free);
     if name.as_str() != slug {
         let message =

@@ -1,6 +1,6 @@
 //! Whole files in, objects out.
 
-use super::{FileKind, FileRead, Source, Wishes, read};
+use super::{FileKind, FileRead, ImportOptions, Source, read};
 use serde_json::{Value, json};
 use watchkeep_admission::{Action, ObjectPlan, Request, plan};
 use watchkeep_model::{Kind, cluster::DeclaredState, fixture};
@@ -12,13 +12,17 @@ pub(super) fn shop() -> DeclaredState {
     state
 }
 
-pub(super) fn wishes() -> Wishes {
-    Wishes { project: Some("shop".into()), job: Some("node".into()), ..Wishes::default() }
+pub(super) fn options() -> ImportOptions {
+    ImportOptions {
+        project: Some("shop".into()),
+        job: Some("node".into()),
+        ..ImportOptions::default()
+    }
 }
 
 pub(super) fn one(name: &str, bytes: &[u8], state: &DeclaredState) -> FileRead {
     let source = Source { name: name.into(), bytes: bytes.into() };
-    read(&[source], &wishes(), state).remove(0)
+    read(&[source], &options(), state).remove(0)
 }
 
 /// What a good file does, and the state after it.
@@ -62,7 +66,7 @@ fn two_files_with_a_group_of_the_same_name_both_live() {
     assert_eq!(changes(&third), ["Update rule-group/b-redis-alerts"]);
     let both = [("a.yml", MYSQL), ("b.yml", redis.as_str())];
     let sources = both.map(|(name, text)| Source { name: name.into(), bytes: text.into() });
-    let names = read(&sources, &wishes(), &shop()).into_iter().flat_map(|it| it.puts);
+    let names = read(&sources, &options(), &shop()).into_iter().flat_map(|it| it.puts);
     let names: Vec<String> = names.map(|put| put.declared.name.to_string()).collect();
     assert_eq!(names, ["alerts", "b-alerts"]);
 }
@@ -153,7 +157,7 @@ fn names_with_accents_apart_are_the_same_names() {
     let list = r#"[{"targets": ["10.0.0.5:9100"]}]"#;
     let sources = [(sent.as_str(), list), ("prometheus.yml", jobs)];
     let sources = sources.map(|(name, text)| Source { name: name.into(), bytes: text.into() });
-    let files = read(&sources, &wishes(), &state);
+    let files = read(&sources, &options(), &state);
     assert_eq!((&files[0].file, &files[1].problems), (&sent, &Vec::new()));
     assert_eq!(files[0].puts[0].declared.spec["job"], "x");
 }
@@ -190,8 +194,8 @@ fn a_prometheus_yml_becomes_jobs_and_targets_and_says_what_is_missing() {
     let list = r#"[{"targets": ["10.0.1.1:9104"]}]"#;
     let sources = [("conf/targets/mysql-a.json", list), ("conf/prometheus.yml", SITE)];
     let sources = sources.map(|(name, text)| Source { name: name.into(), bytes: text.into() });
-    let wishes = Wishes { job: None, ..wishes() };
-    let files = read(&sources, &wishes, &state);
+    let options = ImportOptions { job: None, ..options() };
+    let files = read(&sources, &options, &state);
     assert_eq!([files[0].kind, files[1].kind], [FileKind::Targets, FileKind::Prometheus]);
     let problems: Vec<String> =
         files[1].problems.iter().map(|it| format!("{} {}", it.line.unwrap(), it.message)).collect();
@@ -275,7 +279,7 @@ fn passwords_and_tokens_become_values_of_secrets_and_are_shown_nowhere() {
         ("conf/prometheus.yml", LOGINS),
     ];
     let sources = sources.map(|(name, text)| Source { name: name.into(), bytes: text.into() });
-    let files = read(&sources, &wishes(), &state);
+    let files = read(&sources, &options(), &state);
     assert!(!format!("{files:?}").contains("hush"), "{files:#?}");
     for silent in &files[..3] {
         assert_eq!((silent.puts.len(), silent.problems.len(), silent.notes.len()), (0, 0, 1));
@@ -307,7 +311,7 @@ fn passwords_and_tokens_become_values_of_secrets_and_are_shown_nowhere() {
     assert_eq!([login("plain", "basic_auth"), login("same", "basic_auth")], [basic.clone(), basic]);
     assert_eq!(login("token", "authorization"), json!({"credentials_secret": "scrape-token"}));
     // Once more: the jobs have their secrets.
-    let again = read(&sources, &wishes(), &after.candidate);
+    let again = read(&sources, &options(), &after.candidate);
     let puts = again[3].puts.clone();
     let again = plan(&after.candidate, &Request { puts, ..Request::default() });
     assert_eq!(changes(&again.objects), [""; 0]);
@@ -341,7 +345,7 @@ fn a_general_rule_is_everybodys_and_a_confined_one_its_projects() {
     let state = shop();
     let shared = |text: &str, state: &DeclaredState| {
         let source = Source { name: "x.yml".into(), bytes: text.into() };
-        read(&[source], &Wishes { may_share: true, ..wishes() }, state).remove(0)
+        read(&[source], &ImportOptions { may_share: true, ..options() }, state).remove(0)
     };
     let file = "groups:\n- name: hosts\n  rules:\n  - {alert: HostIsGone, expr: 'up == 0', labels: {environment: prod}}\n";
     let (_, after) = done(&shared(file, &state), &state);
@@ -351,11 +355,11 @@ fn a_general_rule_is_everybodys_and_a_confined_one_its_projects() {
     assert_eq!(spec(&after, Kind::RuleGroup, "hosts")["project"], "shop");
     // Whoever may not share keeps theirs.
     let source = Source { name: "x.yml".into(), bytes: file.into() };
-    let read = read(&[source], &wishes(), &state).remove(0);
+    let read = read(&[source], &options(), &state).remove(0);
     assert_eq!(read.puts[0].declared.spec["project"], "shop");
     // A second import adds nothing, into whatever project.
     let (_, once) = done(&shared(file, &state), &state);
-    let again = Wishes { project: None, may_share: true, ..wishes() };
+    let again = ImportOptions { project: None, may_share: true, ..options() };
     let source = Source { name: "y.yml".into(), bytes: file.replace("hosts", "other").into() };
     let file = super::read(&[source], &again, &once).remove(0);
     assert_eq!(changes(&done(&file, &once).0), [""; 0]);

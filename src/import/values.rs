@@ -1,11 +1,11 @@
 //! Files of YAML and JSON: each document goes to whoever knows its form.
 
 use super::{
-    FileKind, Wishes, alertmanager, dashboards, document,
+    FileKind, ImportOptions, alertmanager, dashboards, document, duplicates,
     form::{Form, form_of, get},
-    prometheus,
+    nested, prometheus,
     report::{FileRead, Finding},
-    rule_files, targets, twice, within,
+    rule_files, targets,
 };
 use watchkeep_admission::{
     code::Code,
@@ -17,7 +17,7 @@ use watchkeep_model::cluster::DeclaredState;
 pub(super) fn read(
     text: &str,
     documents: Vec<Raw>,
-    wishes: &Wishes,
+    options: &ImportOptions,
     state: &DeclaredState,
     file: &mut FileRead,
 ) {
@@ -29,11 +29,11 @@ pub(super) fn read(
         let parsed = document::parse_yaml(text);
         file.puts = parsed.puts;
         file.problems.extend(parsed.errors.into_iter().map(Finding::from));
-        twice::say(state, file);
+        duplicates::say(state, file);
         return;
     }
     for (document, form) in documents.into_iter().zip(forms) {
-        one(text, document, form, wishes, state, file);
+        one(text, document, form, options, state, file);
     }
 }
 
@@ -41,7 +41,7 @@ fn one(
     text: &str,
     document: Raw,
     form: Form,
-    wishes: &Wishes,
+    options: &ImportOptions,
     state: &DeclaredState,
     file: &mut FileRead,
 ) {
@@ -49,29 +49,29 @@ fn one(
     match form {
         Form::Rules => {
             file.kind = FileKind::Rules;
-            rule_files::read(vec![rule_files::whole(document, &file.file)], wishes, state, file);
+            rule_files::read(vec![rule_files::whole(document, &file.file)], options, state, file);
         }
         Form::RuleResource => {
             file.kind = FileKind::Rules;
             match take(document, "spec") {
-                Some(spec) => rule_files::read(vec![spec], wishes, state, file),
+                Some(spec) => rule_files::read(vec![spec], options, state, file),
                 None => file.problem(line, Code::Malformed, "this PrometheusRule has no `spec`"),
             }
         }
-        Form::ConfigMap => within::config_map(document, wishes, state, file),
+        Form::ConfigMap => nested::config_map(document, options, state, file),
         Form::List => {
             let Some(Raw { value: RawValue::List(items), .. }) = take(document, "items") else {
                 return;
             };
             for item in items {
                 let form = form_of(&item);
-                one(text, item, form, wishes, state, file);
+                one(text, item, form, options, state, file);
             }
         }
         Form::Foreign => file.problem(line, Code::NotSupported, foreign(&document)),
         Form::Prometheus => {
             file.kind = FileKind::Prometheus;
-            prometheus::read(document, wishes, state, file);
+            prometheus::read(document, options, state, file);
         }
         Form::Alertmanager => {
             file.kind = FileKind::Alertmanager;
@@ -79,27 +79,32 @@ fn one(
         }
         Form::Dashboard => {
             file.kind = FileKind::Dashboard;
-            dashboards::read(dashboards::of_document(document), line, wishes, state, file);
+            dashboards::read(dashboards::of_document(document), line, options, state, file);
         }
-        Form::Unknown if !within::parts(&document).is_empty() => {
-            for (name, part) in within::parts(&document) {
+        Form::Unknown if !nested::parts(&document).is_empty() => {
+            for (name, part) in nested::parts(&document) {
                 match (&part.value, form_of(part)) {
-                    (RawValue::Text(_), _) => within::inner(name, part, wishes, state, file),
-                    (_, form) => one(text, part.clone(), form, wishes, state, file),
+                    (RawValue::Text(_), _) => nested::inner(name, part, options, state, file),
+                    (_, form) => one(text, part.clone(), form, options, state, file),
                 }
             }
         }
         Form::Targets | Form::Resources | Form::Unknown => {
-            list_of_targets(&document, wishes, state, file);
+            list_of_targets(&document, options, state, file);
         }
     }
 }
 
-fn list_of_targets(document: &Raw, wishes: &Wishes, state: &DeclaredState, file: &mut FileRead) {
+fn list_of_targets(
+    document: &Raw,
+    options: &ImportOptions,
+    state: &DeclaredState,
+    file: &mut FileRead,
+) {
     match targets::of_value(document) {
         Some(list) => {
             file.kind = FileKind::Targets;
-            targets::of_list(list, wishes, state, file);
+            targets::of_list(list, options, state, file);
         }
         None => {
             let message = "this format is not recognised: it has neither targets nor rules, and \

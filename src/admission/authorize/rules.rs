@@ -21,7 +21,7 @@ const TEMPLATE_MAX_BYTES: usize = 16 * 1024;
 /// Confines an object to its project. `stored` is the spec that is there under its name.
 /// Returns the fields that cannot be confined.
 pub fn confine(declared: &mut Declared, stored: Option<&Value>) -> Vec<ProblemItem> {
-    let known = Known::of(stored, &declared.spec);
+    let known = ExistingRules::of(stored, &declared.spec);
     let mut errors = Vec::new();
     for place in claims(&declared.spec, &known) {
         let message = "dimensions come from the project alone";
@@ -37,14 +37,14 @@ pub fn confine(declared: &mut Declared, stored: Option<&Value>) -> Vec<ProblemIt
 }
 
 /// What stands in an object of the same project already.
-struct Known<'a> {
+struct ExistingRules<'a> {
     spec: &'a Value,
     expressions: HashSet<&'a str>,
     /// Name of the rule (empty = the object itself), `labels` or `annotations`, name and text.
     texts: HashSet<[&'a str; 4]>,
 }
 
-impl<'a> Known<'a> {
+impl<'a> ExistingRules<'a> {
     fn of(stored: Option<&'a Value>, declared: &Value) -> Self {
         let spec = stored.filter(|stored| stored["project"] == declared["project"]);
         let spec = spec.unwrap_or(&Value::Null);
@@ -76,7 +76,7 @@ fn error(declared: &Declared, place: &str, code: &'static str, message: String) 
 
 /// Dimensions that labels of rules and targets set. One that the project does not have is not
 /// theirs to claim: whoever looks after it would be told.
-fn claims(spec: &Value, known: &Known<'_>) -> Vec<String> {
+fn claims(spec: &Value, known: &ExistingRules<'_>) -> Vec<String> {
     let rules = spec["rules"].as_array().into_iter().flatten().enumerate();
     let of_rules = rules
         .map(|(index, rule)| (format!("rules/{index}/labels"), name_of(rule), &rule["labels"]));
@@ -97,7 +97,7 @@ fn claims(spec: &Value, known: &Known<'_>) -> Vec<String> {
 fn confine_group(
     declared: &mut Declared,
     group: &RuleGroup,
-    known: &Known<'_>,
+    known: &ExistingRules<'_>,
     errors: &mut Vec<ProblemItem>,
 ) {
     let texts = templates(group, known);
@@ -139,7 +139,7 @@ fn confine_group(
 
 /// Every text of a group that Prometheus takes for a template and that is new, by its path below
 /// the spec.
-fn templates<'g>(group: &'g RuleGroup, known: &Known<'_>) -> Vec<(String, &'g str)> {
+fn templates<'g>(group: &'g RuleGroup, known: &ExistingRules<'_>) -> Vec<(String, &'g str)> {
     let mut maps = vec![("labels".to_owned(), "", "labels", &group.labels)];
     for (index, rule) in group.rules.iter().enumerate() {
         let name = rule.alert.as_deref().or(rule.record.as_deref()).unwrap_or_default();

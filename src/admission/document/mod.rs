@@ -6,7 +6,7 @@ pub mod raw;
 mod envelope;
 mod tree;
 
-pub use tree::Places;
+pub use tree::Positions;
 
 use super::{code::Code, field_error::FieldError, request::Put};
 use tree::Node;
@@ -34,7 +34,7 @@ pub fn parse_yaml(text: &str) -> Parsed {
 ///
 /// # Errors
 /// What is no YAML, with its place.
-pub fn parse_one(text: &str) -> Result<(serde_json::Value, Places), FieldError> {
+pub fn parse_one(text: &str) -> Result<(serde_json::Value, Positions), FieldError> {
     let documents = serde_saphyr::from_multiple_with_options::<Node>(text, tree::options())
         .map_err(|error| not_yaml(&error))?;
     let first = documents.into_iter().next();

@@ -8,16 +8,16 @@ use std::{collections::BTreeMap, fmt, ops::Range};
 /// Where the parts of an object stand in a text: path (`spec/rules/0/expr`, empty for the object
 /// itself) → line and column, both from 1. Empty when it came from no text.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Places(BTreeMap<String, (u32, u32)>);
+pub struct Positions(BTreeMap<String, (u32, u32)>);
 
 /// A value with the places of all that is in it.
 #[derive(Debug, Clone)]
 pub(super) struct Node {
     pub(super) value: Value,
-    pub(super) places: Places,
+    pub(super) places: Positions,
 }
 
-impl Places {
+impl Positions {
     /// The place of `path`, or of the nearest thing around it.
     #[must_use]
     pub fn at(&self, path: &str) -> Option<(u32, u32)> {
@@ -66,7 +66,7 @@ impl Places {
 
 impl Node {
     pub(super) fn without_places(value: Value) -> Self {
-        Self { value, places: Places::default() }
+        Self { value, places: Positions::default() }
     }
 
     /// The items of a list, else the node itself; nothing for null.
@@ -83,7 +83,7 @@ impl Node {
     }
 }
 
-impl Places {
+impl Positions {
     fn below(&self, position: usize) -> Self {
         let own = position.to_string();
         let prefix = format!("{position}/");
@@ -98,7 +98,7 @@ impl Places {
 impl<'de> Deserialize<'de> for Node {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let located = Located::deserialize(deserializer)?;
-        let mut places = Places::default();
+        let mut places = Positions::default();
         places.record("", &located);
         Ok(Self { value: located.tree.into_value(), places })
     }

@@ -40,7 +40,7 @@ pub fn check(
     let labels = project.map(|name| state.project_labels(name)).unwrap_or_default();
     validate::check_rule("", &rule, &labels, &mut findings);
     let mut warnings = Findings::alone();
-    let known = lint::Known::of(state, facts);
+    let known = lint::MetricIndex::of(state, facts);
     lint::rule("", &rule, &known, &mut warnings);
     let mut errors = findings.into_errors();
     errors.iter_mut().filter(|error| error.code == Code::PromQl).for_each(|error| {

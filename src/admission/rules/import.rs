@@ -8,7 +8,7 @@ use super::{group_name, home, yaml::Reader};
 use crate::{
     code::Code,
     document::{
-        Parsed, Places,
+        Parsed, Positions,
         raw::{self, Raw},
     },
     field_error::FieldError,
@@ -91,7 +91,7 @@ pub struct Group {
     pub place: (u32, u32),
     pub name: String,
     pub spec: Map<String, Value>,
-    places: Places,
+    places: Positions,
 }
 
 impl Group {
@@ -154,7 +154,7 @@ fn group(reader: &mut Reader, path: &str, raw: Raw) -> Group {
         place: raw.place,
         name: String::new(),
         spec: Map::new(),
-        places: Places::default(),
+        places: Positions::default(),
     };
     group.places.set("", raw.place);
     group.spec.insert("rules".to_owned(), json!([]));
@@ -191,7 +191,7 @@ fn group(reader: &mut Reader, path: &str, raw: Raw) -> Group {
 }
 
 /// One rule as an object; `below` is where it will stand in the resource.
-fn rule(reader: &mut Reader, path: &str, raw: Raw, below: &str, places: &mut Places) -> Value {
+fn rule(reader: &mut Reader, path: &str, raw: Raw, below: &str, places: &mut Positions) -> Value {
     let mut rule = Map::new();
     places.set(below, raw.place);
     for (key, value) in reader.map(path, raw) {
@@ -224,7 +224,7 @@ fn labels(
     path: &str,
     raw: Raw,
     below: &str,
-    places: &mut Places,
+    places: &mut Positions,
 ) -> Option<Value> {
     if let raw::RawValue::Map(pairs) = &raw.value {
         for (name, value) in pairs {

@@ -13,7 +13,7 @@ mod buckets;
 mod known;
 
 use buckets::Shape;
-pub(crate) use known::Known;
+pub(crate) use known::MetricIndex;
 
 /// Functions that give how fast a counter grows.
 const OF_COUNTERS: [&str; 3] = ["rate", "irate", "increase"];
@@ -37,7 +37,7 @@ const PASSING: [&str; 15] = [
 ];
 
 /// Warns of every doubtful use in a rule's expression; one that does not parse has none.
-pub(crate) fn rule(path: &str, rule: &Rule, known: &Known<'_>, warnings: &mut Findings) {
+pub(crate) fn rule(path: &str, rule: &Rule, known: &MetricIndex<'_>, warnings: &mut Findings) {
     let Ok(expr) = parse(&rule.expr) else { return };
     let mut lint = Lint { known, found: Vec::new() };
     lint.expr(&expr);
@@ -50,7 +50,7 @@ pub(crate) fn rule(path: &str, rule: &Rule, known: &Known<'_>, warnings: &mut Fi
 }
 
 struct Lint<'a> {
-    known: &'a Known<'a>,
+    known: &'a MetricIndex<'a>,
     found: Vec<(Code, String)>,
 }
 
@@ -182,7 +182,7 @@ impl Lint<'_> {
 }
 
 /// Metrics of `kind` in the range that a function is called on.
-fn ranged(call: &Call, known: &Known<'_>, kind: MetricKind) -> Option<String> {
+fn ranged(call: &Call, known: &MetricIndex<'_>, kind: MetricKind) -> Option<String> {
     let Some(Expr::MatrixSelector(matrix)) = call.args.args.first().map(|first| &**first) else {
         return None;
     };

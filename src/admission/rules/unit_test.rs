@@ -24,7 +24,7 @@ pub struct TestOutcome {
 }
 
 /// One test that a change has to pass.
-pub(crate) struct Due {
+pub(crate) struct DueTest {
     pub(crate) key: Key,
     pub(crate) test: RuleTest,
     /// Objects of the change that can make it fail: the test itself, groups it names, and
@@ -34,7 +34,7 @@ pub(crate) struct Due {
 
 /// The tests of `plan`'s candidate that were changed, that name a group that was, or a group of a
 /// project whose labels were: its alerts carry them. The others have passed when they were saved.
-pub(crate) fn due(plan: &Plan) -> Vec<Due> {
+pub(crate) fn due(plan: &Plan) -> Vec<DueTest> {
     let changed = plan.objects.iter().filter(|object| matters(object)).map(|object| &object.key);
     let changed: BTreeSet<&Key> = changed.collect();
     if changed.is_empty() {
@@ -49,7 +49,7 @@ pub(crate) fn due(plan: &Plan) -> Vec<Due> {
                 blamed.push(key);
             }
         }
-        (!blamed.is_empty()).then_some(Due { key, test, changed: blamed })
+        (!blamed.is_empty()).then_some(DueTest { key, test, changed: blamed })
     });
     tests.collect()
 }
@@ -83,7 +83,7 @@ fn behind(state: &DeclaredState, test: &RuleTest) -> impl Iterator<Item = Key> {
     })
 }
 
-impl Due {
+impl DueTest {
     /// The error of a test that does not pass.
     pub(crate) fn failed(&self, words: &str) -> FieldError {
         let of_projects = self.changed.iter().all(|key| key.kind == Kind::Project);

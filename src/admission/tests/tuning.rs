@@ -1,7 +1,7 @@
 //! Thresholds and website checks: what is refused, and that they fit the packs.
 
 use super::{messages, shop};
-use crate::{Plan, Put, Request, deep, plan};
+use crate::{Plan, Put, Request, plan, rule_checks};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use watchkeep_base::redact::Secret;
@@ -47,7 +47,7 @@ fn a_threshold_must_fit_a_rule_that_its_project_may_affect() {
     for (project, n_warnings) in [("infra", 0), ("web", 1)] {
         let spec =
             json!({"alert": "Full", "project": project, "monitors": ["db-7:9100"], "value": 5});
-        let warnings = deep::warnings(&planned(&state, Kind::Threshold, spec), &NoFacts);
+        let warnings = rule_checks::warnings(&planned(&state, Kind::Threshold, spec), &NoFacts);
         assert_eq!(warnings.len(), n_warnings, "{warnings:?}");
     }
 }

@@ -10,7 +10,7 @@ use crate::secrets;
 use watchkeep_access::Identity;
 use watchkeep_admission::Code;
 use watchkeep_base::diff;
-use watchkeep_import::{Finding, Given};
+use watchkeep_import::{Finding, SecretValue};
 use watchkeep_model::{Kind, resource::Key, secret::Giver, spec::RoleName};
 use watchkeep_store::command::Space;
 use watchkeep_web::{deps::Deps, error::Problem};
@@ -41,7 +41,7 @@ enum ValueOutcome {
 }
 
 impl ValueOutcome {
-    fn of(deps: &Deps, identity: &Identity, given: &Given) -> Result<Self, Problem> {
+    fn of(deps: &Deps, identity: &Identity, given: &SecretValue) -> Result<Self, Problem> {
         let name = given.secret.as_str();
         let Ok(now) = (deps.secret_value)(name) else { return Ok(Self::First) };
         if secrets::may_set(deps, identity, name).is_err() {
@@ -130,7 +130,7 @@ impl ImportPlan {
     }
 }
 
-fn mark(deps: &Deps, given: &Given) -> Result<String, Problem> {
+fn mark(deps: &Deps, given: &SecretValue) -> Result<String, Problem> {
     let name = given.secret.as_str();
     let before = deps.store.row(Space::Secret, name.as_bytes())?;
     let before = before.map(|(revision, _)| revision.to_string()).unwrap_or_default();

@@ -3,7 +3,7 @@
 use super::{
     login,
     reader::{Reader, below},
-    receivers::{Receivers, Wanted},
+    receivers::{ChannelSecret, Receivers},
 };
 use serde_json::{Map, Value, json};
 use watchkeep_admission::{code::Code, validate::notification};
@@ -166,7 +166,7 @@ pub(super) fn mail(
         reader.left_out(path, "the account is not imported: passwords are not sent without TLS");
     } else if let Some(username) = username {
         let account = format!("{username} at {host}");
-        let wanted = Wanted {
+        let wanted = ChannelSecret {
             name: format!("smtp-{username}"),
             title: format!("Mail: {account}"),
             what: format!("the password of {account}"),

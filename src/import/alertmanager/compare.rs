@@ -19,7 +19,7 @@ pub(super) struct Expected(Vec<(Labels, Vec<String>)>);
 
 /// What came out of it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Compared {
+pub struct RouteComparison {
     /// How many alerts were tried.
     pub tried: usize,
     /// Those that would go elsewhere, in words.
@@ -40,7 +40,7 @@ impl Expected {
     }
 
     /// Asks the tree that would be rendered of `state`, in which everything is imported.
-    pub(super) fn compare(self, state: &DeclaredState) -> Option<Compared> {
+    pub(super) fn compare(self, state: &DeclaredState) -> Option<RouteComparison> {
         let tree = routing::tree(state).ok()?;
         let matching = Matching::of(&tree).ok()?;
         let tried = self.0.len();
@@ -61,7 +61,7 @@ impl Expected {
                 )
             })
         });
-        Some(Compared { tried, different: different.collect() })
+        Some(RouteComparison { tried, different: different.collect() })
     }
 }
 

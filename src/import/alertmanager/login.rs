@@ -3,7 +3,7 @@
 use super::{
     super::passwords::is_hidden,
     reader::{Reader, below},
-    receivers::{Receivers, Wanted},
+    receivers::{ChannelSecret, Receivers},
 };
 use data_encoding::BASE64;
 use serde_json::{Map, Value};
@@ -33,7 +33,7 @@ pub(super) fn authorization(
         reader.left_out(&path, format!("not imported: {}", others.join(", ")));
     }
     let value = header(reader, &path, fields)?;
-    let wanted = Wanted {
+    let wanted = ChannelSecret {
         of: if value.expose().is_empty() { path.clone() } else { value.expose().clone() },
         name: format!("webhook-{receiver}"),
         title: format!("Webhook: {receiver}"),

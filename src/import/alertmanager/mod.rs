@@ -22,9 +22,9 @@ mod tree;
 #[cfg(test)]
 mod tests;
 
-use super::Imported;
-pub use compare::Compared;
+use super::RoutingImport;
 use compare::Expected;
+pub use compare::RouteComparison;
 use reader::Reader;
 use serde_json::{Map, Value};
 use tree::Tree;
@@ -45,10 +45,10 @@ const FIELDS: [&str; 9] = [
 
 /// Reads an `alertmanager.yml`. Of `state` the settings are kept, but for the root route's.
 #[must_use]
-pub fn alertmanager(text: &str, state: &DeclaredState) -> Imported {
+pub fn alertmanager(text: &str, state: &DeclaredState) -> RoutingImport {
     let (value, places) = match document::parse_one(text) {
         Ok(parsed) => parsed,
-        Err(error) => return Imported { errors: vec![error], ..Imported::default() },
+        Err(error) => return RoutingImport { errors: vec![error], ..RoutingImport::default() },
     };
     let mut reader = Reader::new(places);
     let empty = Map::new();
@@ -82,7 +82,7 @@ pub fn alertmanager(text: &str, state: &DeclaredState) -> Imported {
     reader.puts.iter().for_each(|put| then.suppose(&put.declared));
     let compared = expected.and_then(|expected| expected.compare(&then));
     let Reader { puts, errors, left_out, to_do, values, .. } = reader;
-    Imported { puts, values, to_do, errors, left_out, compared }
+    RoutingImport { puts, values, to_do, errors, left_out, compared }
 }
 
 /// What has no counterpart at all.

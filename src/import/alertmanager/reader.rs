@@ -1,10 +1,10 @@
 //! Gathers what is wrong with a file and what is left out of it, each with its place.
 
-use super::super::{Given, LeftOut};
+use super::super::{Omission, SecretValue};
 use serde_json::{Map, Value};
 use watchkeep_admission::{
     code::Code,
-    document::Places,
+    document::Positions,
     field_error::FieldError,
     request::{Expect, Put},
 };
@@ -12,12 +12,12 @@ use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
 
 pub(super) struct Reader {
-    places: Places,
+    places: Positions,
     pub(super) puts: Vec<Put>,
     pub(super) errors: Vec<FieldError>,
-    pub(super) left_out: Vec<LeftOut>,
-    pub(super) to_do: Vec<LeftOut>,
-    pub(super) values: Vec<Given>,
+    pub(super) left_out: Vec<Omission>,
+    pub(super) to_do: Vec<Omission>,
+    pub(super) values: Vec<SecretValue>,
 }
 
 /// A path of the file with one step more.
@@ -28,11 +28,11 @@ pub(super) fn below(path: &str, step: impl std::fmt::Display) -> String {
 /// A new object that stands in no text of its own.
 pub(super) fn put(kind: Kind, name: Name, spec: Value) -> Put {
     let declared = Declared { kind, name, labels: Labels::new(), spec };
-    Put { declared, expect: Expect::Any, places: Places::default() }
+    Put { declared, expect: Expect::Any, places: Positions::default() }
 }
 
 impl Reader {
-    pub(super) fn new(places: Places) -> Self {
+    pub(super) fn new(places: Positions) -> Self {
         let (left_out, to_do, values) = (Vec::new(), Vec::new(), Vec::new());
         Self { places, puts: Vec::new(), errors: Vec::new(), left_out, to_do, values }
     }
@@ -59,10 +59,10 @@ impl Reader {
         self.to_do.push(self.about(path, message.into()));
     }
 
-    fn about(&self, path: &str, message: String) -> LeftOut {
+    fn about(&self, path: &str, message: String) -> Omission {
         let place = self.places.at(path);
         let (line, column) = (place.map(|at| at.0), place.map(|at| at.1));
-        LeftOut { path: path.to_owned(), line, column, message }
+        Omission { path: path.to_owned(), line, column, message }
     }
 
     pub(super) fn known_fields(&mut self, path: &str, map: &Map<String, Value>, known: &[&str]) {

@@ -1,7 +1,7 @@
 //! `receivers`: each with its channels.
 
 use super::{
-    super::{Given, passwords},
+    super::{SecretValue, passwords},
     channels::{self, Global},
     names::Names,
     reader::{Reader, below, put},
@@ -42,7 +42,7 @@ pub(super) struct Receivers {
 }
 
 /// A secret that a channel needs.
-pub(super) struct Wanted {
+pub(super) struct ChannelSecret {
     /// Its value, or what it opens: whoever needs the same gets the same one. Shown nowhere.
     pub(super) of: String,
     /// What it is to be called.
@@ -159,10 +159,10 @@ impl Receivers {
         &mut self,
         reader: &mut Reader,
         path: &str,
-        wanted: Wanted,
+        wanted: ChannelSecret,
         value: Option<Secret<String>>,
     ) -> Name {
-        let Wanted { of, name, title, what } = wanted;
+        let ChannelSecret { of, name, title, what } = wanted;
         if let Some(known) = self.secrets.get(&of) {
             return known.clone();
         }
@@ -171,7 +171,9 @@ impl Receivers {
             !value.expose().is_empty() && !passwords::is_hidden(value.expose())
         };
         match value.filter(is_there) {
-            Some(value) => reader.values.push(Given { secret: name.clone(), line: None, value }),
+            Some(value) => {
+                reader.values.push(SecretValue { secret: name.clone(), line: None, value })
+            }
             None => reader.not_yet(
                 path,
                 format!("{what} is not in this file: set it with `watchkeep secret set {name}`"),

@@ -5,7 +5,7 @@ use super::{
     super::passwords::is_hidden,
     channels::Global,
     reader::{Reader, below},
-    receivers::{Receivers, Wanted},
+    receivers::{ChannelSecret, Receivers},
 };
 use serde_json::{Map, Value, json};
 use watchkeep_base::redact::Secret;
@@ -133,7 +133,7 @@ pub(super) fn channel(
     spec["send_resolved"] = json!(resolved);
     let (kind, title) = (service.kind, service.title);
     let value = secret.as_deref().filter(|text| !is_hidden(text));
-    let wanted = Wanted {
+    let wanted = ChannelSecret {
         of: value.unwrap_or(if is_common { common } else { path }).to_owned(),
         name: if is_common || receiver.to_lowercase().starts_with(kind) {
             kind.to_owned()

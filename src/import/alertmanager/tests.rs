@@ -1,6 +1,6 @@
 //! Whole alertmanager.yml files: what becomes of them, what is refused, what is left out.
 
-use super::{super::Imported, alertmanager};
+use super::{super::RoutingImport, alertmanager};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, time::Duration};
@@ -18,24 +18,24 @@ use watchkeep_render::{
     routing::{Matching, tree},
 };
 
-fn import(text: &str) -> Imported {
+fn import(text: &str) -> RoutingImport {
     alertmanager(text, &fixture::cluster(1))
 }
 
-fn good(text: &str) -> Imported {
+fn good(text: &str) -> RoutingImport {
     let imported = import(text);
     assert!(imported.errors.is_empty(), "{:?}", imported.errors);
     imported
 }
 
-fn spec<'a>(imported: &'a Imported, kind: Kind, name: &str) -> &'a Value {
+fn spec<'a>(imported: &'a RoutingImport, kind: Kind, name: &str) -> &'a Value {
     let is_it = |put: &&Put| put.declared.kind == kind && put.declared.name.as_str() == name;
     let found = imported.puts.iter().find(is_it);
     &found.unwrap_or_else(|| panic!("{kind}/{name} in {:#?}", imported.puts)).declared.spec
 }
 
 /// What is imported passes the checks of everything declared.
-fn applied(imported: &Imported) -> DeclaredState {
+fn applied(imported: &RoutingImport) -> DeclaredState {
     let request = Request { puts: imported.puts.clone(), ..Request::default() };
     let planned = plan(&fixture::cluster(1), &request);
     assert!(planned.errors.is_empty(), "{:?}", planned.errors);
@@ -214,7 +214,7 @@ fn services_that_there_is_a_channel_for_get_one_and_their_tokens_are_shown_nowhe
             ("wecom-app-ops", "hush-3"),
         ]
     );
-    let paths = |all: &[super::super::LeftOut]| {
+    let paths = |all: &[super::super::Omission]| {
         all.iter()
             .map(|it| it.path.trim_start_matches("receivers/0/").to_owned())
             .collect::<Vec<_>>()

@@ -1,8 +1,8 @@
 //! Exports in, objects out.
 
 use crate::{
-    FileKind, FileRead, Source, Wishes, read,
-    tests::{done, one, shop, wishes},
+    FileKind, FileRead, ImportOptions, Source, read,
+    tests::{done, one, options, shop},
 };
 use serde_json::{Value, json};
 use watchkeep_admission::Action;
@@ -30,7 +30,7 @@ fn every_title_gives_a_name_and_none_takes_that_of_another() {
         name: name.to_owned(),
         bytes: model.to_string().into_bytes(),
     };
-    let read = read(&files.map(source), &wishes(), &shop());
+    let read = read(&files.map(source), &options(), &shop());
     let names: Vec<&str> = read.iter().flat_map(names).collect();
     assert_eq!(names, ["web-shop", "web-shop-2", "dashboard", "dashboard-2", "net", "mysql-1"]);
 }
@@ -94,22 +94,22 @@ fn dashboards_are_found_within_other_files() {
 #[test]
 fn whose_a_dashboard_is_is_said_or_asked() {
     let mut state = shop();
-    let whose = |wishes: &Wishes, model: Value, state: &DeclaredState| {
+    let whose = |options: &ImportOptions, model: Value, state: &DeclaredState| {
         let source = Source { name: "x.json".into(), bytes: model.to_string().into_bytes() };
-        let file = read(&[source], wishes, state).remove(0);
+        let file = read(&[source], options, state).remove(0);
         let put = file.puts.first().map(|put| put.declared.spec["project"].clone());
         put.ok_or_else(|| file.problems[0].message.clone())
     };
-    let (none, named) = (Wishes::default(), titled("A", None));
-    let everybody = Wishes { may_share: true, ..Wishes::default() };
+    let (none, named) = (ImportOptions::default(), titled("A", None));
+    let everybody = ImportOptions { may_share: true, ..ImportOptions::default() };
     assert_eq!(whose(&none, named.clone(), &state), Ok(json!("shop")), "the only one there is");
     fixture::put(&mut state, Kind::Project, "bank", json!({}));
     assert!(whose(&none, named.clone(), &state).unwrap_err().contains("--project"));
     assert_eq!(whose(&everybody, named.clone(), &state), Ok(Value::Null));
-    assert_eq!(whose(&wishes(), named, &state), Ok(json!("shop")));
+    assert_eq!(whose(&options(), named, &state), Ok(json!("shop")));
     let of = |project: &str| json!({"title": "A", "panels": [], "project": project});
-    assert_eq!(whose(&wishes(), of("bank"), &state), Ok(json!("bank")), "it says so itself");
-    assert_eq!(whose(&wishes(), of("elsewhere"), &state), Ok(json!("shop")));
+    assert_eq!(whose(&options(), of("bank"), &state), Ok(json!("bank")), "it says so itself");
+    assert_eq!(whose(&options(), of("elsewhere"), &state), Ok(json!("shop")));
     assert_eq!(whose(&everybody, of("elsewhere"), &state), Ok(json!("elsewhere")), "refused later");
 }
 

@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 use watchkeep_admission::{
     code::Code,
     document::{
-        Places,
+        Positions,
         raw::{Raw, RawValue},
     },
     request::{Expect, Put},
@@ -28,7 +28,7 @@ impl Reader<'_> {
         &mut self,
         called: &str,
         spec: &mut Map<String, Value>,
-        places: &Places,
+        places: &Positions,
     ) -> bool {
         const LIST: &str = "relabel_configs";
         let Some(Value::Array(rules)) = spec.get_mut(LIST) else { return false };
@@ -86,7 +86,7 @@ impl Reader<'_> {
     fn source(&mut self, name: Name, system: &str, (job, called): (&Name, &str), config: Raw) {
         let place = config.place;
         let RawValue::Map(pairs) = config.value else { return };
-        let (mut spec, mut places) = (Map::new(), Places::default());
+        let (mut spec, mut places) = (Map::new(), Positions::default());
         places.set("", place);
         let (mut scheme, mut server) = ("http".to_owned(), "localhost:8500".to_owned());
         for (key, value) in pairs {
@@ -168,7 +168,7 @@ impl Reader<'_> {
     /// The one that was asked for, or the only one.
     fn project_of_sources(&self) -> Option<Name> {
         let mut all = self.state.of(Kind::Project);
-        let found = match &self.wishes.project {
+        let found = match &self.options.project {
             Some(wanted) => self.state.get(Kind::Project, wanted),
             None => all.next().filter(|_| all.next().is_none()),
         };

@@ -2,14 +2,14 @@
 //! secrets, and what else names files of the old machine, or is a secret, does not come along.
 
 use super::{
-    super::{Given, names, passwords::Shown},
+    super::{SecretValue, names, passwords::Credential},
     Reader, plain, text,
 };
 use serde_json::{Map, Value, json};
 use watchkeep_admission::{
     code::Code,
     document::{
-        Places,
+        Positions,
         raw::{Raw, RawValue},
     },
     request::{Expect, Put},
@@ -75,7 +75,7 @@ impl Reader<'_> {
             if !name.starts_with(field) || name.ends_with("_ref") {
                 login.insert(name, plain(&value));
             } else if let Some(shown) =
-                text(&value).and_then(|text| self.wishes.beside.kept.shown(&name, text))
+                text(&value).and_then(|text| self.options.upload.credentials.shown(&name, text))
             {
                 let secret = self.secret(holder, shown, value.place);
                 login.insert(format!("{field}_secret"), json!(secret));
@@ -87,12 +87,13 @@ impl Reader<'_> {
 
     /// The secret for what is shown: the one that is there for it, or that something else of this file has for
     /// the same.
-    fn secret(&mut self, holder: &Holder<'_>, shown: Shown, place: (u32, u32)) -> Name {
+    fn secret(&mut self, holder: &Holder<'_>, shown: Credential, place: (u32, u32)) -> Name {
         let value = match &shown {
-            Shown::Value(value) => Some(value),
-            Shown::Elsewhere(_) => None,
+            Credential::Value(value) => Some(value),
+            Credential::Elsewhere(_) => None,
         };
-        let is_same = |given: &&Given| value.is_some_and(|it| it.expose() == given.value.expose());
+        let is_same =
+            |given: &&SecretValue| value.is_some_and(|it| it.expose() == given.value.expose());
         if let Some(same) = self.file.values.iter().find(is_same) {
             return same.secret.clone();
         }
@@ -103,7 +104,7 @@ impl Reader<'_> {
         let (line, is_new) = (place.0, stored.is_none());
         let (title, usual) = holder.secret();
         let name = stored.unwrap_or_else(|| {
-            let is_free = |text: &str| self.wishes.is_free(&self.state, Kind::Secret, text);
+            let is_free = |text: &str| self.options.is_free(&self.state, Kind::Secret, text);
             names::free(&[usual], is_free)
         });
         if is_new {
@@ -113,18 +114,18 @@ impl Reader<'_> {
                 labels: Labels::new(),
                 spec: json!({ "title": title }),
             };
-            let mut places = Places::default();
+            let mut places = Positions::default();
             places.set("", place);
             let put = Put { declared, expect: Expect::Any, places };
             self.state.suppose(&put.declared);
             self.file.puts.push(put);
         }
         match shown {
-            Shown::Value(value) => {
+            Credential::Value(value) => {
                 let line = Some(line).filter(|line| *line > 0);
-                self.file.values.push(Given { secret: name.clone(), line, value });
+                self.file.values.push(SecretValue { secret: name.clone(), line, value });
             }
-            Shown::Elsewhere(place) => {
+            Credential::Elsewhere(place) => {
                 let message = format!(
                     "{holder}: its password or token is in {place}: set it with `watchkeep secret set \
                      {name}`"
@@ -136,7 +137,7 @@ impl Reader<'_> {
     }
 
     /// What names files of the old machine, or is a secret, does not come along.
-    pub(super) fn hushed(&mut self, job: &str, spec: &mut Map<String, Value>, places: &Places) {
+    pub(super) fn hushed(&mut self, job: &str, spec: &mut Map<String, Value>, places: &Positions) {
         let mut found = Vec::new();
         take_hushed(spec, "", &mut found);
         for path in found {

@@ -1,7 +1,7 @@
 //! `remote_write` and `remote_read` → storage elsewhere.
 
 use super::{
-    super::{names, passwords::Shown},
+    super::{names, passwords::Credential},
     Reader,
     logins::Holder,
     plain, text,
@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 use watchkeep_admission::{
     code::Code,
     document::{
-        Places,
+        Positions,
         raw::{Raw, RawValue},
     },
     request::{Expect, Put},
@@ -55,7 +55,7 @@ impl Reader<'_> {
         let name = self.storage_name(&url, &called, before);
         let holder = Holder { kind: Kind::RemoteStorage, name: &name, called: &called };
         let RawValue::Map(pairs) = write.value else { return None };
-        let (mut spec, mut places) = (Map::new(), Places::default());
+        let (mut spec, mut places) = (Map::new(), Positions::default());
         places.set("", write.place);
         spec.insert("url".to_owned(), json!(url));
         if let Some((user, password)) = login {
@@ -116,7 +116,7 @@ impl Reader<'_> {
             return known.name.clone();
         }
         let is_free = |text: &str| {
-            is_new(text) && self.wishes.is_free(&self.state, Kind::RemoteStorage, text)
+            is_new(text) && self.options.is_free(&self.state, Kind::RemoteStorage, text)
         };
         let slug = names::slug(called);
         names::free(&[if slug.is_empty() { "storage".to_owned() } else { slug }], is_free)
@@ -143,8 +143,8 @@ impl Reader<'_> {
             match field.as_str() {
                 "server_name" => drop(tls.insert(field, json!(said))),
                 "insecure_skip_verify" if said == "false" => {}
-                "ca" | "ca_file" => match self.wishes.beside.kept.shown(&field, said) {
-                    Some(Shown::Value(pem)) if !pem.expose().contains("PRIVATE KEY") => {
+                "ca" | "ca_file" => match self.options.upload.credentials.shown(&field, said) {
+                    Some(Credential::Value(pem)) if !pem.expose().contains("PRIVATE KEY") => {
                         tls.insert("ca".to_owned(), json!(pem.expose()));
                     }
                     _ => {

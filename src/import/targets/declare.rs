@@ -2,7 +2,7 @@
 //! is recognised, and nothing is moved or renamed.
 
 use super::{
-    super::{Wishes, names, report::FileRead},
+    super::{ImportOptions, names, report::FileRead},
     address::{self, Place, Url},
     entry::Entry,
     objects::NO_PROJECT,
@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use watchkeep_admission::{
     code::Code,
-    document::Places,
+    document::Positions,
     request::{Expect, Put},
 };
 use watchkeep_model::{
@@ -28,7 +28,7 @@ const USUAL_JOB: &str = "node";
 /// Declares the entries of one file.
 pub(super) struct Declarer<'a> {
     pub(super) state: &'a DeclaredState,
-    pub(super) wishes: &'a Wishes,
+    pub(super) options: &'a ImportOptions,
     pub(super) file: &'a mut FileRead,
     /// Address → names of the targets that have it.
     watched: HashMap<String, Vec<Name>>,
@@ -57,7 +57,7 @@ struct Draft {
 impl<'a> Declarer<'a> {
     pub(super) fn new(
         state: &'a DeclaredState,
-        wishes: &'a Wishes,
+        options: &'a ImportOptions,
         file: &'a mut FileRead,
     ) -> Self {
         let mut watched: HashMap<_, Vec<Name>> = HashMap::new();
@@ -69,7 +69,7 @@ impl<'a> Declarer<'a> {
         }
         Self {
             state,
-            wishes,
+            options,
             file,
             watched,
             given: BTreeMap::new(),
@@ -101,9 +101,9 @@ impl<'a> Declarer<'a> {
                  a label; `--by-name` scrapes by name instead",
             );
         }
-        let job = entry.job.clone().or_else(|| self.wishes.job.clone());
+        let job = entry.job.clone().or_else(|| self.options.job.clone());
         let job = self.object(Kind::ScrapeJob, job.as_deref().unwrap_or(USUAL_JOB), entry.line)?;
-        let project = match entry.project.clone().or_else(|| self.wishes.project.clone()) {
+        let project = match entry.project.clone().or_else(|| self.options.project.clone()) {
             Some(project) => self.object(Kind::Project, &project, entry.line),
             None => self.only_project(),
         };
@@ -297,7 +297,7 @@ impl<'a> Declarer<'a> {
     }
 
     fn push(&mut self, name: &Name, line: u32, spec: &Target) {
-        let mut places = Places::default();
+        let mut places = Positions::default();
         places.set("", (line, 1));
         let declared = Declared {
             kind: Kind::Target,
@@ -349,9 +349,9 @@ impl<'a> Declarer<'a> {
                 format!("{}-{called}", draft.job),
             ]);
         }
-        let (wishes, state, given) = (self.wishes, self.state, &self.given);
+        let (options, state, given) = (self.options, self.state, &self.given);
         self.numbers.free(&candidates, |text| {
-            wishes.is_free(state, Kind::Target, text) && !given.contains_key(text)
+            options.is_free(state, Kind::Target, text) && !given.contains_key(text)
         })
     }
 

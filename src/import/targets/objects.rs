@@ -4,7 +4,7 @@ use super::{super::names, declare::Declarer};
 use serde_json::json;
 use std::collections::BTreeSet;
 use watchkeep_admission::{
-    document::Places,
+    document::Positions,
     request::{Expect, Put},
 };
 use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
@@ -63,7 +63,7 @@ impl Declarer<'_> {
         } else {
             json!({})
         };
-        let mut places = Places::default();
+        let mut places = Positions::default();
         places.set("", (line, 1));
         let declared = Declared { kind, name: name.clone(), labels: Labels::new(), spec: title };
         self.file.puts.insert(0, Put { declared, expect: Expect::Any, places });
@@ -90,7 +90,7 @@ impl Declarer<'_> {
 
     /// What was asked for, else what all of the job's targets have, else what its exporter has.
     pub(super) fn usual_port(&mut self, job: &str) -> Option<u16> {
-        if let Some(port) = self.wishes.port.or_else(|| *self.ports.get(job)?) {
+        if let Some(port) = self.options.port.or_else(|| *self.ports.get(job)?) {
             return Some(port);
         }
         let port = self.port_of_job(job);

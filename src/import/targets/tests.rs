@@ -1,8 +1,8 @@
 //! Lists as people have them.
 
 use super::super::{
-    FileKind, FileRead, Source, Wishes,
-    tests::{done, one, shop, wishes},
+    FileKind, FileRead, ImportOptions, Source,
+    tests::{done, one, options, shop},
 };
 use serde_json::json;
 use watchkeep_model::{Kind, cluster::DeclaredState, spec::Target};
@@ -160,11 +160,11 @@ fn every_bad_line_is_named_and_only_those() {
 
 #[test]
 fn what_a_whole_list_lacks_is_said_once() {
-    let wishes = Wishes { project: None, ..wishes() };
+    let options = ImportOptions { project: None, ..options() };
     let source = Source { name: "list".into(), bytes: "10.0.0.5\n10.0.0.6\n10.0.0.300\n".into() };
     let mut state = shop();
     watchkeep_model::fixture::put(&mut state, Kind::Project, "bank", json!({}));
-    let file = super::super::read(&[source], &wishes, &state).remove(0);
+    let file = super::super::read(&[source], &options, &state).remove(0);
     let lines: Vec<_> = file.problems.iter().map(|problem| problem.line.unwrap()).collect();
     assert_eq!((lines, file.puts.len()), (vec![1, 3], 0), "{file:?}");
     assert!(file.problems[0].message.contains("--project"), "{file:?}");

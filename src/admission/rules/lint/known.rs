@@ -23,12 +23,12 @@ const SYNTHETIC: [&str; 10] = [
 ];
 
 /// What is known of metrics: scraped ones and recorded ones.
-pub(crate) struct Known<'a> {
+pub(crate) struct MetricIndex<'a> {
     facts: &'a dyn MetricFacts,
     recorded: BTreeSet<String>,
 }
 
-impl<'a> Known<'a> {
+impl<'a> MetricIndex<'a> {
     pub(crate) fn of(state: &DeclaredState, facts: &'a dyn MetricFacts) -> Self {
         let groups = state.of(Kind::RuleGroup);
         let rules = groups.filter_map(|group| group.spec_as::<RuleGroup>().ok());

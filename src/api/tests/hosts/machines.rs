@@ -3,7 +3,7 @@
 use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
-use watchkeep_discovery::{Finder, Refused};
+use watchkeep_discovery::{Finder, RefusalCache};
 use watchkeep_model::{
     HostId, Kind,
     host::{ExporterReport, ExporterState, Listening, Package, Report, StoredHost},
@@ -176,7 +176,7 @@ async fn what_the_settings_name_is_monitored_by_itself_until_somebody_stops_it()
     let admission = site.front.deps().unwrap().admission.clone();
     let finder = Finder { store: site.store.clone(), admission };
     let exporters = async || {
-        finder.look(&mut Refused::default()).await.unwrap();
+        finder.look(&mut RefusalCache::default()).await.unwrap();
         let state = site.store.state();
         let all = state.of(Kind::Exporter);
         all.map(|it| (it.name.to_string(), it.spec["hosts"].clone())).collect::<Vec<_>>()
@@ -207,7 +207,7 @@ async fn what_was_found_and_is_refused_is_said_on_the_host_until_it_is_monitored
     host(&site, "db-1", 1, Report { listening: vec![redis], ..Report::default() }).await;
     let admission = site.front.deps().unwrap().admission.clone();
     let finder = Finder { store: site.store.clone(), admission };
-    let mut refused = Refused::default();
+    let mut refused = RefusalCache::default();
     let mut wrong = async || {
         finder.look(&mut refused).await.unwrap();
         let host = site.call(&admin, "GET", "/api/v1/hosts/db-1", Value::Null).await.json();

@@ -127,7 +127,7 @@ fn of_rules(plan: &Plan, facts: &dyn MetricFacts) -> Vec<String> {
     if changed.peek().is_none() {
         return warnings;
     }
-    let known = lint::Known::of(&plan.candidate, facts);
+    let known = lint::MetricIndex::of(&plan.candidate, facts);
     for object in changed {
         let spec = object.after.as_ref().map(|after| &after.spec);
         let Some(Ok(group)) = spec.map(RuleGroup::deserialize) else {

@@ -1,7 +1,7 @@
 //! Files within files: a ConfigMap has them as texts, the values of a Helm chart as texts or maps.
 
 use super::{
-    FileKind, Wishes,
+    FileKind, ImportOptions,
     form::{Form, form_of, meant},
     report::{FileRead, Finding},
     values::take,
@@ -18,7 +18,7 @@ const DEEPEST: u8 = 3;
 /// Reads each file of a ConfigMap.
 pub(super) fn config_map(
     document: Raw,
-    wishes: &Wishes,
+    wishes: &ImportOptions,
     state: &DeclaredState,
     file: &mut FileRead,
 ) {
@@ -59,7 +59,7 @@ fn below(document: &Raw, depth: u8) -> Vec<(&str, &Raw)> {
 pub(super) fn inner(
     name: &str,
     value: &Raw,
-    wishes: &Wishes,
+    wishes: &ImportOptions,
     state: &DeclaredState,
     file: &mut FileRead,
 ) {

@@ -3,14 +3,14 @@
 use super::{
     admit::{Admission, Outcome, SubmitError},
     affected::{Affected, difference},
-    bad_before, blame,
+    blame,
     checker::CheckFailure,
-    deep,
     field_error::FieldError,
     plan::{Action, ObjectPlan, plan},
-    prepare::{Prepared, prepare},
+    preexisting_errors,
+    prepare::{PreparedRequest, prepare},
     request::{Put, Request},
-    settings, shards, site_storage,
+    rule_checks, settings, shards, site_storage,
 };
 use std::{collections::BTreeSet, sync::Arc};
 use watchkeep_model::{Kind, Name, NodeId, cluster::DeclaredState, resource::Key};
@@ -51,7 +51,7 @@ impl Admission {
         &self,
         state: &Arc<DeclaredState>,
         mut request: Request,
-        prepared: &mut Prepared,
+        prepared: &mut PreparedRequest,
     ) -> Result<Outcome, SubmitError> {
         let mut refused = std::mem::take(&mut prepared.errors);
         let mut may_set_default = request.by_admin && !request.is_undo;
@@ -129,7 +129,7 @@ impl Admission {
             let facts = Arc::clone(&self.facts);
             move || {
                 let plan = plan(&state, &request);
-                let warnings = deep::warnings(&plan, &*facts);
+                let warnings = rule_checks::warnings(&plan, &*facts);
                 (plan, warnings)
             }
         };
@@ -185,7 +185,7 @@ impl Admission {
             move || both(&state, &candidate, node, &facts)
         };
         let both = tokio::task::spawn_blocking(both).await.map_err(SubmitError::Planning)?;
-        let Both { node, before, after, affected } = both.map_err(SubmitError::Render)?;
+        let NodeCandidate { node, before, after, affected } = both.map_err(SubmitError::Render)?;
         outcome.affected = affected;
         for missing in &after.missing {
             outcome.warnings.push(format!("{}: {}", missing.name, missing.reason));
@@ -200,7 +200,7 @@ impl Admission {
                 Err(CheckFailure::Refused { check, words }) => {
                     let words = format!("{check}: {words}");
                     let changed = changed(&outcome.plan.objects);
-                    let refused = bad_before::Refused {
+                    let refused = preexisting_errors::RefusedChange {
                         before: state,
                         after: candidate,
                         node,
@@ -242,7 +242,7 @@ fn changed(objects: &[ObjectPlan]) -> BTreeSet<Key> {
 }
 
 /// A change as a node would run it.
-struct Both {
+struct NodeCandidate {
     node: NodeId,
     before: Rendered,
     after: Rendered,
@@ -255,12 +255,12 @@ fn both(
     candidate: &DeclaredState,
     node: NodeId,
     facts: &NodeFacts,
-) -> Result<Both, RenderError> {
+) -> Result<NodeCandidate, RenderError> {
     let (node, before) = render_most(state, node, facts);
     let before = before.unwrap_or_default();
     let after = render(candidate, node, facts)?;
     let affected = difference(candidate, node, &before, &after);
-    Ok(Both { node, before, after, affected })
+    Ok(NodeCandidate { node, before, after, affected })
 }
 
 /// This node's rendering, or that of the node with the first Prometheus where this one has none:

@@ -13,7 +13,7 @@ use watchkeep_render::{Component, NodeFacts, render};
 const MOST: usize = 20;
 
 /// A change whose outcome a checker refused.
-pub(super) struct Refused<'a> {
+pub(super) struct RefusedChange<'a> {
     /// As it is.
     pub(super) before: &'a DeclaredState,
     /// As it would be.
@@ -28,7 +28,7 @@ pub(super) struct Refused<'a> {
     pub(super) changed: &'a BTreeSet<Key>,
 }
 
-impl Refused<'_> {
+impl RefusedChange<'_> {
     /// The objects that were bad before and are to blame for all of `words`, with the words
     /// against each; `None` when the change is to blame for any of it.
     pub(super) async fn by_others(
