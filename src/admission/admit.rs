@@ -106,7 +106,9 @@ impl Admission {
         self.checker.ground().and_then(|(_, machine)| machine.run_as)
     }
 
-    pub(super) fn checker(&self) -> &dyn Checker {
+    /// Runs the programs' own tools on this node.
+    #[must_use]
+    pub fn checker(&self) -> &dyn Checker {
         &*self.checker
     }
 

@@ -59,6 +59,8 @@ pub enum Code {
     NotSupported,
     /// What was decided about an imported file: a note.
     Choice,
+    /// An import would not do what the imported configuration did.
+    Differs,
 }
 
 impl Code {
@@ -93,6 +95,7 @@ impl Code {
             Self::OutsideProject => "WK-1046",
             Self::NotSupported => "WK-1050",
             Self::Choice => "WK-1051",
+            Self::Differs => "WK-1052",
         }
     }
 }

@@ -3,6 +3,8 @@
 //! A file with problems changes nothing, unless `partial` is asked for. What exists is changed only
 //! for the one who has seen that: by the id of the plan.
 
+mod comparison;
+mod limits;
 mod plan;
 mod secret_values;
 
@@ -11,6 +13,7 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use base64::Engine as _;
+use comparison::ImportComparison;
 use plan::ImportPlan;
 use secret_values::NewValue;
 use serde::{Deserialize, Serialize};
@@ -23,8 +26,9 @@ use watchkeep_import::{self as import, FileKind, ImportOptions, Source};
 use watchkeep_model::{
     Kind, Resource, cluster::DeclaredState, label::Labels, resource::Key, spec::RoleName,
 };
+use watchkeep_protocol::import_limits::MAX_OBJECTS;
 use watchkeep_web::{
-    apply::{self, BATCH_LIMIT_BYTES, ChangeRequest},
+    apply::{self, ChangeRequest},
     change::action_text,
     context::INDEX,
     deps::Deps,
@@ -35,7 +39,7 @@ use watchkeep_web::{
 };
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
-    router.add_large(Policy::WriteSome, BATCH_LIMIT_BYTES, routes!(import))
+    router.add_large(Policy::WriteSome, limits::BODY_BYTES, routes!(import))
 }
 
 #[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
@@ -52,6 +56,8 @@ pub(crate) struct ImportQuery {
     encoding: Option<String>,
     /// `true`: scrapes names where a list has both names and addresses.
     by_name: Option<String>,
+    /// Host name or IP address of the machine that `localhost` means in a `prometheus.yml`.
+    old_host: Option<String>,
     /// Name of the file, where the body is one.
     file: Option<String>,
     /// `true`: says what would happen, writes nothing.
@@ -92,6 +98,9 @@ pub(crate) struct Imported {
     files: Vec<ImportedFile>,
     /// What could not be checked.
     warnings: Vec<String>,
+    /// Of a `prometheus.yml` or `alertmanager.yml`: before and after. Each difference is a problem of its file.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    comparison: Option<ImportComparison>,
 }
 
 /// What becomes of one file.
@@ -99,7 +108,7 @@ pub(crate) struct Imported {
 pub(crate) struct ImportedFile {
     /// Its name.
     file: String,
-    /// `targets`, `rules`, `prometheus`, `alertmanager`, `dashboard` or `resources`.
+    /// `targets`, `rules`, `prometheus`, `alertmanager`, `dashboard`, `resources` or `other`.
     kind: String,
     /// How its text is written: `UTF-8`, `GB18030`, …
     encoding: String,
@@ -177,7 +186,8 @@ pub(crate) struct ImportFinding {
 
 /// Import what is there already: lists of hosts in any form, rule files, `prometheus.yml`,
 /// `alertmanager.yml`, dashboards of Grafana. The body is one file as it is, or JSON with several:
-/// `{"files": [{"file": "hosts.csv", "content": "BASE64"}]}`.
+/// `{"files": [{"file": "hosts.csv", "content": "BASE64"}]}`. One import takes at most 16 MiB, 1000
+/// files and 20000 objects or hosts.
 #[utoipa::path(post, path = "/api/v1/import", tag = "config", params(ImportQuery),
     request_body(content((String = "application/octet-stream"), (Value = "application/json"))),
     responses((status = 200, description = "Done, or what would be done", body = Imported)))]
@@ -198,19 +208,24 @@ async fn import(
         port: query.port,
         encoding: query.encoding,
         by_name: flag("by_name", query.by_name.as_deref())?,
+        old_host: query.old_host.as_deref().filter(|text| !text.is_empty()).map(old_host).transpose()?,
+        max_hosts: Some(MAX_OBJECTS),
         may_share,
         hidden: Arc::new(hidden(&deps)),
         ..ImportOptions::default()
     };
+    limits::check_length(request.headers(), query.file.as_deref())?;
     let ChangeRequest { author, mime, body } = apply::receive(&front, identity, request).await?;
     let sources = sources(&mime, query.file, body.to_vec())?;
+    limits::check_sizes(&sources)?;
     let state = deps.state();
     let read = tokio::task::spawn_blocking(move || import::read(&sources, &options, &state));
     let read = read.await.map_err(|error| Problem::internal(error.to_string()))?;
+    limits::check_objects(&read)?;
     let mut plan = ImportPlan::new(read, partial);
     plan.settle_values(&deps, &author.identity)?;
     if !only_read {
-        plan.settle(&deps, &author).await?;
+        Box::pin(plan.settle_and_compare(&deps, &author)).await?;
     }
     let id = plan.id(&deps.whole());
     let mut index = None;
@@ -222,6 +237,12 @@ async fn import(
     Ok(match index {
         Some(index) => ([(INDEX, index)], axum::Json(answer)).into_response(),
         None => axum::Json(answer).into_response(),
+    })
+}
+
+fn old_host(text: &str) -> Result<String, Problem> {
+    import::parse_old_host(text).ok_or_else(|| {
+        Problem::malformed(format!("old_host: `{text}` is not a host name or IP address without a port"))
     })
 }
 
@@ -261,7 +282,7 @@ impl ImportPlan {
         let files = (0..self.files.len()).map(|at| self.file(at, &state)).collect();
         // They speak of metrics and objects of everybody.
         let warnings = self.warnings.iter().filter(|_| deps.seen.is_all()).cloned().collect();
-        Imported { dry_run, plan, index, files, warnings }
+        Imported { dry_run, plan, index, files, warnings, comparison: self.comparison.clone() }
     }
 
     fn file(&self, at: usize, state: &DeclaredState) -> ImportedFile {
@@ -349,5 +370,6 @@ const fn kind_text(kind: FileKind) -> &'static str {
         FileKind::Alertmanager => "alertmanager",
         FileKind::Dashboard => "dashboard",
         FileKind::Resources => "resources",
+        FileKind::Other => "other",
     }
 }

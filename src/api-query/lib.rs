@@ -7,8 +7,10 @@ mod monitor_checks;
 mod monitors;
 mod observed_rules;
 mod overview;
+mod posted_alerts;
 mod posted_silences;
 mod preview;
+mod prometheus_health;
 mod proxy;
 mod rule_audiences;
 mod rule_help;
@@ -27,8 +29,10 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         monitor_checks::routes,
         observed_rules::routes,
         overview::routes,
+        posted_alerts::routes,
         posted_silences::routes,
         preview::routes,
+        prometheus_health::routes,
         proxy::routes,
         rule_audiences::routes,
         rule_help::routes,

@@ -69,13 +69,12 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 }
 
 /// Alertmanager answers what is asked of it, also with its own words about what it refuses.
-fn operation(id: &str, summary: &str) -> OperationBuilder {
+pub(crate) fn operation(id: &str, summary: &str) -> OperationBuilder {
     let json = || ContentBuilder::new().build();
     let done = ResponseBuilder::new().description("As Alertmanager answers");
     let done = done.content("application/json", json());
-    let refused = ResponseBuilder::new().description("A problem, or Alertmanager's own words");
+    let refused = ResponseBuilder::new().description("Why it is refused, as a JSON string");
     let refused = refused.content("application/json", json());
-    let refused = refused.content("application/problem+json", json());
     OperationBuilder::new()
         .operation_id(Some(id))
         .summary(Some(summary))

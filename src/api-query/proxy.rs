@@ -34,6 +34,7 @@ use watchkeep_web::{
     router::GuardedRouter,
 };
 
+pub(crate) const POLICY: Policy = Policy::Within(RoleName::Viewer);
 const PASS_IN: [HeaderName; 2] = [header::ACCEPT, header::CONTENT_TYPE];
 const PASS_OUT: [HeaderName; 2] = [header::CONTENT_TYPE, header::RETRY_AFTER];
 
@@ -54,7 +55,7 @@ pub(crate) fn routes(mut router: GuardedRouter) -> GuardedRouter {
                     pass(program, opened, uri, method, headers, body)
                 };
             let routes = by_hand(method, &path, operation, on(filter, handler));
-            router = router.add(Policy::Within(RoleName::Viewer), routes);
+            router = router.add(POLICY, routes);
         }
     }
     router

@@ -15,7 +15,7 @@ use watchkeep_model::{
     spec::{self, RoleName},
 };
 use watchkeep_protocol::problem::ProblemBody;
-use watchkeep_web::router::RoutePolicy;
+use watchkeep_web::{error_format::ErrorFormat, router::RoutePolicy};
 
 #[derive(utoipa::OpenApi)]
 #[openapi(
@@ -56,9 +56,7 @@ pub(crate) fn complete(api: &OpenApi, declared: &[RoutePolicy]) -> Value {
                         {"schema": {"$ref": "#/components/schemas/Problem"}}},
                 });
             }
-            if route.path.starts_with(watchkeep_web::consul_compat::PREFIX) {
-                told_as_consul_does(&mut operation["responses"]);
-            }
+            set_error_format(&mut operation["responses"], ErrorFormat::of(&route.path));
             if matches!(route.policy, Policy::Open | Policy::Link) {
                 operation["security"] = json!([]);
             }
@@ -85,11 +83,16 @@ fn add_problems(responses: &mut Value) {
     }
 }
 
-/// Problems are plain text there.
-fn told_as_consul_does(responses: &mut Value) {
+/// Replaces the problem document where errors have the format of another program.
+pub(crate) fn set_error_format(responses: &mut Value, format: ErrorFormat) {
+    let content = match format {
+        ErrorFormat::Problem => return,
+        ErrorFormat::Consul => json!({"text/plain": {"schema": {"type": "string"}}}),
+        ErrorFormat::Prometheus | ErrorFormat::Alertmanager => json!({"application/json": {}}),
+    };
     for status in ["4XX", "408", "503"] {
-        if let Some(answer) = responses.get_mut(status) {
-            answer["content"] = json!({"text/plain": {"schema": {"type": "string"}}});
+        if let Some(response) = responses.get_mut(status) {
+            response["content"] = content.clone();
         }
     }
 }

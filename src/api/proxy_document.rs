@@ -1,14 +1,16 @@
 //! The wildcards of the proxy in the document, written out: every path that passes, with every
 //! parameter that does, from the list that lets them pass.
 
+use crate::described::set_error_format;
 use serde_json::{Map, Value, json};
 use watchkeep_render::{ALERTMANAGER, PROMETHEUS};
 use watchkeep_scope::paths::{ParameterKind, Path};
+use watchkeep_web::error_format::ErrorFormat;
 
 /// What a form is sent as.
 const FORM: &str = "application/x-www-form-urlencoded";
 
-/// Replaces each program's wildcard; paths that are in the document already stay as they are.
+/// Replaces each program's wildcard; operations that are in the document already stay as they are.
 pub(crate) fn expand(document: &mut Value) {
     let Some(all) = document["paths"].as_object_mut() else { return };
     for program in [&PROMETHEUS, &ALERTMANAGER] {
@@ -16,19 +18,16 @@ pub(crate) fn expand(document: &mut Value) {
         let Some(wild) = all.remove(&format!("/{component}/{{*path}}")) else { continue };
         for entry in program.api {
             let path = format!("/{component}{}", entry.path);
-            if !all.contains_key(&path) {
-                all.insert(path, item(&wild, entry));
+            let format = ErrorFormat::of(&path);
+            let item = all.entry(path).or_insert_with(|| json!({}));
+            for (method, wild) in wild.as_object().into_iter().flatten() {
+                if (entry.form || method == "get") && item.get(method).is_none() {
+                    item[method] = operation(method, wild, entry);
+                    set_error_format(&mut item[method]["responses"], format);
+                }
             }
         }
     }
-}
-
-fn item(wild: &Value, entry: &Path) -> Value {
-    let methods = wild.as_object().into_iter().flatten();
-    let passing = methods.filter(|(method, _)| entry.form || *method == "get");
-    Value::Object(
-        passing.map(|(method, wild)| (method.clone(), operation(method, wild, entry))).collect(),
-    )
 }
 
 fn operation(method: &str, wild: &Value, entry: &Path) -> Value {

@@ -1,5 +1,8 @@
 //! `watchkeep import`: whatever people have becomes resources, with a plan before.
 
+mod files;
+mod progress;
+
 use super::{
     Common,
     client::{self, Client},
@@ -7,18 +10,11 @@ use super::{
     output::{self, Format},
     terminal,
 };
-use anyhow::{Context as _, anyhow};
-use base64::Engine as _;
+use anyhow::anyhow;
 use clap::Args;
 use reqwest::Method;
 use serde_json::{Value, json};
-use std::{
-    io::Read as _,
-    path::{Path, PathBuf},
-};
-
-/// Folders within folders are looked into so deep.
-const DEEPEST: usize = 8;
+use std::path::PathBuf;
 
 /// Flags of `import`.
 #[derive(Debug, Args)]
@@ -30,7 +26,9 @@ const DEEPEST: usize = 8;
 Takes lists of hosts in any form, rule files, prometheus.yml, alertmanager.yml,
 dashboards of Grafana and Watchkeep's own objects, and says what each file is
 and becomes. A file with problems changes nothing without --partial; exit code 3
-says that there is one.")]
+says that there is one.
+
+One import takes at most 16 MiB, 1000 files and 20000 objects or hosts.")]
 pub(super) struct ImportArgs {
     /// Files, folders, or - for standard input
     #[arg(value_name = "FILE", required = true)]
@@ -47,6 +45,9 @@ pub(super) struct ImportArgs {
     /// Scrape by name where a list has names and addresses
     #[arg(long)]
     by_name: bool,
+    /// The machine that `localhost` means in prometheus.yml
+    #[arg(long, value_name = "ADDRESS")]
+    old_host: Option<String>,
     /// Encoding of the files, instead of the detected one
     #[arg(long, value_name = "NAME")]
     encoding: Option<String>,
@@ -62,7 +63,7 @@ pub(super) struct ImportArgs {
 }
 
 pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
-    let body = json!({ "files": read_all(&args.files)? });
+    let body = json!({ "files": files::read_all(&args.files)? });
     let client = Client::new(common)?;
     let send = |plan: Option<&str>| {
         let mut query = query(args);
@@ -70,12 +71,13 @@ pub(super) fn run(common: &Common, args: &ImportArgs) -> Outcome {
             Some(plan) => query.push(("plan", plan.to_owned())),
             None => query.push(("dry_run", "true".to_owned())),
         }
-        client::run(async {
+        let activity = if plan.is_some() { "importing" } else { "reading and checking the files" };
+        client::run(progress::report(activity, async {
             let fill = |request: reqwest::RequestBuilder| request.query(&query).json(&body);
             Ok::<Value, Stop>(
                 client.send(Method::POST, "/api/v1/import", fill).await?.json().await?,
             )
-        })
+        }))
     };
     let plan = send(None)?;
     let exit = if items(&plan, "files").iter().any(|file| !items(file, "problems").is_empty()) {
@@ -117,6 +119,7 @@ fn query(args: &ImportArgs) -> Vec<(&'static str, String)> {
         ("project", args.project.clone()),
         ("job", args.job.clone()),
         ("port", args.port.map(|port| port.to_string())),
+        ("old_host", args.old_host.clone()),
         ("encoding", args.encoding.clone()),
         ("by_name", args.by_name.then(|| "true".to_owned())),
         ("partial", args.partial.then(|| "true".to_owned())),
@@ -183,6 +186,15 @@ fn print(common: &Common, answer: &Value) -> Result<(), Stop> {
         );
     }
     warn(items(answer, "warnings"));
+    let comparison = &answer["comparison"];
+    for (field, word) in [("intended", "on purpose"), ("not_compared", "not compared")] {
+        for line in items(comparison, field).iter().filter_map(Value::as_str) {
+            output::line(&format!("{word}: {line}"))?;
+        }
+    }
+    if let Some(summary) = comparison["summary"].as_str() {
+        output::line(summary)?;
+    }
     Ok(())
 }
 
@@ -210,58 +222,4 @@ fn summary(object: &Value) -> String {
 
 fn items<'v>(value: &'v Value, field: &str) -> &'v [Value] {
     value[field].as_array().map_or(&[], Vec::as_slice)
-}
-
-/// All files with their names, as the server takes them.
-fn read_all(paths: &[PathBuf]) -> Result<Vec<Value>, Stop> {
-    let mut files = Vec::new();
-    for path in paths {
-        if path == Path::new("-") {
-            let mut bytes = Vec::new();
-            std::io::stdin().read_to_end(&mut bytes).context("reading standard input")?;
-            files.push(sent(path, &bytes));
-        } else if path.is_dir() {
-            below(path, 0, &mut files)?;
-        } else {
-            files.push(read(path)?);
-        }
-    }
-    if files.is_empty() {
-        return Err(Stop::Usage("no files to import".to_owned()));
-    }
-    Ok(files)
-}
-
-/// The files of a folder in the order of their names, but for hidden ones.
-fn below(folder: &Path, depth: usize, files: &mut Vec<Value>) -> Result<(), Stop> {
-    let entries =
-        std::fs::read_dir(folder).with_context(|| format!("reading {}", folder.display()))?;
-    let mut paths: Vec<PathBuf> =
-        entries.map(|entry| entry.map(|it| it.path())).collect::<Result<_, _>>()?;
-    paths.sort();
-    for path in paths {
-        let is_hidden =
-            path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'));
-        if is_hidden {
-            continue;
-        }
-        if path.is_dir() {
-            if depth < DEEPEST {
-                below(&path, depth + 1, files)?;
-            }
-        } else {
-            files.push(read(&path)?);
-        }
-    }
-    Ok(())
-}
-
-fn read(path: &Path) -> Result<Value, Stop> {
-    let bytes = std::fs::read(path).with_context(|| format!("reading {}", path.display()))?;
-    Ok(sent(path, &bytes))
-}
-
-fn sent(path: &Path, bytes: &[u8]) -> Value {
-    let content = base64::engine::general_purpose::STANDARD.encode(bytes);
-    json!({ "file": path.display().to_string(), "content": content })
 }

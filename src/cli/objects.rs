@@ -190,3 +190,47 @@ pub(super) fn revert(common: &Common, args: &RevertArgs) -> Outcome {
     }
     Ok(Exit::Done)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use watchkeep_admission::document::parse_yaml;
+
+    #[test]
+    fn a_printed_object_is_read_back_unchanged() {
+        let long = "a long  line ".repeat(30);
+        let texts = [
+            "no",
+            "007",
+            "1e3",
+            "~",
+            "",
+            " lead",
+            "trail ",
+            "a: b #c",
+            "*x",
+            "---",
+            "a\n---\nb\n",
+            "a\nb",
+            "a\n\n\n",
+            "\n",
+            "\na",
+            "  a\nb\n",
+            "a \n b",
+            "\ta\nb",
+            "a\r\nb",
+            "支付\n",
+            &long,
+            long.trim(),
+        ];
+        for text in texts {
+            let spec = json!({"title": text, "list": [text, {"nested": text}]});
+            let object =
+                json!({"kind": "host", "name": "a", "spec": spec, "observed": {"os": "x"}});
+            let printed = output::yaml(&object).unwrap();
+            let parsed = parse_yaml(&printed);
+            assert_eq!(parsed.errors, [], "{printed}");
+            assert_eq!(parsed.puts[0].declared.spec, spec, "{printed}");
+        }
+    }
+}

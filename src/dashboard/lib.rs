@@ -12,6 +12,7 @@
 
 pub mod built_in;
 pub mod convert;
+mod ignored;
 mod inputs;
 mod layout;
 mod metrics;
@@ -32,26 +33,6 @@ use serde_json::{Map, Value};
 
 /// An object of JSON.
 pub type Fields = Map<String, Value>;
-
-/// Types of panels that the portal draws. It has the same list; of other panels it shows the queries as
-/// a table.
-pub const DRAWN: [&str; 15] = [
-    "timeseries",
-    "graph",
-    "stat",
-    "singlestat",
-    "gauge",
-    "bargauge",
-    "table",
-    "table-old",
-    "state-timeline",
-    "status-history",
-    "heatmap",
-    "text",
-    "row",
-    "piechart",
-    "barchart",
-];
 
 /// A dashboard is at most this large, in bytes of JSON: the body of a request that changes it is
 /// little more.

@@ -1,7 +1,7 @@
 //! What the portal makes of a dashboard, panel by panel: nothing is left out in silence.
 
 use super::{
-    DRAWN, list, panels,
+    ignored, list, panels,
     source::{Source, speaks_promql},
 };
 use serde_json::Value;
@@ -16,11 +16,11 @@ pub struct PanelReport {
     pub title: String,
     /// Its type: `timeseries`, ….
     pub kind: String,
-    /// Why it is shown as a table of its queries; `None` = it is drawn.
+    /// Why it is not drawn as in Grafana; `None` = it is.
     pub hindrance: Option<Unsupported>,
 }
 
-/// Why a panel cannot be drawn.
+/// Why a panel is not drawn as in Grafana.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Unsupported {
     /// Panels of this type are not; empty = it says none.
@@ -31,6 +31,8 @@ pub enum Unsupported {
     OtherPanel,
     /// It is a library panel that did not come with the dashboard.
     Library,
+    /// It is drawn without these overrides, transformations or options.
+    Settings(Vec<String>),
 }
 
 impl fmt::Display for Unsupported {
@@ -41,6 +43,9 @@ impl fmt::Display for Unsupported {
             Self::Source(name) => write!(f, "it queries `{name}`, not Prometheus"),
             Self::OtherPanel => f.write_str("it shows the result of another panel"),
             Self::Library => f.write_str("it is a library panel that is not in the file"),
+            Self::Settings(paths) => {
+                write!(f, "its values may differ from Grafana's: `{}` ignored", paths.join("`, `"))
+            }
         }
     }
 }
@@ -75,11 +80,11 @@ fn hindrance(panel: &Value, plugins: &Plugins<'_>) -> Option<Unsupported> {
     if kind.is_empty() && panel["libraryPanel"].is_object() {
         return Some(Unsupported::Library);
     }
-    if !DRAWN.contains(&kind) {
-        return Some(Unsupported::Type(kind.to_owned()));
-    }
     if kind == "text" {
         return None;
+    }
+    if !ignored::is_data_panel(kind) {
+        return Some(Unsupported::Type(kind.to_owned()));
     }
     let own = &panel["datasource"];
     let shown = list(&panel["targets"]).iter().filter(|query| query["hide"] != true);
@@ -87,7 +92,10 @@ fn hindrance(panel: &Value, plugins: &Plugins<'_>) -> Option<Unsupported> {
         Value::Null => own,
         source => source,
     });
-    sources.find_map(|source| foreign(source, plugins))
+    sources.find_map(|source| foreign(source, plugins)).or_else(|| {
+        let paths = ignored::settings(panel);
+        (!paths.is_empty()).then_some(Unsupported::Settings(paths))
+    })
 }
 
 /// What stands in the place of Prometheus.

@@ -2,6 +2,7 @@
 
 mod built_in;
 mod chance;
+mod ignored;
 
 use super::{ConvertError, convert, panels, report};
 use serde_json::{Value, json};

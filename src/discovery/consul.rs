@@ -29,19 +29,46 @@ const ITSELF: &str = "consul";
 pub(super) struct Instance {
     node: Node,
     service: Service,
+    #[serde(default)]
+    checks: Option<Vec<Check>>,
+}
+
+#[derive(Debug, Clone, Deserialize)]
+struct Check {
+    #[serde(default, rename = "CheckID")]
+    id: String,
+    #[serde(default, rename = "Status")]
+    status: String,
 }
 
 #[derive(Debug, Clone, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 struct Node {
+    #[serde(default, rename = "Node")]
+    name: String,
     #[serde(default)]
     address: String,
+    #[serde(default)]
+    datacenter: String,
+    #[serde(default)]
+    meta: Option<BTreeMap<String, String>>,
+    #[serde(default)]
+    tagged_addresses: Option<BTreeMap<String, String>>,
 }
 
 #[derive(Debug, Clone, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 struct Service {
-    service: String,
+    #[serde(rename = "Service")]
+    name: String,
+    #[serde(default, rename = "ID")]
+    id: String,
+    #[serde(default)]
+    tags: Option<Vec<String>>,
+    #[serde(default)]
+    namespace: String,
+    #[serde(default)]
+    partition: String,
     #[serde(default)]
     address: Option<String>,
     /// Any number: Consul does not ask whether it is a port.
@@ -144,7 +171,8 @@ pub(super) fn entries(instances: &[Instance]) -> Vec<Value> {
     let port = |it: &Instance| u16::try_from(it.service.port).ok().filter(|port| *port != 0);
     let with_port = instances.iter().filter_map(|it| Some((it, port(it)?)));
     with_port
-        .map(|(Instance { node, service }, port)| {
+        .map(|(instance, port)| {
+            let Instance { node, service, .. } = instance;
             let own = service.address.as_deref().filter(|address| !address.is_empty());
             let host = own.unwrap_or(&node.address);
             let target = match host.contains(':') {
@@ -155,10 +183,52 @@ pub(super) fn entries(instances: &[Instance]) -> Vec<Value> {
             let meta = service.meta.iter().flatten().filter(|(name, _)| !name.starts_with("__"));
             let mut labels: Map<String, Value> =
                 meta.map(|(name, value)| (label(name), value.as_str().into())).collect();
-            labels.insert("job".to_owned(), service.service.as_str().into());
+            labels.insert("job".to_owned(), service.name.as_str().into());
+            labels.extend(meta_labels(instance));
             json!({"targets": [target], "labels": labels})
         })
         .collect()
+}
+
+/// The labels that Prometheus' `consul_sd_configs` documents.
+fn meta_labels(Instance { node, service, checks }: &Instance) -> Vec<(String, Value)> {
+    let tags = service.tags.as_deref().unwrap_or_default().join(",");
+    let fixed = [
+        ("address", node.address.clone()),
+        ("dc", node.datacenter.clone()),
+        ("health", health(checks.as_deref().unwrap_or_default()).to_owned()),
+        ("namespace", service.namespace.clone()),
+        ("node", node.name.clone()),
+        ("partition", service.partition.clone()),
+        ("service", service.name.clone()),
+        ("service_address", service.address.clone().unwrap_or_default()),
+        ("service_id", service.id.clone()),
+        ("service_port", service.port.to_string()),
+        ("tags", format!(",{tags},")),
+    ];
+    let mut labels = Vec::from(fixed.map(|(name, value)| (name.to_owned(), value)));
+    for (prefix, map) in [
+        ("metadata", &node.meta),
+        ("service_metadata", &service.meta),
+        ("tagged_address", &node.tagged_addresses),
+    ] {
+        let pairs = map.iter().flatten();
+        labels.extend(pairs.map(|(key, value)| (label(&format!("{prefix}_{key}")), value.clone())));
+    }
+    labels.retain(|(_, value)| !value.is_empty());
+    let named = |(name, value): (String, String)| (format!("__meta_consul_{name}"), value.into());
+    labels.into_iter().map(named).collect()
+}
+
+/// The worst status of an instance's checks.
+fn health(checks: &[Check]) -> &'static str {
+    let is_maintenance =
+        |it: &Check| it.id == "_node_maintenance" || it.id.starts_with("_service_maintenance:");
+    if checks.iter().any(is_maintenance) {
+        return "maintenance";
+    }
+    let is_reported = |status: &&str| checks.iter().any(|it| it.status == *status);
+    ["critical", "warning"].into_iter().find(is_reported).unwrap_or("passing")
 }
 
 /// As Prometheus makes label names of metadata.

@@ -2,7 +2,7 @@
 
 use super::fetch::FetchResponse;
 use serde_json::json;
-use std::{collections::BTreeSet, net::IpAddr};
+use std::{collections::BTreeMap, net::IpAddr};
 use watchkeep_model::spec::{RecordType, Source};
 use watchkeep_peer::resolve;
 
@@ -12,12 +12,17 @@ use watchkeep_peer::resolve;
 /// One of them has no answer, in words: what the others say is not all there is.
 pub(super) async fn ask(source: &Source) -> Result<FetchResponse, String> {
     let port = source.port.unwrap_or_default();
-    let mut found = BTreeSet::new();
+    let mut found = BTreeMap::new();
     for name in &source.names {
         match source.record.unwrap_or_default() {
             RecordType::Srv => {
                 let services = resolve::services(name).await.map_err(|error| error.to_string())?;
-                found.extend(services.into_iter().map(|(host, port)| format!("{host}:{port}")));
+                found.extend(services.into_iter().map(|(host, port)| {
+                    let labels = json!({"__meta_dns_name": name,
+                        "__meta_dns_srv_record_target": format!("{host}."),
+                        "__meta_dns_srv_record_port": port.to_string()});
+                    (format!("{host}:{port}"), labels)
+                }));
             }
             record => {
                 let addresses = resolve::lookup(name).await.map_err(|error| error.to_string())?;
@@ -25,11 +30,13 @@ pub(super) async fn ask(source: &Source) -> Result<FetchResponse, String> {
                     RecordType::Aaaa => it.is_ipv6(),
                     RecordType::A | RecordType::Srv => it.is_ipv4(),
                 });
-                found.extend(wanted.map(|address| with_port(address, port)));
+                let labels = json!({ "__meta_dns_name": name });
+                found.extend(wanted.map(|address| (with_port(address, port), labels.clone())));
             }
         }
     }
-    Ok(FetchResponse::list(found.into_iter().map(|it| json!({"targets": [it]})).collect()))
+    let entry = |(address, labels)| json!({"targets": [address], "labels": labels});
+    Ok(FetchResponse::list(found.into_iter().map(entry).collect()))
 }
 
 fn with_port(address: IpAddr, port: u16) -> String {

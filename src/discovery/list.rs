@@ -13,7 +13,7 @@ use watchkeep_admission::{
     sync::{SourceObject, SyncRecord},
 };
 use watchkeep_egress::{outgoing::Guard, target_address};
-use watchkeep_import::{self as import, FileKind, FileRead, ImportOptions};
+use watchkeep_import::{self as import, FileKind, FileRead, ImportOptions, MetaLabels};
 use watchkeep_model::{
     Kind, Name,
     cluster::DeclaredState,
@@ -72,7 +72,7 @@ pub(super) fn read(
     if !is_json && ends_in_quotes(&answer.bytes) {
         list.errors.push("it ends within quotes: only a part of it came".to_owned());
     }
-    let mut needed = BTreeSet::new();
+    let (mut needed, mut distinct) = (BTreeSet::new(), BTreeSet::new());
     let (targets, beside): (Vec<Put>, Vec<Put>) = file.puts.into_iter().partition(is_target);
     for Put { declared, .. } in targets {
         let Ok(target) = serde_json::from_value::<Target>(declared.spec) else { continue };
@@ -86,6 +86,11 @@ pub(super) fn read(
             continue;
         }
         let target = settled(target, source, state);
+        // Entries may differ only in `__meta_*` labels that their job does not read.
+        let Target { job, project, targets, labels, .. } = target.clone();
+        if !distinct.insert((job, project, targets, labels)) {
+            continue;
+        }
         // Several sources may know the same machine, each for a job of its own.
         let own: Name = format!("{name}-{}", declared.name).parse().unwrap_or(declared.name);
         if !may_be_shown(&own, &target, source, state) {
@@ -99,7 +104,7 @@ pub(super) fn read(
         list.said.insert(own, SourceObject { labels, spec });
     }
     needed.retain(|(kind, name)| state.get(*kind, name).is_none());
-    list.upload = needed.into_iter().filter_map(|it| missing(it, &beside)).collect();
+    list.beside = needed.into_iter().filter_map(|it| missing(it, &beside)).collect();
     Ok(list)
 }
 
@@ -204,7 +209,19 @@ fn settled(mut target: Target, source: &Source, state: &DeclaredState) -> Target
     if let Some(project) = &source.project {
         target.project.clone_from(project);
     }
+    let job = state.get(Kind::ScrapeJob, &target.job);
+    let read = job.map(|job| MetaLabels::read_by(&job.spec)).unwrap_or_default();
+    let mut meta = target.labels.clone();
+    if source.system == SourceType::HttpSd {
+        meta.extend(source.url.clone().map(|url| ("__meta_url".to_owned(), url)));
+    }
+    meta.retain(|name, _| read.contains(name));
+    if source.system == SourceType::Consul && !read.is_empty() {
+        // As in Prometheus, the job's relabelling then decides which metadata become labels.
+        target.labels.clear();
+    }
     fitting(&mut target.labels, &state.project_labels(&target.project));
+    target.labels.append(&mut meta);
     target
 }
 

@@ -180,10 +180,13 @@ fn what_a_prober_is_sent_to_is_judged_as_well() {
 
 #[tokio::test]
 async fn addresses_of_names_have_the_port_of_their_source() {
-    for (record, wanted) in [("A", "10.0.0.5:9100"), ("AAAA", "[fd00::5]:9100")] {
+    for (record, name, wanted) in
+        [("A", "10.0.0.5", "10.0.0.5:9100"), ("AAAA", "fd00::5", "[fd00::5]:9100")]
+    {
+        let entry = json!({"targets": [wanted], "labels": {"__meta_dns_name": name}});
         let names = json!({"type": "dns", "names": ["10.0.0.5", "fd00::5"], "record": record, "port": 9100});
         let answer = dns::ask(&source(names)).await.unwrap();
-        assert_eq!(answer, FetchResponse::list(vec![json!({"targets": [wanted]})]));
+        assert_eq!(answer, FetchResponse::list(vec![entry]));
     }
 }
 
@@ -199,16 +202,34 @@ fn instances_of_consul_are_entries_of_prometheus() {
         instance(json!({"Service": "web", "Port": 70_000})),
     ]);
     let instances: Vec<consul::Instance> = serde_json::from_value(instances).unwrap();
-    let wanted = json!([
-        {"targets": ["10.0.0.1:80"], "labels": {"job": "web", "rack_id": "r1"}},
-        {"targets": ["[fd00::1]:80"], "labels": {"job": "web"}},
-    ]);
     let entries = consul::entries(&instances);
-    assert_eq!(json!(entries), wanted);
     let source = source(json!({"type": "consul", "url": "http://c", "project": "shop"}));
     let read = list(&site(), &source, json!(entries).to_string()).unwrap();
-    assert_eq!(read.said.len(), 2);
+    let specs: Vec<_> = read.said.values().map(|it| &it.spec).collect();
+    let wanted = json!([
+        {"job": "web", "project": "shop", "targets": ["10.0.0.1:80"], "labels": {"rack_id": "r1"}},
+        {"job": "web", "project": "shop", "targets": ["[fd00::1]:80"]},
+    ]);
+    assert_eq!(json!(specs), wanted);
     assert_eq!(read.beside[0].key().to_string(), "scrape-job/web");
+}
+
+#[test]
+fn targets_keep_the_meta_labels_that_their_job_reads() {
+    let instances = json!([{"Node": {"Node": "n1", "Address": "10.0.0.1"},
+        "Service": {"Service": "web", "Port": 80, "Tags": ["a", "paused"], "Meta": {"team": "pay", "x": "1"}},
+        "Checks": [{"Status": "passing"}, {"Status": "warning"}]}]);
+    let instances: Vec<consul::Instance> = serde_json::from_value(instances).unwrap();
+    let wanted = json!({"__meta_consul_health": "warning", "__meta_consul_tags": ",a,paused,",
+        "__meta_consul_service_metadata_team": "pay"});
+    let names: Vec<_> = wanted.as_object().unwrap().keys().collect();
+    let job = json!({"relabel_configs": [{"source_labels": names, "target_label": "all"}]});
+    let mut state = site();
+    fixture::put(&mut state, Kind::ScrapeJob, "services", job);
+    let source = source(json!({"type": "consul", "job": "services", "project": "shop"}));
+    let read = list(&state, &source, json!(consul::entries(&instances)).to_string()).unwrap();
+    let labels: Vec<_> = read.said.values().map(|it| &it.spec["labels"]).collect();
+    assert_eq!(labels, [&wanted]);
 }
 
 proptest! {

@@ -109,7 +109,7 @@ fn silences(project: &Project, now: UnixMs, own: bool) -> SilenceCounts {
 }
 
 fn rules(project: &Project, seen: &SeenRules) -> RuleCounts {
-    let mut counts = RuleCounts { untold: project.rules_untold, ..RuleCounts::default() };
+    let mut counts = RuleCounts { untold: project.unrouted_rules.len(), ..RuleCounts::default() };
     for group in &project.groups {
         // Prometheus knows and counts only those that run.
         let mut running = 0;

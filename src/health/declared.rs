@@ -37,8 +37,8 @@ pub struct Project {
     pub(crate) groups: Vec<Group>,
     /// Silences that name it or one of its dimensions.
     pub silences: Vec<Silence>,
-    /// Alerting rules of whose alerts nobody is told.
-    pub(crate) rules_untold: usize,
+    /// Alerting rules whose own labels lead to no receiver. Those of their series still may.
+    pub unrouted_rules: Vec<AlertingRule>,
 }
 
 /// One declared rule group.
@@ -120,7 +120,7 @@ fn rules(state: &DeclaredState, places: &HashMap<String, usize>, projects: &mut 
         let name = object.name.to_string();
         let enabled = group.rules.iter().filter(|rule| !rule.disabled);
         let alerting = enabled.filter_map(|rule| AlertingRule::of(&group, rule));
-        projects[*at].rules_untold += alerting.filter(reaches_nobody).count();
+        projects[*at].unrouted_rules.extend(alerting.filter(reaches_nobody));
         let rules = group.rules.into_iter();
         let rules = rules.map(|it| (it.alert.or(it.record).unwrap_or_default(), !it.disabled));
         projects[*at].groups.push(Group { name, rules: rules.collect() });

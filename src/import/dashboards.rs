@@ -139,10 +139,7 @@ fn not_drawn(panels: &[PanelReport]) -> Option<String> {
     let named = told.iter().take(NAMED).map(String::as_str).collect::<Vec<_>>().join(", ");
     let (n_told, n_panels) = (told.len(), panels.len());
     (n_told > 0).then(|| {
-        format!(
-            "{n_told} of {n_panels} panels cannot be drawn and show their queries in a table: \
-             {named}{more}"
-        )
+        format!("{n_told} of {n_panels} panels are not drawn as in Grafana: {named}{more}")
     })
 }
 

@@ -11,16 +11,15 @@ pub(super) fn say(state: &DeclaredState, file: &mut FileRead) {
     file.puts.iter().for_each(|put| then.suppose(&put.declared));
     let mut known: BTreeMap<(String, String), &Name> = BTreeMap::new();
     let mut notes = Vec::new();
-    let own = |name: &Name| {
-        file.puts.iter().find(|put| put.declared.kind == Kind::Target && put.declared.name == *name)
-    };
+    let targets = file.puts.iter().filter(|put| put.declared.kind == Kind::Target);
+    let own: BTreeMap<&Name, _> = targets.map(|put| (&put.declared.name, put)).collect();
     for target in then.of(Kind::Target) {
         let job = target.spec["job"].as_str().unwrap_or_default();
         for address in target.spec["targets"].as_array().into_iter().flatten() {
             let address = address.as_str().unwrap_or_default();
             let key = (job.to_owned(), address.to_owned());
             let Some(other) = known.insert(key, &target.name) else { continue };
-            let Some(put) = own(&target.name).or_else(|| own(other)) else { continue };
+            let Some(put) = own.get(&target.name).or_else(|| own.get(other)) else { continue };
             let line = put.places.at("").map_or(0, |place| place.0);
             let names = format!("target/{other} and target/{}", target.name);
             notes.push((line, format!("{address} is in {names}: it will be scraped twice")));

@@ -102,6 +102,14 @@ pub(super) fn find<'r>(value: &'r Raw, key: &str) -> Option<&'r Raw> {
     }
 }
 
+/// The list at `key`; empty if there is none.
+pub(super) fn items<'r>(value: &'r Raw, key: &str) -> &'r [Raw] {
+    match find(value, key).map(|it| &it.value) {
+        Some(RawValue::List(items)) => items,
+        _ => &[],
+    }
+}
+
 pub(super) fn get(value: &Raw, key: &str) -> Option<String> {
     match &find(value, key)?.value {
         RawValue::Text(text) | RawValue::Bare(text) => Some(text.clone()),

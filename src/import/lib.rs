@@ -10,6 +10,8 @@
 //!                                 └─► Watchkeep's own documents
 //! ```
 //!
+//! [`verify`] then has the real programs compare the old configuration with the new one.
+//!
 //! A file is told by what it holds. Everything in it becomes an object, a problem with its line, or
 //! a note; nothing that is declared is taken for something else because of its name.
 
@@ -22,35 +24,45 @@ mod encoding;
 mod form;
 mod names;
 mod nested;
+mod other_formats;
 mod passwords;
 mod prometheus;
 mod recognise;
 mod report;
 mod rule_files;
+mod rule_tests;
 mod spreadsheet;
 mod targets;
+mod upload;
 mod values;
+pub mod verify;
 
 #[cfg(test)]
 mod cases;
 #[cfg(test)]
 mod lost;
 #[cfg(test)]
+mod move_in;
+#[cfg(test)]
 mod posted;
 #[cfg(test)]
 mod tests;
 
-pub use alertmanager::{RouteComparison, alertmanager};
+pub use alertmanager::{RouteProbe, alertmanager};
 pub use passwords::SecretValue;
+pub use prometheus::{MetaLabels, old_host::parse_old_host};
 pub use recognise::begins_with_ipv6;
 pub use report::{FileKind, FileRead, Finding};
+pub use upload::Upload;
 
 use encoding::{DecodedText, composed};
+use prometheus::Globals;
 use recognise::Content;
-use std::{collections::BTreeSet, sync::Arc};
+use std::{collections::{BTreeMap, BTreeSet}, sync::Arc};
+use upload::{FileUse, UploadedFile};
 use watchkeep_admission::{
     code::Code,
-    document::{self, raw::Raw},
+    document,
     field_error::FieldError,
     request::Put,
 };
@@ -79,19 +91,16 @@ pub struct ImportOptions {
     pub encoding: Option<String>,
     /// Scrape names where a list has names and addresses.
     pub by_name: bool,
+    /// The machine that `localhost` means in a `prometheus.yml`.
+    pub old_host: Option<String>,
+    /// Lists are refused once the import has more hosts than these.
+    pub max_hosts: Option<usize>,
     /// The author may declare rules that belong to no project.
     pub may_share: bool,
     /// Objects that the author cannot see: their names are not free.
     pub hidden: Arc<BTreeSet<Key>>,
     /// What is known of the files that came together; [`read`] fills it in.
     pub upload: Upload,
-}
-
-/// The files that came together.
-#[derive(Debug, Clone, Default)]
-pub struct Upload {
-    names: Arc<Vec<String>>,
-    credentials: passwords::CredentialFiles,
 }
 
 impl ImportOptions {
@@ -120,54 +129,76 @@ pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) 
             .map(|it| DecodedText { text: composed(it.text), ..it }),
     };
     let texts: Vec<_> = sources.iter().map(decode).collect();
-    let documents: Vec<Raw> = texts.iter().flatten().flat_map(|it| jobs(&it.text)).collect();
-    let names: Arc<Vec<String>> =
-        Arc::new(sources.iter().map(|source| composed(source.name.clone())).collect());
-    let credentials = passwords::CredentialFiles::of(sources, &names, &documents);
-    let options = ImportOptions {
+    let names: Vec<String> = sources.iter().map(|source| composed(source.name.clone())).collect();
+    let plain: Vec<_> = texts.iter().map(|it| it.as_ref().ok().map(|it| it.text.as_str())).collect();
+    let upload = Upload::new(&names, &plain);
+    let order = upload.reading_order(&plain);
+    let configuration = upload.files().iter().find(|file| file.is_prometheus());
+    let mut options = ImportOptions {
         project: options.project.clone().map(composed),
         job: options.job.clone().map(composed),
-        upload: Upload { names: names.clone(), credentials },
+        upload: upload.clone(),
         ..options.clone()
     };
-    let links: prometheus::Links = documents.iter().flat_map(prometheus::links).collect();
     let mut state = state.clone();
-    let mut files: Vec<(usize, FileRead)> = Vec::new();
-    let mut order: Vec<_> = texts.into_iter().enumerate().collect();
-    // Jobs come before the files that they have their targets in.
-    order
-        .sort_by_key(|(_, text)| !text.as_ref().is_ok_and(|it| it.text.contains("scrape_configs")));
-    for (at, text) in order {
-        let name = &names[at];
-        let link = links.iter().find(|(pattern, _)| prometheus::is_meant(pattern, name));
-        let job = link.and_then(|(_, job)| prometheus::job_name(job));
-        let job = job.map(|job| job.to_string()).or_else(|| options.job.clone());
-        let options = ImportOptions { job, ..options.clone() };
-        let known =
-            options.upload.credentials.read(name).or_else(|| book(&sources[at], &options, &state));
-        let mut file = known.unwrap_or_else(|| one(name, text, &options, &state));
+    let mut files: BTreeMap<usize, FileRead> = BTreeMap::new();
+    let mut uses: Vec<Vec<FileUse>> = vec![Vec::new(); sources.len()];
+    for at in order {
+        let (name, uploaded) = (&names[at], &upload.files()[at]);
+        options.upload.current = at;
+        options.upload.globals = uses[at].iter().find_map(|it| match it {
+            FileUse::Included(globals) => Some(Globals::clone(globals)),
+            FileUse::Targets(_) => None,
+        });
+        let mut file = match (options.upload.auxiliary(&uses[at]), &uploaded.document) {
+            (Some(file), _) => file,
+            (None, Ok(test)) if uploaded.is_rule_test() => {
+                let file = rule_tests::read(name, test, &files, &options, &state);
+                let unnamed_by = configuration.filter(|_| file.puts.is_empty());
+                in_use(file, None, unnamed_by, &options)
+            }
+            (None, _) => {
+                let file = book(&sources[at], &options, &state);
+                let file = file.unwrap_or_else(|| one(name, &texts[at], &options, &state));
+                in_use(file, plain[at], configuration.filter(|_| uses[at].is_empty()), &options)
+            }
+        };
         file.file.clone_from(&sources[at].name);
+        if let (Ok(text), true) = (&texts[at], file.encoding.is_empty()) {
+            file.encoding.clone_from(&text.encoding);
+        }
+        for (named, usage) in std::mem::take(&mut file.uses) {
+            uses[named].push(usage);
+        }
         // Each list declares the projects and jobs that it needs: another may not be taken.
         let is_own =
             |put: &&Put| file.kind != FileKind::Targets || put.declared.kind == Kind::Target;
         for put in file.puts.iter().filter(is_own) {
             state.suppose(&put.declared);
         }
-        files.push((at, file));
+        files.insert(at, file);
     }
-    files.sort_by_key(|(at, _)| *at);
-    files.into_iter().map(|(_, file)| file).collect()
+    files.into_values().collect()
 }
 
-/// The configurations in a text that name other files.
-fn jobs(text: &str) -> Vec<Raw> {
-    let names_files = ["_file", "file_sd_configs"].iter().any(|key| text.contains(key));
-    if !names_files || dashboards::is_meant(text) {
-        return Vec::new();
+/// A `prometheus.yml` alone says which lists and rule files count. `unnamed_by` is one that does not name this file.
+fn in_use(
+    mut file: FileRead,
+    text: Option<&str>,
+    unnamed_by: Option<&UploadedFile>,
+    options: &ImportOptions,
+) -> FileRead {
+    let is_unknown = file.kind == FileKind::Other && !file.problems.is_empty();
+    let may_be_unused = is_unknown || [FileKind::Targets, FileKind::Rules].contains(&file.kind);
+    if let Some(configuration) = unnamed_by.filter(|_| may_be_unused) {
+        let advice = if file.puts.is_empty() { "" } else { "; import it alone to take it anyway" };
+        let note = format!("not in use: {} does not name it{advice}", configuration.name);
+        return FileRead::with_note(&file.file, FileKind::Other, note);
     }
-    let mut documents = document::raw::parse(text).unwrap_or_default();
-    documents.retain(passwords::is_configuration);
-    documents
+    if file.kind == FileKind::Rules && options.upload.globals.is_some() {
+        file.baseline.rule_file = text.map(str::to_owned);
+    }
+    file
 }
 
 /// How files begin that are neither a text nor a spreadsheet, and what to do with them.
@@ -186,7 +217,7 @@ fn book(source: &Source, options: &ImportOptions, state: &DeclaredState) -> Opti
         return Some(file);
     }
     if !spreadsheet::is_one(&source.bytes) {
-        return None;
+        return other_formats::image(&source.name, &source.bytes);
     }
     let mut file = FileRead::new(&source.name, FileKind::Targets, "XLSX");
     match spreadsheet::sheets(&source.bytes) {
@@ -207,7 +238,7 @@ fn book(source: &Source, options: &ImportOptions, state: &DeclaredState) -> Opti
 
 fn one(
     name: &str,
-    decoded: Result<encoding::DecodedText, (u32, String)>,
+    decoded: &Result<DecodedText, (u32, String)>,
     options: &ImportOptions,
     state: &DeclaredState,
 ) -> FileRead {
@@ -215,7 +246,7 @@ fn one(
     let decoded = match decoded {
         Ok(decoded) => decoded,
         Err((line, message)) => {
-            file.problem(line, Code::Malformed, message);
+            file.problem(*line, Code::Malformed, message);
             return file;
         }
     };
@@ -227,7 +258,7 @@ fn one(
         );
         file.reading(0, message);
     }
-    file.encoding = decoded.encoding;
+    file.encoding.clone_from(&decoded.encoding);
     if passwords::is_pem(&decoded.text) {
         file.note(0, "a certificate or key: nothing of it is taken");
         return file;
@@ -247,6 +278,9 @@ fn text(text: &str, options: &ImportOptions, state: &DeclaredState, file: &mut F
     if let Some(dashboard) = dashboards::of_json(text) {
         file.kind = FileKind::Dashboard;
         dashboards::read(dashboard, 1, options, state, file);
+        return;
+    }
+    if other_formats::note_text(text, file) {
         return;
     }
     match recognise::content(text) {
@@ -272,14 +306,14 @@ pub struct RoutingImport {
     pub puts: Vec<Put>,
     /// Values of secrets among them.
     pub values: Vec<SecretValue>,
-    /// What is still to be done, in the order of the file.
+    /// Notes, in the order of the file.
     pub to_do: Vec<Omission>,
     /// What the program that the file is for would refuse. Nothing should be written then.
     pub errors: Vec<FieldError>,
     /// What it would take and Watchkeep cannot say, in the order of the file.
     pub left_out: Vec<Omission>,
-    /// Whether the same alerts would go to the same places.
-    pub compared: Option<RouteComparison>,
+    /// What its routes are compared by; none where the file has errors.
+    pub probe: Option<RouteProbe>,
 }
 
 /// A part of a file that was not taken over.

@@ -72,6 +72,8 @@ pub(super) fn inner(
         message: format!("{name}: {}", finding.message),
         ..finding
     };
-    file.kind = part.kind;
+    if part.kind != FileKind::Other {
+        file.kind = part.kind;
+    }
     file.add(part, shift);
 }

@@ -2,9 +2,7 @@
 //! They travel beside the objects, and are in no object, note or message.
 
 use super::{
-    Source, encoding,
     form::find,
-    prometheus::is_meant,
     report::{FileKind, FileRead},
 };
 use std::sync::Arc;
@@ -40,25 +38,26 @@ pub(super) enum Credential {
 }
 
 impl CredentialFiles {
-    /// Picks them from `sources`, which are called `names`, by what `documents` say.
-    pub(super) fn of(sources: &[Source], names: &[String], documents: &[Raw]) -> Self {
+    /// Picks them from the files `names` with `texts`, by what `configurations` say.
+    pub(super) fn of<'r>(
+        names: &[String],
+        texts: &[Option<&str>],
+        configurations: impl Iterator<Item = &'r Raw>,
+    ) -> Self {
         let mut named = Vec::new();
-        documents.iter().for_each(|document| files(document, &mut named));
-        let is_named =
-            |(_, name): &(&Source, &String)| named.iter().any(|path| is_meant(path, name));
-        let text = |(source, name): (&Source, &String)| {
-            let text = encoding::decode(&source.bytes, None).map(|it| it.text).unwrap_or_default();
-            (name.clone(), Secret::new(text.trim().to_owned()))
+        configurations.for_each(|document| files(document, &mut named));
+        let is_named = |(name, _): &(&String, _)| named.iter().any(|path| is_meant(path, name));
+        let value = |(name, text): (&String, &Option<&str>)| {
+            (name.clone(), Secret::new(text.unwrap_or_default().trim().to_owned()))
         };
-        Self(Arc::new(sources.iter().zip(names).filter(is_named).map(text).collect()))
+        Self(Arc::new(names.iter().zip(texts).filter(is_named).map(value).collect()))
     }
 
     /// What is said of a file that is one of them: nothing of what it holds.
     pub(super) fn read(&self, name: &str) -> Option<FileRead> {
         self.0.iter().find(|(known, _)| known == name)?;
-        let mut file = FileRead::new(name, FileKind::Prometheus, "");
-        file.note(0, "a password, key or certificate that another of these files names");
-        Some(file)
+        let note = "a password, key or certificate that another of these files names";
+        Some(FileRead::with_note(name, FileKind::Prometheus, note))
     }
 
     /// What a job says as `field` or by the name of a file.
@@ -79,6 +78,16 @@ impl CredentialFiles {
                 .map_or(Credential::Elsewhere(text), |(_, value)| Credential::Value(value.clone())),
         )
     }
+}
+
+/// Whether an uploaded file is the one at `path`: its folder may be another place now, but not another folder.
+fn is_meant(path: &str, file: &str) -> bool {
+    fn parts(path: &str) -> (Option<&str>, Option<&str>) {
+        let mut parts = path.rsplit('/');
+        (parts.next(), parts.next().filter(|folder| !["", ".", "prometheus"].contains(folder)))
+    }
+    let ((name, folder), (own_name, own_folder)) = (parts(path), parts(file));
+    name == own_name && (folder.is_none() || own_folder.is_none() || folder == own_folder)
 }
 
 /// All files that a document names by a key of their own.

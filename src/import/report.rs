@@ -1,8 +1,9 @@
 //! What became of one file: its objects, and everything that somebody has to know of it.
 
-use super::SecretValue;
+use super::{RouteProbe, SecretValue, upload::FileUse, verify::Baseline};
 use serde::Serialize;
 use watchkeep_admission::{code::Code, field_error::FieldError, request::Put};
+use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
 
 /// What a file is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -20,6 +21,8 @@ pub enum FileKind {
     Dashboard,
     /// Watchkeep's own objects.
     Resources,
+    /// A file of another program, which has nothing to import.
+    Other,
 }
 
 /// One thing to say about a file.
@@ -54,6 +57,11 @@ pub struct FileRead {
     pub problems: Vec<Finding>,
     /// What was decided for the one who sent it.
     pub notes: Vec<Finding>,
+    /// Of an `alertmanager.yml`: what its routes are compared by.
+    pub routing: Option<RouteProbe>,
+    /// The other files that it names, by their position in the import.
+    pub(crate) uses: Vec<(usize, FileUse)>,
+    pub(crate) baseline: Baseline,
 }
 
 impl Finding {
@@ -83,13 +91,34 @@ impl FileRead {
             values: Vec::new(),
             problems: Vec::new(),
             notes: Vec::new(),
+            routing: None,
+            uses: Vec::new(),
+            baseline: Baseline::default(),
         }
+    }
+
+    /// A file that has no objects.
+    pub(super) fn with_note(file: &str, kind: FileKind, note: impl Into<String>) -> Self {
+        let mut file = Self::new(file, kind, "");
+        file.note(0, note);
+        file
+    }
+
+    /// Adds an object that stands at `place` in the file.
+    pub(super) fn declare(&mut self, kind: Kind, name: Name, spec: serde_json::Value, place: (u32, u32)) {
+        let mut put = Put::new(Declared { kind, name, labels: Labels::new(), spec });
+        put.places.set("", place);
+        self.puts.push(put);
     }
 
     /// Takes what a part of the file became.
     pub(super) fn add(&mut self, part: Self, change: impl Fn(Finding) -> Finding) {
         self.puts.extend(part.puts);
+        self.routing = part.routing.or(self.routing.take());
         self.values.extend(part.values);
+        self.uses.extend(part.uses);
+        self.baseline.jobs.extend(part.baseline.jobs);
+        self.baseline.not_compared.extend(part.baseline.not_compared);
         self.problems.extend(part.problems.into_iter().map(&change));
         self.notes.extend(part.notes.into_iter().map(&change));
     }

@@ -24,7 +24,10 @@ pub(super) fn read(
     let (groups, errors) = rules::read(documents);
     file.problems.extend(errors.into_iter().map(Into::into));
     let mut given = BTreeSet::new();
-    for group in groups {
+    for mut group in groups {
+        if let Some(globals) = &options.upload.globals {
+            globals.apply_to_rule_group(&mut group.spec);
+        }
         let line = group.place.0;
         let Some(home) = owner(&group, options, state) else {
             let message = "say which project these rules belong to: `--project NAME`";

@@ -159,7 +159,7 @@ fn names_with_accents_apart_are_the_same_names() {
     let sources = sources.map(|(name, text)| Source { name: name.into(), bytes: text.into() });
     let files = read(&sources, &options(), &state);
     assert_eq!((&files[0].file, &files[1].problems), (&sent, &Vec::new()));
-    assert_eq!(files[0].puts[0].declared.spec["job"], "x");
+    assert_eq!(files[1].puts[1].declared.spec["targets"], json!(["10.0.0.5:9100"]));
 }
 
 const SITE: &str = r#"
@@ -200,7 +200,8 @@ fn a_prometheus_yml_becomes_jobs_and_targets_and_says_what_is_missing() {
     let problems: Vec<String> =
         files[1].problems.iter().map(|it| format!("{} {}", it.line.unwrap(), it.message)).collect();
     let expected = [
-        "4 external_labels: not supported yet: region",
+        "4 external_labels: cluster is not imported, but remote_write",
+        "4 external_labels: region is not imported, but remote_write",
         "19 job My SQL: its targets are in gone/*.yml",
         "21 job cloud: discovery by ec2",
         "23 remote_write far: headers/X-Token: not",
@@ -233,7 +234,7 @@ fn a_prometheus_yml_becomes_jobs_and_targets_and_says_what_is_missing() {
     assert_eq!(spec(&after, Kind::ScrapeJob, "node")["scrape_interval"], "30s");
     let both = json!({"job": "node", "project": "shop", "targets": ["10.0.0.5:9100", "10.0.0.6:9100"], "labels": {"rack": "a1"}});
     assert_eq!(*spec(&after, Kind::Target, "10-0-0-5-9100"), both);
-    assert_eq!(spec(&after, Kind::Target, "web-example-80")["targets"], json!(["web.example:80"]));
+    assert_eq!(spec(&after, Kind::Target, "web-example")["targets"], json!(["web.example"]));
     assert_eq!(spec(&after, Kind::Target, "10-0-1-1-9104")["job"], "my-sql");
     assert_eq!(after.of(Kind::Target).count(), 3);
 }
@@ -287,7 +288,7 @@ fn passwords_and_tokens_become_values_of_secrets_and_are_shown_nowhere() {
     let file = &files[3];
     let given = file.values.iter().map(|it| (it.secret.as_str(), it.value.expose().as_str()));
     assert_eq!(given.collect::<Vec<_>>(), [("scrape-plain", "0123"), ("scrape-token", "hush-5")]);
-    let to_do: Vec<&str> = file.notes.iter().map(|it| it.message.as_str()).collect();
+    let to_do: Vec<&str> = file.notes[1..].iter().map(|it| it.message.as_str()).collect();
     for (note, name) in to_do.iter().zip(["scrape-shown", "scrape-gone"]) {
         assert!(note.contains(&format!("`watchkeep secret set {name}`")), "{to_do:?}");
     }

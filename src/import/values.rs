@@ -71,7 +71,7 @@ fn one(
         Form::Foreign => file.problem(line, Code::NotSupported, foreign(&document)),
         Form::Prometheus => {
             file.kind = FileKind::Prometheus;
-            prometheus::read(document, options, state, file);
+            prometheus::read(&document, options, state, file);
         }
         Form::Alertmanager => {
             file.kind = FileKind::Alertmanager;
@@ -90,26 +90,7 @@ fn one(
             }
         }
         Form::Targets | Form::Resources | Form::Unknown => {
-            list_of_targets(&document, options, state, file);
-        }
-    }
-}
-
-fn list_of_targets(
-    document: &Raw,
-    options: &ImportOptions,
-    state: &DeclaredState,
-    file: &mut FileRead,
-) {
-    match targets::of_value(document) {
-        Some(list) => {
-            file.kind = FileKind::Targets;
-            targets::of_list(list, options, state, file);
-        }
-        None => {
-            let message = "this format is not recognised: it has neither targets nor rules, and \
-                           is not a dashboard or a configuration of Prometheus or Alertmanager";
-            file.problem(document.place.0, Code::Malformed, message);
+            targets::of_document(&document, options, state, file);
         }
     }
 }
@@ -125,7 +106,7 @@ fn foreign(document: &Raw) -> String {
     }
 }
 
-/// Takes over an `alertmanager.yml`, and says how it compares.
+/// Reads an `alertmanager.yml`.
 fn routing(text: &str, state: &DeclaredState, file: &mut FileRead) {
     let imported = alertmanager(text, state);
     file.problems.extend(imported.errors.into_iter().map(Finding::from));
@@ -140,19 +121,7 @@ fn routing(text: &str, state: &DeclaredState, file: &mut FileRead) {
     }
     file.puts.extend(imported.puts);
     file.values.extend(imported.values);
-    if let Some(compared) = imported.compared {
-        let (tried, other) = (compared.tried, compared.different.len());
-        file.note(
-            0,
-            format!(
-                "compared with alerts made up for each route of this file: {} of {tried} go to the \
-                 same receivers",
-                tried - other
-            ),
-        );
-        let different = compared.different.into_iter().take(20);
-        different.for_each(|words| file.note(0, format!("an alert {words}")));
-    }
+    file.routing = imported.probe;
 }
 
 pub(super) fn take(value: Raw, key: &str) -> Option<Raw> {

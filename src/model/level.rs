@@ -128,6 +128,7 @@ pub const LATER: &[Later] = &[
     Later { since: 5, kind: Kind::Rotation, path: "away/*/from_time" },
     Later { since: 5, kind: Kind::Rotation, path: "away/*/to_time" },
     Later { since: 5, kind: Kind::RuleGroup, path: "read_all_projects" },
+    Later { since: 5, kind: Kind::ScrapeJob, path: "tls_config/key_secret" },
     Later { since: 5, kind: Kind::Target, path: "check" },
     Later { since: 5, kind: Kind::Settings, path: "reports" },
 ];

@@ -36,6 +36,7 @@ const FIELDS: &[(Kind, &str, Kind)] = &[
     (Kind::Exporter, "secrets/*/secret", Kind::Secret),
     (Kind::ScrapeJob, "basic_auth/password_secret", Kind::Secret),
     (Kind::ScrapeJob, "authorization/credentials_secret", Kind::Secret),
+    (Kind::ScrapeJob, "tls_config/key_secret", Kind::Secret),
     (Kind::Target, "job", Kind::ScrapeJob),
     (Kind::Target, "project", Kind::Project),
     (Kind::Target, "check/basic_auth/password_secret", Kind::Secret),

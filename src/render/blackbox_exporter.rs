@@ -28,7 +28,7 @@ const NAME: &str = "blackbox_exporter";
 const DECODES_TWICE: (u32, u32) = (0, 29);
 /// Label of a target whose address would be changed by that: the address, encoded once more. Relabelling cannot
 /// replace every occurrence of a character, so the target list brings it.
-pub(super) const ENCODED_ADDRESS: &str = "__encoded_address__";
+pub const ENCODED_ADDRESS: &str = "__encoded_address__";
 const TARGET: &str = "__param_target";
 
 /// One on every node where a bundle brought it.
@@ -141,6 +141,12 @@ fn asked_for(state: &DeclaredState) -> BTreeSet<&str> {
     let labels = state.of(Kind::Target).filter_map(|target| target.spec["labels"].as_object());
     let of_targets = labels.filter_map(|labels| labels.get("__param_module")?.as_str());
     of_jobs.chain(of_targets).collect()
+}
+
+/// Whether the nodes' prober has a module of this name.
+#[must_use]
+pub fn has_module(name: &str) -> bool {
+    ["http_2xx", "icmp", "tcp_connect"].contains(&name) || module(name).is_some()
 }
 
 /// What a module does whose name says it.

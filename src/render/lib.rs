@@ -23,6 +23,7 @@ pub mod placement;
 pub mod rendered;
 pub mod routing;
 pub mod rule_tests;
+pub mod scrape_pools;
 pub mod thanos;
 pub mod thresholds;
 pub mod website_checks;
@@ -47,6 +48,7 @@ pub mod yaml;
 pub(crate) mod tests;
 
 pub use alertmanager::ALERTMANAGER;
+pub use blackbox_exporter::{ENCODED_ADDRESS, has_module};
 pub use claims::job_of_pool;
 pub use expression_check::expressions;
 pub use facts::{Build, CertificatePaths, Login, NodeFacts};
@@ -59,6 +61,7 @@ pub use rendered::{
 };
 pub use rule_tests::{Trial, rule_test};
 pub use share::is_moving;
+pub use web_config::PROBER;
 
 use process::Frame;
 use watchkeep_model::{

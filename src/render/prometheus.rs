@@ -8,7 +8,7 @@ pub mod entry;
 mod regions;
 mod remote;
 mod retention;
-mod scraping;
+pub(super) mod scraping;
 
 use super::{
     Alone, Check, CheckArgument, Component, Context, File, ProgramState, Reload, RenderError,

@@ -6,9 +6,10 @@ use std::{collections::BTreeSet, path::Path};
 use watchkeep_model::{Kind, cluster::DeclaredState, reference::references};
 
 /// Where a login has the name of its secret, and the field of Prometheus for its file.
-const LOGINS: [(&str, &str, &str); 2] = [
+const LOGINS: [(&str, &str, &str); 3] = [
     ("basic_auth", "password_secret", "password_file"),
     ("authorization", "credentials_secret", "credentials_file"),
+    ("tls_config", "key_secret", "key_file"),
 ];
 
 /// The secrets that scrape jobs and remote storages use.
@@ -44,11 +45,14 @@ mod tests {
         let bearer = json!({"authorization": {"credentials_secret": "api.token"}});
         put(&mut state, Kind::ScrapeJob, "db", basic);
         put(&mut state, Kind::ScrapeJob, "api", bearer);
+        put(&mut state, Kind::ScrapeJob, "etcd", json!({"tls_config": {"key_secret": "etcd"}}));
         let facts = facts();
         let rendered = render(&state, NodeId(1), &facts).unwrap();
         let prometheus = &rendered.components["prometheus"];
         let text = std::str::from_utf8(&prometheus.files["prometheus.yml"].bytes).unwrap();
-        for (secret, field) in [("db", "password_file"), ("api.token", "credentials_file")] {
+        for (secret, field) in
+            [("db", "password_file"), ("api.token", "credentials_file"), ("etcd", "key_file")]
+        {
             assert!(prometheus.secrets.contains(secret));
             let file = facts.secrets_dir.join(secret);
             assert!(text.contains(&format!("{field}: {}", file.display())), "{text}");

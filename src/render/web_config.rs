@@ -54,7 +54,7 @@ pub(super) fn login(context: &Context<'_>) -> Value {
 }
 
 /// In the place of an address in a scrape job: the node's own prober. Nodes may have it at different ones.
-pub(super) const PROBER: &str = "blackbox_exporter";
+pub const PROBER: &str = "blackbox_exporter";
 
 /// Puts the address of the node's own prober where a job says that it is to be asked.
 pub(super) fn point_at_prober(job: &mut Map<String, Value>, address: &str) {

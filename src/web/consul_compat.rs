@@ -25,7 +25,7 @@ pub fn token(parts: &Parts) -> Option<String> {
 }
 
 /// A problem as Consul says it: clients look for its words and its status.
-pub fn told(problem: &Problem) -> Response {
+pub(crate) fn error_response(problem: &Problem) -> Response {
     let is_refused = matches!(problem.status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN);
     let (status, text) = match is_refused {
         true => (StatusCode::FORBIDDEN, format!("Permission denied: {}", problem.detail)),

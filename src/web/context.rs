@@ -45,10 +45,7 @@ pub async fn context(State(front): State<AppState>, mut request: Request, next: 
     if let Some(problem) = answer.extensions_mut().remove::<Problem>() {
         log(&problem, &method, &path, &request_id);
         let allow = answer.headers_mut().remove(header::ALLOW);
-        answer = match path.starts_with(crate::consul_compat::PREFIX) {
-            true => crate::consul_compat::told(&problem),
-            false => problem.into_answer(&path, &request_id, language),
-        };
+        answer = crate::error_format::response(problem, &path, &request_id, language);
         if let Some(allow) = allow {
             answer.headers_mut().insert(header::ALLOW, allow);
         }

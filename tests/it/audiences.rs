@@ -59,6 +59,7 @@ async fn a_rule_for_all_projects_names_who_is_notified_in_each() {
     site.list_form_and_command_line_agree().await;
     site.a_developer_sees_their_part().await;
     site.the_report_has_the_chosen_project().await;
+    site.the_overview_counts_only_rules_that_notify_nobody().await;
 }
 
 /// Metrics of a machine, and an inbox.
@@ -128,6 +129,19 @@ impl Site {
         let table = self.cli(&["alert", "who", "--rule", "Quiet"]).await;
         let words: Vec<&str> = table.lines().skip(1).flat_map(str::split_whitespace).collect();
         assert_eq!(words, ["quiet", "lab", "nobody", "quiet", "shop", "Ops"]);
+    }
+
+    async fn the_overview_counts_only_rules_that_notify_nobody(&self) {
+        let policy = json!({"matchers": ["host=\"lab-1\""], "receiver": "ops"});
+        self.node.put(&self.token, "policies/lab-1", policy).await;
+        let rules =
+            json!([{"alert": "ByHost", "expr": QUIET}, {"alert": "Summed", "expr": "sum(up) < 0"}]);
+        self.node
+            .put(&self.token, "rule-groups/lab", json!({"project": "lab", "rules": rules}))
+            .await;
+        let overview = self.get(&self.token, "/api/v1/overview?project=lab").await;
+        let rules = &overview["items"][0]["rules"];
+        assert_eq!((&rules["total"], &rules["untold"]), (&json!(2), &json!(1)), "{overview}");
     }
 
     async fn a_developer_sees_their_part(&self) {

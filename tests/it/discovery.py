@@ -36,8 +36,13 @@ waiting.join()
 assert [it["Service"]["ID"] for it in answers[0][1]] == ["Python 0"], answers
 assert int(answers[0][0]) > int(index), answers
 
-assert client.agent.service.register("python", service_id="extra", address="127.0.45.29", port=1)
-assert client.agent.service.deregister("extra")
+assert client.status.leader()
+assert len(client.catalog.datacenters()) == 1
+assert len(client.catalog.nodes()[1]) == len(targets)
+assert client.agent.checks()["service:Python 0"]["Status"] == "passing"
+
+assert client.agent.service.register("python", service_id="extra/1", address="127.0.45.29", port=1)
+assert client.agent.service.deregister("extra/1")
 assert len(client.catalog.service("python")[1]) == len(targets)
 try:
     consul.Consul(host=host, port=int(port), token="nobody").catalog.services()

@@ -130,7 +130,7 @@ impl Developer<'_> {
             assert_eq!(status, wanted, "{path}: {text}");
             let (status, answer) = self.demo.call(1, "GET", path, None).await.unwrap();
             assert_eq!(status, wanted, "{path} without a scope: {answer}");
-            assert!(status == 200 || answer["code"] == "WK-2006", "{path}: {answer}");
+            assert!(status == 200 || answer.to_string().contains("WK-2006"), "{path}: {answer}");
         }
     }
 

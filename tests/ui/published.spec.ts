@@ -43,7 +43,7 @@ function look(panel: Element): { outcome: Outcome; said: string } {
     return { outcome: "named", said };
   // In the dashboard's own words, where it has some.
   if (panel.querySelector("[data-empty]"))
-    return { outcome: said.includes("Not supported and left out:") ? "named" : "empty", said };
+    return { outcome: said.includes("Ignored:") ? "named" : "empty", said };
   const title = panel.querySelector("h2, h3")?.textContent?.trim() ?? "";
   const isDrawn = said !== title || panel.querySelector("canvas, [role=img], table") !== null;
   return { outcome: isDrawn ? "drawn" : "waiting", said };

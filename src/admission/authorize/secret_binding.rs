@@ -103,7 +103,7 @@ impl Server {
                 if let Some(fields) = who.as_object_mut() {
                     fields.retain(|field, _| !JOB_FIELDS.contains(&field.as_str()));
                 }
-                job_secret(spec).map(|secret| Self { who, secret }).into_iter().collect()
+                secrets_of(kind, spec).map(|secret| Self { who: who.clone(), secret }).collect()
             }
             Kind::Exporter | Kind::RemoteStorage | Kind::Source => {
                 let harmless = match kind {
@@ -118,14 +118,14 @@ impl Server {
                 // What it finds is shown what the jobs show that it names.
                 let services = spec["services"].as_array().into_iter().flatten();
                 let named = services.chain([&spec["job"]]).filter(|_| kind == Kind::Source);
-                let by_jobs = named.filter_map(|job| jobs.get(job.as_str()?).cloned());
+                let by_jobs = named.filter_map(|job| jobs.get(job.as_str()?)).flatten().cloned();
                 let secrets = secrets_of(kind, spec).chain(by_jobs);
                 secrets.map(|secret| Self { who: who.clone(), secret }).collect()
             }
             // Labels steer requests, too.
             Kind::Target => {
-                let secret = spec["job"].as_str().and_then(|job| jobs.get(job)).cloned();
-                let secrets = secret.into_iter().chain(secrets_of(kind, spec));
+                let of_job = spec["job"].as_str().and_then(|job| jobs.get(job));
+                let secrets = of_job.into_iter().flatten().cloned().chain(secrets_of(kind, spec));
                 secrets.map(|secret| Self { who: spec.clone(), secret }).collect()
             }
             _ => Vec::new(),
@@ -164,13 +164,11 @@ fn given_to_host(name: &str, labels: &Labels, exporters: &[Value]) -> Vec<Server
     secrets.map(|secret| Server { who: name.into(), secret }).collect()
 }
 
-/// Scrape jobs that show a secret, each with its name.
-type JobSecrets = BTreeMap<String, String>;
+/// Scrape job → the secrets that it signs in with.
+type JobSecrets = BTreeMap<String, Vec<String>>;
 
-/// The secret that a scrape job shows; Prometheus takes one login at most.
-fn job_secret(job: &Value) -> Option<String> {
-    let mut secrets = references(Kind::ScrapeJob, job).into_iter();
-    secrets.find(|reference| reference.kind == Kind::Secret).map(|secret| secret.name)
+fn job_secrets(job: &Value) -> Vec<String> {
+    secrets_of(Kind::ScrapeJob, job).collect()
 }
 
 /// Refuses objects by which a password would reach another server than before, unless their author may decide that.
@@ -196,13 +194,10 @@ impl<'a> SecretBinding<'a> {
         }
         let jobs = state.of(Kind::ScrapeJob);
         let jobs_before: JobSecrets =
-            jobs.filter_map(|job| Some((job.name.to_string(), job_secret(&job.spec)?))).collect();
+            jobs.map(|job| (job.name.to_string(), job_secrets(&job.spec))).collect();
         let mut jobs_after = jobs_before.clone();
         for job in puts.iter().map(|put| &put.declared).filter(|it| it.kind == Kind::ScrapeJob) {
-            match job_secret(&job.spec) {
-                Some(secret) => jobs_after.insert(job.name.to_string(), secret),
-                None => jobs_after.remove(job.name.as_str()),
-            };
+            jobs_after.insert(job.name.to_string(), job_secrets(&job.spec));
         }
         let exporters = state.of(Kind::Exporter).map(|it| (*it.spec).clone()).collect();
         Some(Self { store, state, actor: &identity.actor, jobs_before, jobs_after, exporters })

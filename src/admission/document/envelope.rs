@@ -10,8 +10,8 @@ use watchkeep_model::{
     resource::Declared,
 };
 
-/// Accepted on input and ignored, so that an export can be applied again.
-const SERVER_FIELDS: [&str; 4] = ["revision", "created", "updated", "by"];
+/// Accepted on input and ignored, so that what `export` and `get` print can be applied again.
+const SERVER_FIELDS: [&str; 5] = ["revision", "created", "updated", "by", "observed"];
 
 /// Reads one object. `unnamed` is its path in errors as long as kind and name are not known.
 pub(super) fn read(node: Node, unnamed: &str) -> Result<Put, Vec<FieldError>> {

@@ -110,7 +110,7 @@ pub fn to_yaml<'a>(resources: impl IntoIterator<Item = &'a Resource>) -> Result<
 
 fn objects(documents: Vec<Node>) -> Parsed {
     let mut parsed = Parsed::default();
-    let items = documents.into_iter().flat_map(Node::into_items);
+    let items = documents.into_iter().map(unwrap_page).flat_map(Node::into_items);
     for (position, node) in items.enumerate() {
         match envelope::read(node, &format!("document/{}", position + 1)) {
             Ok(put) => parsed.puts.push(put),
@@ -118,6 +118,15 @@ fn objects(documents: Vec<Node>) -> Parsed {
         }
     }
     parsed
+}
+
+/// The list in `{"items": […], "total": N}`, which `watchkeep get KINDS -o json` prints.
+fn unwrap_page(mut node: Node) -> Node {
+    let has_two_fields = node.value.as_object().is_some_and(|fields| fields.len() == 2);
+    if has_two_fields && node.value["items"].is_array() && node.value["total"].is_number() {
+        return Node::without_places(node.value["items"].take());
+    }
+    node
 }
 
 /// What the parser says, without advice to its caller and without the place, which has fields of

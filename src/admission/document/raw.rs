@@ -75,4 +75,19 @@ mod tests {
         assert_eq!(values, expected);
         assert_eq!(pairs[1].1.place, (2, 4));
     }
+
+    #[test]
+    fn aliases_and_merges_keep_their_values() {
+        fn texts(raw: &Raw) -> Vec<&str> {
+            match &raw.value {
+                RawValue::Null => Vec::new(),
+                RawValue::Text(text) | RawValue::Bare(text) => vec![text],
+                RawValue::List(items) => items.iter().flat_map(texts).collect(),
+                RawValue::Map(pairs) => pairs.iter().flat_map(|(_, it)| texts(it)).collect(),
+            }
+        }
+        let text = "a: &n 1.50\nb: *n\nc: &m {k: [2, *n]}\nd: *m\ne:\n  <<: *m\n";
+        let documents = parse(text).unwrap();
+        assert_eq!(texts(&documents[0]), ["1.50", "1.50", "2", "1.50", "2", "1.50", "2", "1.50"]);
+    }
 }

@@ -140,7 +140,8 @@ impl<'de> Deserialize<'de> for Located {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let spanned = Spanned::<Tree>::deserialize(deserializer)?;
         let narrow = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
-        let span = spanned.referenced.span();
+        // Of an alias, the text stands at its anchor.
+        let span = spanned.defined.span();
         let bytes = span.byte_offset().zip(span.byte_len()).and_then(|(start, length)| {
             let start = usize::try_from(start).ok()?;
             Some(start..start + usize::try_from(length).ok()?)

@@ -81,7 +81,7 @@ pub(crate) fn confine_change(
 }
 
 /// Confines the expressions of a spec. Returns the rules whose expression cannot be confined.
-pub(crate) fn confine_expressions(spec: &mut Value) -> Vec<(usize, Fault)> {
+pub fn confine_expressions(spec: &mut Value) -> Vec<(usize, Fault)> {
     let Some(group) = to_confine(spec) else { return Vec::new() };
     let mut faults = Vec::new();
     for (index, rule) in group.rules.iter().enumerate() {

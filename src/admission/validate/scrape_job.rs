@@ -41,6 +41,10 @@ fn way_out(path: &str) -> &'static str {
         ("", "bearer_token" | "bearer_token_file") => {
             "put the token into a secret and name it in `credentials_secret` in `authorization`"
         }
+        ("tls_config", "key" | "key_file") => {
+            "put the key into a secret and name it in `key_secret`"
+        }
+        ("tls_config", "cert_file") => "put the certificate's text into `cert`",
         _ => "secrets and files of the node cannot be part of a scrape job",
     }
 }

@@ -19,16 +19,23 @@ pub(super) fn check(target: &Target, state: &DeclaredState, findings: &mut Findi
         findings.spec("targets", Code::BadValue, "at least one target is required");
     }
     let probed = probes(state, &target.job);
+    let job = state.get(Kind::ScrapeJob, &target.job);
+    let has_scheme = job.is_some_and(|job| job.spec["scheme"].is_string());
     for (position, address) in target.targets.iter().enumerate() {
         let path = format!("targets/{position}");
         if !probed {
+            // As in Prometheus, a host alone has the port of the scheme. Without a scheme, the port was forgotten.
+            if has_scheme && address::check(&format!("{address}:80")).is_ok() {
+                continue;
+            }
             findings.check(path, Code::TargetAddress, address::check(address));
         } else if address.is_empty() || address.contains(char::is_whitespace) {
             findings.spec(path, Code::TargetAddress, "must not be empty or contain spaces");
         }
     }
     for name in target.labels.keys() {
-        if (name.starts_with("__") && !steers_scrape(name)) || name == "job" {
+        let is_reserved = name.starts_with("__") && !name.starts_with("__meta_");
+        if (is_reserved && !steers_scrape(name)) || name == "job" {
             let message = format!("`{name}` is set by Prometheus and cannot be declared");
             findings.spec(format_args!("labels/{name}"), Code::Label, message);
         }

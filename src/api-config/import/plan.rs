@@ -1,7 +1,7 @@
 //! Files on their way into the store: what of them is good, what a write of it would change, and
 //! whether the one who sends them has seen that.
 
-use super::secret_values::NewValue;
+use super::{comparison::ImportComparison, secret_values::NewValue};
 use axum::http::StatusCode;
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
@@ -23,7 +23,7 @@ use watchkeep_web::{
 /// Files on their way into the store.
 pub(super) struct ImportPlan {
     pub(super) files: Vec<FileRead>,
-    partial: bool,
+    pub(super) partial: bool,
     /// What planning found wrong, by file.
     pub(super) refused: Vec<Vec<ProblemItem>>,
     /// Objects that cannot be.
@@ -33,13 +33,14 @@ pub(super) struct ImportPlan {
     /// What secrets get that are declared already.
     pub(super) values: BTreeMap<Key, NewValue>,
     pub(super) warnings: Vec<String>,
+    pub(super) comparison: Option<ImportComparison>,
 }
 
 impl ImportPlan {
     pub(super) fn new(files: Vec<FileRead>, partial: bool) -> Self {
         let refused = files.iter().map(|_| Vec::new()).collect();
         let (bad, outcome, warnings) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
-        Self { files, partial, refused, bad, outcome, values: BTreeMap::new(), warnings }
+        Self { files, partial, refused, bad, outcome, values: BTreeMap::new(), warnings, comparison: None }
     }
 
     pub(super) fn is_left_out(&self, at: usize) -> bool {
@@ -67,8 +68,9 @@ impl ImportPlan {
         puts
     }
 
-    /// Leaves out what cannot be, and then what needs it, until the rest is good.
-    pub(super) async fn settle(&mut self, deps: &Deps, author: &Author) -> Result<(), Problem> {
+    /// Leaves out what cannot be, and then what needs it, until the rest is good. Returns the state with that rest.
+    pub(super) async fn settle(&mut self, deps: &Deps, author: &Author) -> Result<DeclaredState, Problem> {
+        (self.outcome, self.warnings) = Default::default();
         // Files of other systems have no labels of objects, so importing them again removes none.
         let state = deps.state();
         for put in self.files.iter_mut().flat_map(|file| &mut file.puts) {
@@ -80,7 +82,7 @@ impl ImportPlan {
         loop {
             let puts = self.puts();
             if puts.is_empty() {
-                return Ok(());
+                return Ok(DeclaredState::clone(&state));
             }
             let request = Request { puts, partial: true, ..author.request("imported") };
             let (errors, outcome) = match change::foresee(deps, author, request).await {
@@ -95,7 +97,7 @@ impl ImportPlan {
             if let Some(outcome) = outcome
                 && before == (self.bad.len(), self.left_out())
             {
-                let deps = deps.clone();
+                let (deps, after) = (deps.clone(), outcome.plan.candidate.clone());
                 (self.warnings, self.outcome) = off_runtime(move || {
                     let unrouted = unrouted::lines(&deps, &outcome);
                     let mut warnings = outcome.warnings;
@@ -103,12 +105,12 @@ impl ImportPlan {
                     (warnings, outcome.plan.objects.into_iter().map(told).collect())
                 })
                 .await?;
-                return Ok(());
+                return Ok(after);
             }
         }
     }
 
-    fn left_out(&self) -> usize {
+    pub(super) fn left_out(&self) -> usize {
         (0..self.files.len()).filter(|at| self.is_left_out(*at)).count()
     }
 

@@ -3,13 +3,15 @@
 use super::{
     catalog::AgentService,
     checks::{self, Check, Status},
+    query::ConsulQuery,
+    register::decode,
     services::{instances, is_of, registered},
 };
 use axum::{
     extract::{RawQuery, State},
     http::StatusCode,
 };
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use watchkeep_access::{
     Identity, Policy,
@@ -22,22 +24,26 @@ use watchkeep_web::{
     AppState,
     deps::{Deps, WRITE_DEADLINE},
     error::Problem,
-    extract::{Path, ScopedDeps},
+    extract::{Path, Raw, ScopedDeps},
     router::GuardedRouter,
     routes,
 };
 
 /// Begins the id of a check that was given none.
 const SERVICE: &str = "service:";
+/// Characters of a report's output that are stored.
+const OUTPUT_MAX: usize = 500;
 
 pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
     let (viewer, writer) = (Policy::Within(RoleName::Viewer), Policy::Write(Kind::Target));
     router
         .add(viewer, routes!(agent_self))
         .add(viewer, routes!(agent_services))
+        .add(viewer, routes!(agent_service))
         .add(writer, routes!(agent_check_pass))
         .add(writer, routes!(agent_check_warn))
         .add(writer, routes!(agent_check_fail))
+        .add(writer, routes!(agent_check_update))
 }
 
 /// Who answers.
@@ -83,13 +89,35 @@ async fn agent_self(ScopedDeps(deps): ScopedDeps) -> axum::Json<AgentSelf> {
     responses((status = 200, description = "By id", body = BTreeMap<String, AgentService>)))]
 async fn agent_services(
     ScopedDeps(deps): ScopedDeps,
+    _: ConsulQuery,
 ) -> axum::Json<BTreeMap<String, AgentService>> {
     let all = instances(&deps.state(), None, &BTreeMap::new());
     axum::Json(all.iter().map(|it| (it.id.clone(), it.into())).collect())
 }
 
+/// One instance.
+#[utoipa::path(get, path = "/v1/agent/service/{*id}", tag = "consul",
+    params(("id" = String, Path, description = "Id of the instance")),
+    responses((status = 200, description = "The instance", body = AgentService)))]
+async fn agent_service(
+    ScopedDeps(deps): ScopedDeps,
+    Path(id): Path<String>,
+    _: ConsulQuery,
+) -> Result<axum::Json<AgentService>, Problem> {
+    let find =
+        || instances(&deps.state(), None, &BTreeMap::new()).into_iter().find(|it| it.id == id);
+    let mut found = find();
+    // It may have been registered at another node a moment ago.
+    if found.is_none() && deps.store.barrier(WRITE_DEADLINE).await.is_ok() {
+        found = find();
+    }
+    let unknown =
+        || Problem::new(StatusCode::NOT_FOUND, "WK-2005", format!("unknown service ID: {id}"));
+    found.map(|it| axum::Json(AgentService::from(&it))).ok_or_else(unknown)
+}
+
 /// Report that a check passes, for as long as its time to live lasts.
-#[utoipa::path(put, path = "/v1/agent/check/pass/{id}", tag = "consul",
+#[utoipa::path(put, path = "/v1/agent/check/pass/{*id}", tag = "consul",
     params(("id" = String, Path, description = "Id of the check: `service:ID` where it was given none"),
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
@@ -97,14 +125,14 @@ async fn agent_check_pass(
     front: State<AppState>,
     opened: ScopedDeps,
     identity: Identity,
-    id: Path<String>,
-    query: RawQuery,
+    Path(id): Path<String>,
+    RawQuery(query): RawQuery,
 ) -> Result<StatusCode, Problem> {
-    report(&front, opened, &identity, (id, query), Status::Passing).await
+    report(&front, opened, &identity, &id, Status::Passing, &note(query.as_deref())).await
 }
 
 /// Report that somebody should look at a service.
-#[utoipa::path(put, path = "/v1/agent/check/warn/{id}", tag = "consul",
+#[utoipa::path(put, path = "/v1/agent/check/warn/{*id}", tag = "consul",
     params(("id" = String, Path, description = "Id of the check"),
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
@@ -112,14 +140,14 @@ async fn agent_check_warn(
     front: State<AppState>,
     opened: ScopedDeps,
     identity: Identity,
-    id: Path<String>,
-    query: RawQuery,
+    Path(id): Path<String>,
+    RawQuery(query): RawQuery,
 ) -> Result<StatusCode, Problem> {
-    report(&front, opened, &identity, (id, query), Status::Warning).await
+    report(&front, opened, &identity, &id, Status::Warning, &note(query.as_deref())).await
 }
 
 /// Report that a service fails.
-#[utoipa::path(put, path = "/v1/agent/check/fail/{id}", tag = "consul",
+#[utoipa::path(put, path = "/v1/agent/check/fail/{*id}", tag = "consul",
     params(("id" = String, Path, description = "Id of the check"),
         ("note" = Option<String>, Query, description = "For people")),
     responses((status = 200, description = "It counts")))]
@@ -127,18 +155,46 @@ async fn agent_check_fail(
     front: State<AppState>,
     opened: ScopedDeps,
     identity: Identity,
-    id: Path<String>,
-    query: RawQuery,
+    Path(id): Path<String>,
+    RawQuery(query): RawQuery,
 ) -> Result<StatusCode, Problem> {
-    report(&front, opened, &identity, (id, query), Status::Critical).await
+    report(&front, opened, &identity, &id, Status::Critical, &note(query.as_deref())).await
+}
+
+/// A report of a check. Field names are read in any case.
+#[derive(Debug, Deserialize, utoipa::ToSchema)]
+struct CheckUpdate {
+    /// How the service is.
+    #[schema(rename = "Status")]
+    status: Status,
+    /// The same in words.
+    #[schema(rename = "Output")]
+    output: Option<String>,
+}
+
+/// Report the status of a check.
+#[utoipa::path(put, path = "/v1/agent/check/update/{*id}", tag = "consul",
+    params(("id" = String, Path, description = "Id of the check")),
+    request_body = CheckUpdate,
+    responses((status = 200, description = "It counts")))]
+async fn agent_check_update(
+    front: State<AppState>,
+    opened: ScopedDeps,
+    identity: Identity,
+    Path(id): Path<String>,
+    Raw(body): Raw,
+) -> Result<StatusCode, Problem> {
+    let CheckUpdate { status, output } = decode(&body)?;
+    report(&front, opened, &identity, &id, status, &output.unwrap_or_default()).await
 }
 
 async fn report(
     front: &AppState,
     ScopedDeps(deps): ScopedDeps,
     identity: &Identity,
-    (Path(id), RawQuery(query)): (Path<String>, RawQuery),
+    id: &str,
     status: Status,
+    output: &str,
 ) -> Result<StatusCode, Problem> {
     let unknown = || {
         let detail = format!(
@@ -146,19 +202,20 @@ async fn report(
         );
         Problem::new(StatusCode::NOT_FOUND, "WK-2005", detail)
     };
-    let mut found = find(front, &deps, identity, &id)?;
+    let mut found = find(front, &deps, identity, id)?;
     if found.is_none() {
         // It may have been registered at another node a moment ago.
         deps.store.barrier(WRITE_DEADLINE).await?;
-        found = find(front, &deps, identity, &id)?;
+        found = find(front, &deps, identity, id)?;
     }
     let (target, mut check) = found.ok_or_else(unknown)?;
-    let (output, now) = (note(query.as_deref().unwrap_or_default()), now());
+    let output: String = output.chars().filter(|c| !c.is_control()).take(OUTPUT_MAX).collect();
+    let now = now();
     if check.says_the_same(status, &output, now) {
         return Ok(StatusCode::OK);
     }
     (check.status, check.output, check.at) = (status, output, now);
-    let change = checks::put(&target, &id, &check)?;
+    let change = checks::put(&target, id, &check)?;
     deps.write(&identity.actor, "a service reported a check", Vec::new(), vec![change]).await?;
     Ok(StatusCode::OK)
 }
@@ -205,10 +262,9 @@ fn look_for(
     }))
 }
 
-/// `?note=…`, at most a line of it.
-fn note(query: &str) -> String {
-    let note = query.split('&').find_map(|pair| pair.strip_prefix("note=")).unwrap_or_default();
-    let note = note.replace('+', " ");
-    let text = percent_encoding::percent_decode_str(&note).decode_utf8_lossy();
-    text.chars().filter(|c| !c.is_control()).take(500).collect()
+/// `?note=…`
+fn note(query: Option<&str>) -> String {
+    let note = query.unwrap_or_default().split('&').find_map(|pair| pair.strip_prefix("note="));
+    let note = note.unwrap_or_default().replace('+', " ");
+    percent_encoding::percent_decode_str(&note).decode_utf8_lossy().into_owned()
 }

@@ -1,10 +1,11 @@
 //! Blocking queries: an answer that waits until it is another one.
 //!
-//! The index is that of the last change of what is declared, or of the last report that the answer is made of.
-//! Whoever has an older one is answered at once; else the answer is made anew after each change that concerns
-//! it, and sent when it differs.
+//! The index is that of the last change of what is declared, or of the last report that the response is made of;
+//! for health, that of the scrapes is added. A client with a lower index gets its response at once. Otherwise the
+//! response is made again after each change that concerns it, and sent when it differs. A higher index waits too, as in
+//! Consul: nodes see a failed scrape at different times, and a client behind a load balancer must not spin.
 
-use super::{checks, query::ConsulQuery};
+use super::{checks, query::ConsulQuery, scrapes::ScrapeWatch};
 use axum::{
     http::HeaderName,
     response::{IntoResponse, Response},
@@ -31,12 +32,11 @@ const CONTACT: HeaderName = HeaderName::from_static("x-consul-lastcontact");
 const GATHER: Duration = Duration::from_secs(2);
 
 /// What an answer is made of.
-#[derive(Debug, Clone, Copy)]
 pub(super) enum Source<'a> {
     /// Declared objects.
     Declared,
-    /// Also the checks of this service.
-    Checks(&'a str),
+    /// Also the checks of this service, and the scrapes if it has instances without a TTL check.
+    Health(&'a str, Option<ScrapeWatch>),
 }
 
 /// An answer as of now.
@@ -46,12 +46,14 @@ pub(super) struct Snapshot<T> {
     pub(super) until: Option<UnixMs>,
     /// Of the last report that it is made of.
     pub(super) index: u64,
+    /// Of the scrapes that it is made of.
+    pub(super) scrape_index: u64,
 }
 
 impl<T> Snapshot<T> {
     /// One that only a change can make another one.
     pub(super) const fn of(body: T) -> Self {
-        Self { body, until: None, index: 0 }
+        Self { body, until: None, index: 0, scrape_index: 0 }
     }
 }
 
@@ -67,14 +69,14 @@ pub(super) async fn answer<T: Serialize + PartialEq>(
     let (changes, since) = (deps.store.changes(), deps.whole().index);
     let make = || as_of(deps, &make);
     let mut made = make()?;
-    if asked.index == Some(made.index) {
-        let reports = match source {
-            Source::Declared => None,
-            Source::Checks(service) => {
-                Some(Reports { events: deps.store.subscribe(since), service, deps })
+    if asked.index >= Some(made.index) {
+        let (reports, scrapes) = match source {
+            Source::Declared => (None, None),
+            Source::Health(service, scrapes) => {
+                (Some(Reports { events: deps.store.subscribe(since), service, deps }), scrapes)
             }
         };
-        made = other(made, ChangeSources { changes, reports }, until, make).await?;
+        made = other(made, ChangeSources { changes, reports, scrapes }, until, make).await?;
         if !lasting.holds() {
             return Err(Problem::sign_in(
                 "the token counts no more, or has other rights: ask anew",
@@ -93,7 +95,7 @@ fn as_of<T>(
 ) -> Result<Snapshot<T>, Problem> {
     let declared = *deps.store.changes().borrow();
     let made = make(deps)?;
-    Ok(Snapshot { index: made.index.max(declared).max(1), ..made })
+    Ok(Snapshot { index: made.index.max(declared).max(1) + made.scrape_index, ..made })
 }
 
 /// The first answer that is not the one that was made; the same as of then where there was none until then.
@@ -126,20 +128,28 @@ async fn other<T: PartialEq>(
 struct ChangeSources<'a> {
     changes: watch::Receiver<u64>,
     reports: Option<Reports<'a>>,
+    scrapes: Option<ScrapeWatch>,
 }
 
 impl ChangeSources<'_> {
     async fn next(&mut self) {
-        let Self { changes, reports } = self;
+        let Self { changes, reports, scrapes } = self;
         let reported = async {
             match reports {
                 Some(reports) => reports.next().await,
                 None => pending().await,
             }
         };
+        let scraped = async {
+            match scrapes {
+                Some(scrapes) => scrapes.changed().await,
+                None => pending().await,
+            }
+        };
         tokio::select! {
             _ = changes.changed() => {}
             () = reported => {}
+            () = scraped => {}
         }
     }
 }
@@ -194,7 +204,7 @@ mod tests {
             };
             let first = Snapshot { until: lasts(), ..Snapshot::of(0) };
             let (_changes, changes) = watch::channel(1);
-            let news = ChangeSources { changes, reports: None };
+            let news = ChangeSources { changes, reports: None, scrapes: None };
             let until = Instant::now() + patience;
             other(first, news, until, make).await.unwrap();
             n_made.into_inner()

@@ -1,8 +1,7 @@
-//! `/v1/catalog` and `/v1/health`: which services there are, and where.
+//! `/v1/catalog`: which services there are, and where.
 
 use super::{
     blocking::{Snapshot, Source, answer},
-    checks::{self, Status},
     query::ConsulQuery,
     services::{Instance, instances},
 };
@@ -10,11 +9,9 @@ use axum::response::Response;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::Policy;
-use watchkeep_base::clock::now;
-use watchkeep_model::{UnixMs, label::Labels, spec::RoleName};
+use watchkeep_model::{label::Labels, spec::RoleName};
 use watchkeep_web::{
     auth::stream_auth::StreamAuth,
-    deps::Deps,
     error::Problem,
     extract::{Path, ScopedDeps},
     router::GuardedRouter,
@@ -26,7 +23,8 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
         .add(viewer, routes!(catalog_services))
         .add(viewer, routes!(catalog_service))
-        .add(viewer, routes!(health_service))
+        .add(viewer, routes!(catalog_nodes))
+        .add(viewer, routes!(catalog_datacenters))
 }
 
 /// An instance as the catalogue has it.
@@ -56,28 +54,22 @@ struct CatalogService {
     modify_index: u64,
 }
 
-/// An instance with its checks.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-#[serde(rename_all = "PascalCase")]
-struct HealthService {
-    /// Its host.
-    node: HealthNode,
-    /// The instance.
-    service: AgentService,
-    /// What it says of itself.
-    checks: Vec<HealthCheck>,
-}
-
 /// A host.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "PascalCase")]
-struct HealthNode {
+pub(super) struct HealthNode {
     /// What it is called.
     node: String,
     /// Where it is.
     address: String,
     /// Name of the cluster.
     datacenter: String,
+}
+
+impl HealthNode {
+    pub(super) fn new(host: &str, datacenter: &str) -> Self {
+        Self { node: host.to_owned(), address: host.to_owned(), datacenter: datacenter.to_owned() }
+    }
 }
 
 /// An instance of a service.
@@ -99,28 +91,6 @@ pub(super) struct AgentService {
     address: String,
     /// Of its last change.
     modify_index: u64,
-}
-
-/// A check of a service.
-#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
-#[serde(rename_all = "PascalCase")]
-struct HealthCheck {
-    /// The host.
-    node: String,
-    /// Its id.
-    #[serde(rename = "CheckID")]
-    check_id: String,
-    /// For people.
-    name: String,
-    /// How it is now.
-    status: Status,
-    /// The same in words.
-    output: String,
-    /// Of which instance.
-    #[serde(rename = "ServiceID")]
-    service_id: String,
-    /// Of which service.
-    service_name: String,
 }
 
 impl From<&Instance> for AgentService {
@@ -159,7 +129,7 @@ async fn catalog_services(
 }
 
 /// The instances of a service.
-#[utoipa::path(get, path = "/v1/catalog/service/{name}", tag = "consul",
+#[utoipa::path(get, path = "/v1/catalog/service/{*name}", tag = "consul",
     params(("name" = String, Path, description = "Name of the service"),
         ("tag" = Option<String>, Query, description = "Only instances with this tag"),
         ("index" = Option<String>, Query, description = "`X-Consul-Index` of the last answer"),
@@ -193,61 +163,32 @@ async fn catalog_service(
     .await
 }
 
-/// The instances of a service with their checks.
-#[utoipa::path(get, path = "/v1/health/service/{name}", tag = "consul",
-    params(("name" = String, Path, description = "Name of the service"),
-        ("passing" = Option<String>, Query, description = "Only instances of which no check fails"),
-        ("tag" = Option<String>, Query, description = "Only instances with this tag"),
-        ("index" = Option<String>, Query, description = "`X-Consul-Index` of the last answer"),
-        ("wait" = Option<String>, Query, description = "For how long a change is waited for: `5m`")),
-    responses((status = 200, description = "None where there is no such service",
-        body = Vec<HealthService>)))]
-async fn health_service(
+/// The hosts that instances are on.
+#[utoipa::path(get, path = "/v1/catalog/nodes", tag = "consul",
+    params(("index" = Option<String>, Query, description = "`X-Consul-Index` of the last response"),
+        ("wait" = Option<String>, Query, description = "How long to wait for a change: `5m`")),
+    responses((status = 200, description = "By name", body = Vec<HealthNode>)))]
+async fn catalog_nodes(
     ScopedDeps(deps): ScopedDeps,
-    Path(name): Path<String>,
-    asked: ConsulQuery,
-    lasting: StreamAuth,
+    query: ConsulQuery,
+    auth: StreamAuth,
 ) -> Result<Response, Problem> {
-    let source = Source::Checks(&name);
-    answer(&deps, &asked, source, lasting, |deps| health(deps, &name, &asked, now())).await
+    answer(&deps, &query, Source::Declared, auth, |deps| {
+        let state = deps.state();
+        let all = instances(&state, None, &BTreeMap::new());
+        let hosts: BTreeSet<&str> = all.iter().map(|it| it.host.as_str()).collect();
+        let nodes = hosts.into_iter().map(|host| HealthNode::new(host, &state.meta.name));
+        Ok(Snapshot::of(nodes.collect::<Vec<_>>()))
+    })
+    .await
 }
 
-fn health(
-    deps: &Deps,
-    name: &str,
-    asked: &ConsulQuery,
-    now: UnixMs,
-) -> Result<Snapshot<Vec<HealthService>>, Problem> {
-    let state = deps.state();
-    let (known, index) = checks::of_service(deps, name, &state)?;
-    let all = instances(&state, Some(name), &known);
-    let checks = all.iter().flat_map(|it| &it.checks);
-    let until = checks.filter_map(|(_, check)| check.ends(now)).min();
-    let is_wanted = |it: &Instance| {
-        it.has_tags(&asked.tags) && (!asked.passing || it.status(now) == Status::Passing)
-    };
-    let entry = |it: Instance| HealthService {
-        node: HealthNode {
-            node: it.host.clone(),
-            address: it.host.clone(),
-            datacenter: state.meta.name.clone(),
-        },
-        service: AgentService::from(&it),
-        checks: it.checks.iter().map(|(id, check)| check_of(&it, id, check, now)).collect(),
-    };
-    Ok(Snapshot { body: all.into_iter().filter(is_wanted).map(entry).collect(), until, index })
-}
-
-fn check_of(it: &Instance, id: &str, check: &checks::Check, now: UnixMs) -> HealthCheck {
-    let status = check.status_at(now);
-    let is_late = status != check.status;
-    HealthCheck {
-        node: it.host.clone(),
-        check_id: id.to_owned(),
-        name: check.name.clone(),
-        status,
-        output: if is_late { "TTL expired".to_owned() } else { check.output.clone() },
-        service_id: it.id.clone(),
-        service_name: it.service.clone(),
-    }
+/// The cluster is the only datacenter.
+#[utoipa::path(get, path = "/v1/catalog/datacenters", tag = "consul",
+    responses((status = 200, description = "Its name", body = Vec<String>)))]
+async fn catalog_datacenters(
+    ScopedDeps(deps): ScopedDeps,
+    _: ConsulQuery,
+) -> axum::Json<Vec<String>> {
+    axum::Json(vec![deps.whole().meta.name.clone()])
 }

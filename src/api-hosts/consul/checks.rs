@@ -2,6 +2,7 @@
 //!
 //! Checks that a Consul would run (HTTP, TCP) are not run here: Prometheus scrapes the service.
 
+use super::services::is_in_service;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -87,7 +88,7 @@ pub(super) fn of_service(
     state: &DeclaredState,
 ) -> Result<(BTreeMap<String, Checks>, u64), Problem> {
     let (mut all, mut index) = (BTreeMap::new(), 0);
-    for target in state.of(Kind::Target).filter(|target| target.spec["job"] == service) {
+    for target in state.of(Kind::Target).filter(|target| is_in_service(target, service)) {
         let (checks, last) = of_target(deps, target.name.as_str())?;
         index = index.max(last);
         if !checks.is_empty() {
@@ -125,7 +126,7 @@ pub(super) fn of_target(deps: &Deps, target: &str) -> Result<(Checks, u64), Prob
 /// Whether a row is a check of a target of `service`.
 pub(super) fn is_of_service(key: &[u8], service: &str, state: &DeclaredState) -> bool {
     let target = parts(key).and_then(|(target, _)| state.get(Kind::Target, target));
-    target.is_some_and(|target| target.spec["job"] == service)
+    target.is_some_and(|target| is_in_service(target, service))
 }
 
 /// The target and the id of a check, of its row's key.

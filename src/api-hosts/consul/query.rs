@@ -1,4 +1,5 @@
-//! Parameters of Consul's API. Those that mean nothing here (`dc`, `stale`, `near`) are passed over.
+//! Parameters of Consul's API. Those that mean nothing here (`dc`, `stale`, `near`) are ignored. Those that select and
+//! are not implemented are refused: a script that got everything instead might deregister it.
 
 use axum::{extract::FromRequestParts, http::request::Parts};
 use std::time::Duration;
@@ -47,6 +48,10 @@ impl ConsulQuery {
                 "filter" if !value.is_empty() => {
                     let detail = "Failed to create boolean expression evaluator: `filter` is not supported \
                                   here; use `tag`";
+                    return Err(Problem::bad_query(detail));
+                }
+                "node-meta" if !value.is_empty() => {
+                    let detail = "`node-meta` is not supported here, where nodes have no metadata; use `tag`";
                     return Err(Problem::bad_query(detail));
                 }
                 _ => {}

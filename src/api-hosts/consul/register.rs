@@ -5,13 +5,13 @@
 
 use super::{
     checks::{self, Check, Checks, Status},
-    services::{ID, TAGS, registered},
+    services::{ID, SERVICE, TAGS, object_name, registered},
 };
 use axum::{
     extract::{FromRequest as _, State},
     http::StatusCode,
 };
-use serde::Deserialize;
+use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::{Map, Value, json};
 use std::{net::IpAddr, time::Duration};
 use watchkeep_access::{
@@ -37,8 +37,6 @@ use watchkeep_web::{
     routes,
 };
 
-/// Longest name of a target that is made of an id.
-const NAME_MAX: usize = 200;
 /// How often a service is registered anew because others register the same.
 const ATTEMPTS: usize = 5;
 /// Checks of one service: each is a row, and whoever sends thousands would hide those of others.
@@ -141,7 +139,7 @@ async fn register(
 }
 
 /// Take a service out: its target goes. The scrape job stays.
-#[utoipa::path(put, path = "/v1/agent/service/deregister/{id}", tag = "consul",
+#[utoipa::path(put, path = "/v1/agent/service/deregister/{*id}", tag = "consul",
     params(("id" = String, Path, description = "Id of the service")),
     responses((status = 200, description = "It is gone")))]
 async fn deregister_service(
@@ -169,17 +167,21 @@ async fn deregister_service(
     Ok(StatusCode::OK)
 }
 
-/// Reads a registration whatever the case of its fields is.
 pub(super) fn read(body: &[u8]) -> Result<Registration, Problem> {
-    let value: Map<String, Value> = json(body).map_err(|problem| {
-        Problem::malformed(format!("Request decode failed: {}", problem.detail))
-    })?;
-    let it: Registration = serde_json::from_value(lower(value))
-        .map_err(|error| Problem::malformed(format!("Request decode failed: {error}")))?;
+    let it: Registration = decode(body)?;
     match it.checks.as_ref().map_or(0, Vec::len) {
         0..=CHECKS_MAX => Ok(it),
         n => Err(Problem::malformed(format!("a service has at most {CHECKS_MAX} checks, not {n}"))),
     }
+}
+
+/// Reads a body whatever the case of its fields is.
+pub(super) fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
+    let fields: Map<String, Value> = json(body).map_err(|problem| {
+        Problem::malformed(format!("Request decode failed: {}", problem.detail))
+    })?;
+    serde_json::from_value(lower(fields))
+        .map_err(|error| Problem::malformed(format!("Request decode failed: {error}")))
 }
 
 fn lower(fields: Map<String, Value>) -> Value {
@@ -217,7 +219,7 @@ pub(super) fn service(
     let job = state.get(Kind::ScrapeJob, &it.name).map(|job| job.name.clone());
     let job = match job {
         Some(job) => job,
-        None => name(&it.name).ok_or_else(|| {
+        None => object_name(&it.name).ok_or_else(|| {
             Problem::malformed(format!("Service name {:?} has no letters for a name", it.name))
         })?,
     };
@@ -229,6 +231,10 @@ pub(super) fn service(
     let name = there.map_or_else(|| free(&id, state), |there| there.name.clone());
     let mut labels = there.map(|there| there.labels.clone()).unwrap_or_default();
     labels.insert(ID.to_owned(), id.clone());
+    labels.remove(SERVICE);
+    if it.name != job.as_str() {
+        labels.insert(SERVICE.to_owned(), it.name.clone());
+    }
     match it.tags.as_deref().unwrap_or_default() {
         [] => drop(labels.remove(TAGS)),
         tags => drop(labels.insert(TAGS.to_owned(), tags.join(","))),
@@ -263,17 +269,9 @@ fn project(
     }
 }
 
-/// The letters of a text that a name may have.
-fn name(text: &str) -> Option<Name> {
-    let keep =
-        |c: char| if c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-') { c } else { '-' };
-    let text: String = text.to_ascii_lowercase().chars().take(NAME_MAX).map(keep).collect();
-    text.trim_matches(|c: char| !c.is_ascii_alphanumeric()).parse().ok()
-}
-
 /// A name for an id that no other target has.
 fn free(id: &str, state: &DeclaredState) -> Name {
-    let wanted = name(id).map_or_else(|| "service".to_owned(), |name| name.to_string());
+    let wanted = object_name(id).map_or_else(|| "service".to_owned(), |name| name.to_string());
     let numbered = (2_u32..).map(|n| format!("{wanted}-{n}"));
     let mut all = [wanted.clone()].into_iter().chain(numbered);
     let is_free = |name: &String| state.get(Kind::Target, name).is_none();

@@ -1,9 +1,9 @@
 //! Targets as instances of services: the job is the service, each address an instance. Pure.
 
-use super::checks::{Check, Checks, Status};
+use super::checks::{Check, Checks};
 use std::collections::BTreeMap;
 use watchkeep_model::{
-    Kind, Resource, UnixMs,
+    Kind, Name, Resource,
     cluster::DeclaredState,
     label::Labels,
     spec::{self, Target},
@@ -14,12 +14,20 @@ use watchkeep_scope::Projects;
 pub(super) const ID: &str = "consul_id";
 /// Label of a target object with its tags, separated by commas.
 pub(super) const TAGS: &str = "consul_tags";
+/// Label of a target object with the name of its service, where that differs from the name of its job.
+pub(super) const SERVICE: &str = "consul_service";
+/// Longest name that is made of an id or of the name of a service.
+const NAME_MAX: usize = 200;
 
 /// One address of a target.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Instance {
     pub(super) id: String,
     pub(super) service: String,
+    /// Name of the target object.
+    pub(super) target: String,
+    /// As the target has it.
+    pub(super) address: String,
     pub(super) host: String,
     pub(super) port: u16,
     pub(super) tags: Vec<String>,
@@ -31,20 +39,34 @@ pub(super) struct Instance {
 }
 
 impl Instance {
-    /// The worst of its checks.
-    pub(super) fn status(&self, now: UnixMs) -> Status {
-        let all = self.checks.iter().map(|(_, check)| check.status_at(now));
-        all.max().unwrap_or(Status::Passing)
-    }
-
     pub(super) fn has_tags(&self, wanted: &[String]) -> bool {
-        wanted.iter().all(|tag| self.tags.contains(tag))
+        wanted.iter().all(|tag| self.tags.iter().any(|own| own.eq_ignore_ascii_case(tag)))
     }
 }
 
 /// The id under which a target is known, were it registered or not.
 pub(super) fn id_of(target: &Resource) -> &str {
     target.labels.get(ID).map_or_else(|| target.name.as_str(), String::as_str)
+}
+
+/// The letters of a text that a name may have.
+pub(super) fn object_name(text: &str) -> Option<Name> {
+    let keep =
+        |c: char| if c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-') { c } else { '-' };
+    let text: String = text.to_ascii_lowercase().chars().take(NAME_MAX).map(keep).collect();
+    text.trim_matches(|c: char| !c.is_ascii_alphanumeric()).parse().ok()
+}
+
+/// The name under which a target was registered, unless it has been moved to another job since; else its job.
+fn service_of(target: &Resource) -> &str {
+    let job = target.spec["job"].as_str().unwrap_or_default();
+    let fits = |name: &&str| object_name(name).is_some_and(|name| name.as_str() == job);
+    target.labels.get(SERVICE).map(String::as_str).filter(fits).unwrap_or(job)
+}
+
+/// Consul finds a service by its name in any letter case.
+pub(super) fn is_in_service(target: &Resource, service: &str) -> bool {
+    service_of(target).eq_ignore_ascii_case(service)
 }
 
 /// The targets of these projects that are known under an id: others may use the same one for theirs.
@@ -69,8 +91,7 @@ pub(super) fn instances(
 ) -> Vec<Instance> {
     let mut found = Vec::new();
     for object in state.of(Kind::Target) {
-        let job = object.spec["job"].as_str().unwrap_or_default();
-        if service.is_some_and(|service| service != job) {
+        if service.is_some_and(|service| !is_in_service(object, service)) {
             continue;
         }
         let Ok(target) = object.spec_as::<Target>() else { continue };
@@ -86,7 +107,9 @@ pub(super) fn instances(
             let Some((host, port)) = spec::host_and_port(address) else { continue };
             found.push(Instance {
                 id: if at == 0 { id.to_owned() } else { format!("{id}:{at}") },
-                service: job.to_owned(),
+                service: service_of(object).to_owned(),
+                target: object.name.to_string(),
+                address: address.clone(),
                 host,
                 port,
                 tags: tags.clone(),

@@ -27,6 +27,7 @@ use watchkeep_health::{
     counts,
     declared::DeclaredProjects,
     monitor::Observation,
+    receivers::AudienceCache,
 };
 use watchkeep_model::{UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, spec::RoleName};
 use watchkeep_notify::{Lacking, lacking, receipt::tally::Tally};
@@ -235,9 +236,25 @@ async fn counted(front: &AppState, deps: &Deps, strong: bool) -> Result<Arc<Snap
     let known = known.map(|last| Arc::clone(&last.declared));
     let notify = Arc::clone(&deps.notify);
     let counting = tokio::task::spawn_blocking(move || count_all(inputs, known, &*notify));
-    let counted = Arc::new(counting.await.map_err(|error| Problem::internal(error.to_string()))?);
+    let mut counted = counting.await.map_err(|error| Problem::internal(error.to_string()))?;
+    discount_routed_rules(front, deps, &mut counted).await;
+    let counted = Arc::new(counted);
     *cache.last.lock().unwrap_or_else(PoisonError::into_inner) = Some(Arc::clone(&counted));
     Ok(counted)
+}
+
+/// A route may match on a label of a rule's series. Only the rules that seem to notify nobody are queried.
+async fn discount_routed_rules(front: &AppState, deps: &Deps, snapshot: &mut Snapshot) {
+    let Snapshot { inputs, declared, counts, .. } = snapshot;
+    let rules =
+        declared.projects.iter().flat_map(|project| &project.unrouted_rules).cloned().collect();
+    let cache = front.cache::<AudienceCache>();
+    let audiences = cache.get(&deps.replicas(), &inputs.state, rules).await;
+    for (project, counts) in declared.projects.iter().zip(counts) {
+        let found = project.unrouted_rules.iter().filter_map(|rule| audiences.get(rule));
+        let routed = found.filter(|all| all.iter().all(|audience| !audience.receivers.is_empty()));
+        counts.rules.untold -= routed.count();
+    }
 }
 
 fn count_all(

@@ -199,7 +199,7 @@ pub(crate) struct RuleCounts {
     pub(super) failing: usize,
     /// Kept, but not run.
     pub(super) disabled: usize,
-    /// Alerting rules of whose alerts, by the labels they set, nobody is told.
+    /// Alerting rules with alerts that would notify nobody.
     pub(super) untold: usize,
 }
 

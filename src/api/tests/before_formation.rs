@@ -30,8 +30,8 @@ async fn every_other_route_says_503_with_the_reason() {
         let answer = send(&built.router, request.body(Body::empty()).unwrap()).await;
         assert_eq!(answer.status, StatusCode::SERVICE_UNAVAILABLE, "{} {path}", route.method);
         assert!(String::from_utf8_lossy(&answer.body).contains("10.0.0.3"), "{path}");
-        // Clients of Consul read texts.
-        if !path.starts_with("/v1/") {
+        // Clients of Consul and Alertmanager read texts.
+        if !path.starts_with("/v1/") && !path.starts_with("/alertmanager/api/") {
             assert_eq!(answer.json()["code"], "WK-2031", "{path}");
         }
         n_checked += 1;

@@ -28,7 +28,8 @@ async fn no_read_of_the_whole_interface_shows_anything_of_the_other_tenant() {
     for route in built.declared.iter().filter(|route| route.method == "GET") {
         // The stream does not end, and the portal's page names the site, as it does for everybody. The
         // proxies have a proof of their own, with real programs.
-        if ["/api/v1/events", "/help"].contains(&&*route.path) || route.path.contains("{*") {
+        let is_proxy = route.path.contains("{*") && !route.path.starts_with("/v1/");
+        if ["/api/v1/events", "/help"].contains(&&*route.path) || is_proxy {
             continue;
         }
         let kind = Kind::ALL

@@ -248,7 +248,10 @@ fn origin(base: &str) -> String {
 async fn problem(answer: Response) -> Stop {
     let status = answer.status();
     let bytes = answer.bytes().await.unwrap_or_default();
-    let Ok(problem) = serde_json::from_slice::<ProblemBody>(&bytes) else {
+    let mut fields: serde_json::Map<_, _> = serde_json::from_slice(&bytes).unwrap_or_default();
+    // Below `/prometheus/api` it is the word `error`.
+    fields.insert("status".to_owned(), status.as_u16().into());
+    let Ok(problem) = serde_json::from_value::<ProblemBody>(fields.into()) else {
         return Stop::Failed(anyhow!("the server answered {status}"));
     };
     let mut text = match problem.errors.len() {

@@ -95,7 +95,7 @@ pub(super) fn global(reader: &mut Reader, value: Option<&Value>) -> Global {
     let fields = reader.map("global", value).unwrap_or(&empty);
     reader.known_fields("global", fields, &GLOBAL);
     reader.duration("global/resolve_timeout", fields.get("resolve_timeout"));
-    if fields.get("http_config").is_some_and(|it| !it.is_null()) {
+    if login::changes_requests(fields.get("http_config")) {
         let message =
             "HTTP settings belong to the channel; proxy and TLS settings are not imported";
         reader.left_out("global/http_config", message);
@@ -149,11 +149,17 @@ pub(super) fn mail(
     }
     let (to, from) = (to?, from?);
     let (host, port) = server(reader, path, &smarthost?)?;
-    for field in ["hello", "headers", "html", "text", "tls_config", "auth_secret", "threading"] {
-        if fields.get(field).is_some_and(|it| !it.is_null()) {
-            let message = "not imported: the channel writes and sends emails itself";
-            reader.left_out(&below(path, field), message);
-        }
+    if to.contains("{{") {
+        reader.left_out(path, "recipients from a template are not supported: name them");
+        return None;
+    }
+    let is_set = |field: &&str| fields.get(*field).is_some_and(|it| !it.is_null());
+    // The recipients are those of `to`, whatever the headers say.
+    for field in ["hello", "headers", "html", "text", "threading"].into_iter().filter(is_set) {
+        reader.note(&below(path, field), "not imported: Watchkeep writes its own emails");
+    }
+    for field in ["tls_config", "auth_secret"].into_iter().filter(is_set) {
+        reader.left_out(&below(path, field), "not imported: check how the channel connects");
     }
     let tls = tls(reader, path, fields, global, port);
     let send_resolved = "send_resolved";
@@ -248,7 +254,7 @@ pub(super) fn webhook(
         reader.left_out(&below(path, "payload"), message);
     }
     if fields.get("max_alerts").is_some_and(|it| it.as_u64() != Some(0)) {
-        reader.left_out(&below(path, "max_alerts"), "notifications are not cut");
+        reader.note(&below(path, "max_alerts"), "not imported: a notification lists all alerts");
     }
     let resolved = reader.truth(&below(path, "send_resolved"), fields.get("send_resolved"), true);
     // Whoever listens there knows Alertmanager's body.

@@ -92,6 +92,11 @@ impl Intervals {
         name.to_string()
     }
 
+    /// The objects for the intervals that the file declares.
+    pub(super) fn declared(&self) -> Vec<Name> {
+        self.by_name.values().cloned().collect()
+    }
+
     pub(super) fn into_puts(self) -> Vec<Put> {
         self.puts
     }

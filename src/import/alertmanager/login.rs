@@ -15,6 +15,12 @@ const LOGINS: [&str; 4] = ["basic_auth", "authorization", "bearer_token", "beare
 /// Fields that change nothing for a webhook that answers.
 const USUAL: [&str; 2] = ["follow_redirects", "enable_http2"];
 
+/// Whether an `http_config` has a login, a proxy, TLS settings or the like.
+pub(super) fn changes_requests(config: Option<&Value>) -> bool {
+    let mut fields = config.and_then(Value::as_object).into_iter().flatten();
+    fields.any(|(field, value)| !value.is_null() && !USUAL.contains(&field.as_str()))
+}
+
 /// The secret with the value of `Authorization`, where there is a login. What else `http_config`
 /// says is left out by name.
 pub(super) fn authorization(

@@ -7,15 +7,16 @@
 //! never bent.
 
 mod channels;
-mod compare;
 mod inhibitions;
 mod intervals;
 mod login;
 mod matchers;
 mod names;
+mod probe;
 mod reader;
 mod receivers;
 mod routes;
+mod samples;
 mod services;
 mod tree;
 
@@ -23,9 +24,10 @@ mod tree;
 mod tests;
 
 use super::RoutingImport;
-use compare::Expected;
-pub use compare::RouteComparison;
+pub use probe::RouteProbe;
 use reader::Reader;
+pub(crate) use receivers::FileChannel;
+pub(crate) use samples::SampleRoute;
 use serde_json::{Map, Value};
 use tree::Tree;
 use watchkeep_admission::document;
@@ -62,13 +64,13 @@ pub fn alertmanager(text: &str, state: &DeclaredState) -> RoutingImport {
     let global = channels::global(&mut reader, fields.get("global"));
     let receivers = receivers::read(&mut reader, fields.get("receivers"), &global);
     let inhibitions = inhibitions::read(&mut reader, fields.get("inhibit_rules"));
-    let mut expected = None;
+    let mut probe = None;
     let tree = Tree::read(&mut reader, fields.get("route"), &receivers, &intervals);
     if let Some(tree) = tree
         && reader.errors.is_empty()
     {
         let mut puts = Vec::new();
-        expected = Some(Expected::of(&tree, &receivers));
+        probe = RouteProbe::new(text, &reader, &tree, &receivers, &intervals);
         let routes = routes::convert(&mut reader, tree, &receivers, &mut intervals, state);
         puts.extend(intervals.into_puts());
         puts.extend(receivers.into_puts());
@@ -78,26 +80,23 @@ pub fn alertmanager(text: &str, state: &DeclaredState) -> RoutingImport {
         puts.sort_by_key(|put| place(put.declared.kind));
         reader.puts = puts;
     }
-    let mut then = state.clone();
-    reader.puts.iter().for_each(|put| then.suppose(&put.declared));
-    let compared = expected.and_then(|expected| expected.compare(&then));
     let Reader { puts, errors, left_out, to_do, values, .. } = reader;
-    RoutingImport { puts, values, to_do, errors, left_out, compared }
+    RoutingImport { puts, values, to_do, errors, left_out, probe }
 }
 
-/// What has no counterpart at all.
+/// Settings that have no counterpart, and do not change who is notified.
 fn aside(reader: &mut Reader, fields: &Map<String, Value>) {
     if !reader.texts("templates", fields.get("templates")).is_empty() {
-        reader.left_out("templates", "messages are made by channels here, not by templates");
+        reader.note("templates", "not imported: Watchkeep writes its own text");
     }
     if let Some(tracing) = reader.map("tracing", fields.get("tracing")) {
         if tracing.get("endpoint").is_none_or(Value::is_null) {
             reader.bad("tracing", "tracing endpoint must be set");
         }
-        reader.left_out("tracing", "Alertmanager's own tracing is not set up");
+        reader.note("tracing", "Alertmanager's own tracing is not set up");
     }
     if fields.get("event_recorder").is_some_and(|it| !it.is_null()) {
-        reader.left_out("event_recorder", "Alertmanager's own record of events is not set up");
+        reader.note("event_recorder", "Alertmanager's own record of events is not set up");
     }
 }
 

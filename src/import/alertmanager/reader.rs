@@ -54,9 +54,13 @@ impl Reader {
         self.left_out.push(self.about(path, message.into()));
     }
 
-    /// What is taken, and not all of it yet.
-    pub(super) fn not_yet(&mut self, path: &str, message: impl Into<String>) {
+    /// Something to know or to do that does not change who is notified.
+    pub(super) fn note(&mut self, path: &str, message: impl Into<String>) {
         self.to_do.push(self.about(path, message.into()));
+    }
+
+    pub(super) fn line(&self, path: &str) -> Option<u32> {
+        self.places.at(path).map(|at| at.0)
     }
 
     fn about(&self, path: &str, message: String) -> Omission {

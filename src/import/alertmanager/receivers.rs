@@ -34,11 +34,33 @@ const OLD_TEAMS: &str = "Microsoft has ended these connectors: make a workflow t
 pub(super) struct Receivers {
     /// `None`: it has no channel that can be said here, so it tells nobody.
     by_name: BTreeMap<String, Option<Name>>,
+    /// The channels that the file has for each receiver.
+    in_file: BTreeMap<String, Vec<FileChannel>>,
+    /// For each service with a webhook in `global`, the first chat channel that is named with it.
+    first_rooms: BTreeMap<&'static str, String>,
     names: Names,
     channels: Names,
     secrets: BTreeMap<String, Name>,
     secret_names: Names,
     puts: Vec<Put>,
+}
+
+/// One entry of a receiver's `…_configs`.
+#[derive(Debug, Clone)]
+pub(crate) struct FileChannel {
+    /// Receiver and service: `pager (opsgenie)`.
+    pub(crate) title: String,
+    /// The channel that it becomes, if any.
+    pub(crate) imported: Option<Name>,
+    /// Settings that may decide whether messages arrive were left out.
+    pub(crate) is_incomplete: bool,
+}
+
+impl FileChannel {
+    fn new(receiver: &str, list: &str, imported: Option<Name>, is_incomplete: bool) -> Self {
+        let title = format!("{receiver} ({})", list.trim_end_matches("_configs"));
+        Self { title, imported, is_incomplete }
+    }
 }
 
 /// A secret that a channel needs.
@@ -76,6 +98,16 @@ impl Receivers {
         self.by_name.values().flatten().next()
     }
 
+    /// Every receiver of the file by its name there.
+    pub(super) const fn in_file(&self) -> &BTreeMap<String, Vec<FileChannel>> {
+        &self.in_file
+    }
+
+    /// Whether `room` is the first chat channel that is named with the service's common webhook.
+    pub(super) fn is_first_room(&mut self, list: &'static str, room: &str) -> bool {
+        self.first_rooms.entry(list).or_insert_with(|| room.to_owned()) == room
+    }
+
     pub(super) fn into_puts(self) -> Vec<Put> {
         self.puts
     }
@@ -95,7 +127,7 @@ impl Receivers {
             reader.bad(path, format!("notification config name `{name}` is not unique"));
             return;
         }
-        let channels = self.channels_of(reader, (path, &name), fields, global);
+        let mut channels = self.channels_of(reader, (path, &name), fields, global);
         for field in OTHERS {
             let path = below(path, field);
             for n in 0..reader.list(&path, fields.get(field)).len() {
@@ -104,9 +136,12 @@ impl Receivers {
                     service => format!("there is no channel for {service} yet"),
                 };
                 reader.left_out(&below(&path, n), message);
+                channels.push(FileChannel::new(&name, field, None, false));
             }
         }
-        let object = (!channels.is_empty()).then(|| self.receiver(&name, &channels));
+        let imported: Vec<Name> = channels.iter().filter_map(|it| it.imported.clone()).collect();
+        let object = (!imported.is_empty()).then(|| self.receiver(&name, &imported));
+        self.in_file.insert(name.clone(), channels);
         self.by_name.insert(name, object);
     }
 
@@ -117,7 +152,7 @@ impl Receivers {
         (path, receiver): (&str, &str),
         fields: &Map<String, Value>,
         global: &Global,
-    ) -> Vec<Name> {
+    ) -> Vec<FileChannel> {
         let services = SERVICES.iter().map(|service| (service.list, Some(service)));
         let lists =
             [("webhook_configs", None), ("email_configs", None)].into_iter().chain(services);
@@ -127,7 +162,7 @@ impl Receivers {
             for (n, item) in reader.list(&path, fields.get(list)).iter().enumerate() {
                 let path = below(&path, n);
                 let Some(fields) = reader.map(&path, Some(item)) else { continue };
-                let at = (path.as_str(), receiver);
+                let (at, omissions) = ((path.as_str(), receiver), reader.left_out.len());
                 let spec = match service {
                     Some(service) => services::channel(service, reader, at, fields, global, self),
                     None if list == "email_configs" => {
@@ -135,10 +170,13 @@ impl Receivers {
                     }
                     None => channels::webhook(reader, at, fields, self),
                 };
-                let Some(spec) = spec else { continue };
-                let channel = self.channels.give(receiver, "channel");
-                self.puts.push(put(Kind::Channel, channel.clone(), spec));
-                channels.push(channel);
+                let imported = spec.map(|spec| {
+                    let channel = self.channels.give(receiver, "channel");
+                    self.puts.push(put(Kind::Channel, channel.clone(), spec));
+                    channel
+                });
+                let is_incomplete = reader.left_out.len() > omissions;
+                channels.push(FileChannel::new(receiver, list, imported, is_incomplete));
             }
         }
         channels
@@ -174,7 +212,7 @@ impl Receivers {
             Some(value) => {
                 reader.values.push(SecretValue { secret: name.clone(), line: None, value })
             }
-            None => reader.not_yet(
+            None => reader.note(
                 path,
                 format!("{what} is not in this file: set it with `watchkeep secret set {name}`"),
             ),

@@ -4,6 +4,7 @@
 use super::{
     super::passwords::is_hidden,
     channels::Global,
+    login,
     reader::{Reader, below},
     receivers::{ChannelSecret, Receivers},
 };
@@ -110,7 +111,7 @@ pub(super) fn channel(
 ) -> Option<Value> {
     let [own, common] = service.theirs;
     let [own_file, common_file] = [own, common].map(|field| format!("{field}_file"));
-    let taken = ["send_resolved".to_owned(), own_file.clone()].into();
+    let taken = ["send_resolved".to_owned(), "http_config".to_owned(), own_file.clone()].into();
     let mut entry = Entry { reader, path, fields, global, taken };
     // Its own one comes before that of all, also where it is in another file.
     let has_own = entry.own(own).is_some() || entry.own(&own_file).is_some();
@@ -121,10 +122,14 @@ pub(super) fn channel(
         entry.reader.left_out(path, why);
         return None;
     }
-    if service.kind == "slack" && is_common && entry.text("channel", "").is_some() {
-        let why = "a webhook writes to the channel that it was made for: make one for this channel, \
-                   and put its address into a secret of its own";
-        entry.reader.left_out(&below(path, "channel"), why);
+    if login::changes_requests(fields.get("http_config")) {
+        let why = "proxy, login and TLS settings are not imported";
+        entry.reader.left_out(&below(path, "http_config"), why);
+    }
+    if service.kind == "slack"
+        && let Some(room) = entry.text("channel", "")
+    {
+        entry.slack_channel(&room, is_common && !receivers.is_first_room(service.list, &room));
     }
     entry.say_what_stays();
     let reader = entry.reader;
@@ -198,6 +203,18 @@ impl Entry<'_> {
         Ok(())
     }
 
+    /// A webhook of Slack posts to one channel, so a second channel for the same webhook is lost.
+    fn slack_channel(&mut self, room: &str, shares_webhook: bool) {
+        let path = below(self.path, "channel");
+        let fact = "a webhook posts to the channel that it was made for";
+        if shares_webhook {
+            let advice = "make one for this channel, and put its address into a secret of its own";
+            self.reader.left_out(&path, format!("{fact}: {advice}"));
+        } else {
+            self.reader.note(&path, format!("{fact}: check that this is {room}"));
+        }
+    }
+
     /// Whom an application of WeCom writes to.
     fn application(&mut self, spec: &mut Value) -> Result<(), &'static str> {
         let company = self.text("corp_id", "wechat_api_corp_id").ok_or("it names no `corp_id`")?;
@@ -245,7 +262,7 @@ impl Entry<'_> {
         if !stays.is_empty() {
             let message =
                 format!("not imported: {}; Watchkeep writes its own text", stays.join(", "));
-            self.reader.not_yet(self.path, message);
+            self.reader.note(self.path, message);
         }
     }
 }

@@ -145,14 +145,30 @@ fn a_whole_file_becomes_objects_that_can_be_applied() {
     );
     assert_eq!(policy.get("active_time_intervals"), None);
     let left_out: Vec<&str> = imported.left_out.iter().map(|it| it.path.as_str()).collect();
-    assert_eq!(
-        left_out,
-        ["receivers/0/webhook_configs/0/max_alerts", "receivers/1/opsgenie_configs/0"]
-    );
-    assert_eq!(imported.left_out[1].line, Some(31));
+    assert_eq!(left_out, ["receivers/1/opsgenie_configs/0"]);
+    assert_eq!(imported.left_out[0].line, Some(31));
     assert_eq!(state.of(Kind::TimeInterval).count(), 2);
-    let compared = imported.compared.unwrap();
-    assert!(compared.tried > 5 && compared.different.is_empty(), "{compared:?}");
+}
+
+#[test]
+fn what_only_changes_the_wording_is_a_note() {
+    let imported = good(
+        r##"
+global: {slack_api_url: "https://slack.example/x", smtp_smarthost: "mx.example:25", smtp_from: a@example.org}
+templates: [/etc/alertmanager/*.tmpl]
+route: {receiver: a}
+receivers:
+- name: a
+  email_configs: [{to: b@example.org, headers: {Subject: Alert}, html: '{{ template "x" . }}'}]
+  slack_configs: [{channel: "#ops", title: x, text: y}, {channel: "#ops"}, {channel: "#db"}]
+"##,
+    );
+    // One webhook cannot post to a second channel.
+    let left_out: Vec<&str> = imported.left_out.iter().map(|it| it.path.as_str()).collect();
+    assert_eq!(left_out, ["receivers/0/slack_configs/2/channel"]);
+    for end in ["templates", "/headers", "/html", "slack_configs/0", "slack_configs/0/channel"] {
+        assert!(imported.to_do.iter().any(|it| it.path.ends_with(end)), "{end}");
+    }
 }
 
 const SERVICES: &str = r##"
@@ -219,7 +235,7 @@ fn services_that_there_is_a_channel_for_get_one_and_their_tokens_are_shown_nowhe
             .map(|it| it.path.trim_start_matches("receivers/0/").to_owned())
             .collect::<Vec<_>>()
     };
-    assert_eq!(paths(&imported.left_out), ["slack_configs/0/channel", "slack_configs/2"]);
+    assert_eq!(paths(&imported.left_out), ["slack_configs/2"]);
     assert!(
         imported.to_do.iter().any(|it| it.message.contains("`watchkeep secret set discord-ops`"))
     );
@@ -370,7 +386,6 @@ proptest! {
         let root = json!({"receiver": "root", "routes": routes});
         let imported = good(&json!({"route": root, "receivers": receivers}).to_string());
         prop_assume!(imported.left_out.is_empty());
-        prop_assert_eq!(&imported.compared.clone().unwrap().different, &Vec::<String>::new());
         let state = applied(&imported);
         let tree = tree(&state).unwrap();
         let matching = Matching::of(&tree).unwrap();

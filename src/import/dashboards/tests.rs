@@ -118,8 +118,8 @@ fn what_is_not_drawn_or_not_read_is_said() {
     let model =
         json!({"title": "A", "panels": [{"type": "geomap", "title": "Map"}, {"type": "stat"}]});
     let file = one("x.json", model.to_string().as_bytes(), &shop());
-    let note = "1 of 2 panels cannot be drawn and show their queries in a table: \"Map\" (panels \
-                of type `geomap` are not supported)";
+    let note = "1 of 2 panels are not drawn as in Grafana: \"Map\" (panels of type `geomap` are \
+                not supported)";
     assert_eq!(file.notes.iter().map(|it| it.message.as_str()).collect::<Vec<_>>(), [note]);
     let (plans, _) = done(&file, &shop());
     assert_eq!(plans[0].action, Action::Create);

@@ -1,6 +1,7 @@
 //! Discovery by Consul, DNS and HTTP → sources, which the cluster asks itself.
 
-use super::{Reader, is_local, logins::Holder, plain, text};
+use super::{MetaLabels, Reader, items, job::Job, logins::Holder, old_host, plain, rules, text};
+use crate::names;
 use serde_json::{Map, Value, json};
 use watchkeep_admission::{
     code::Code,
@@ -14,78 +15,59 @@ use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
 
 /// What can be asked here, too: as it is called there, and `spec.type` of a source.
 const SYSTEMS: [(&str, &str); 3] = [("consul", "consul"), ("dns", "dns"), ("http", "http-sd")];
-/// Fields that say how Prometheus asks, and nothing of what.
-const USUAL: [&str; 4] = ["allow_stale", "enable_http2", "follow_redirects", "tag_separator"];
-/// Actions of rules that take targets or leave them.
-const CHOOSING: [&str; 4] = ["keep", "drop", "keepequal", "dropequal"];
-const CHOSEN: &str = "with rules that choose targets is not supported yet; declare a source with \
-                      `services`, `tags` or `filter`";
+/// Fields that say how Prometheus queries, and nothing of what.
+const USUAL: [&str; 3] = ["allow_stale", "enable_http2", "follow_redirects"];
 
 impl Reader<'_> {
-    /// Takes out the relabel rules that ask for what a discovery says of its targets: here they have no such
-    /// labels, and none would be left. Whether a rule among them chose targets.
-    pub(super) fn without_meta(
-        &mut self,
-        called: &str,
-        spec: &mut Map<String, Value>,
-        places: &Positions,
-    ) -> bool {
-        const LIST: &str = "relabel_configs";
-        let Some(Value::Array(rules)) = spec.get_mut(LIST) else { return false };
-        let is_meta = |text: &Value| text.as_str().is_some_and(|text| text.contains("__meta_"));
-        let asks = |rule: &Value| {
-            let labels = rule["source_labels"].as_array();
-            is_meta(&rule["regex"]) || labels.is_some_and(|labels| labels.iter().any(is_meta))
-        };
-        let (gone, kept): (Vec<Value>, Vec<Value>) =
-            std::mem::take(rules).into_iter().partition(asks);
-        if kept.is_empty() {
-            spec.remove(LIST);
-        } else {
-            *rules = kept;
-        }
-        if !gone.is_empty() {
-            let line = places.at(&format!("spec/{LIST}")).map_or(0, |place| place.0);
-            let message = format!(
-                "job {called}: relabel rules that ask for `__meta_…` are not supported yet: {} of \
-                 them",
-                gone.len()
-            );
-            self.file.problem(line, Code::NotSupported, message);
-        }
-        gone.iter().any(|rule| rule["action"].as_str().is_some_and(|it| CHOOSING.contains(&it)))
-    }
-
-    /// A source for each system that a job has its targets from. `chooses`: its rules took some of them.
-    pub(super) fn sources(&mut self, job: (&Name, &str), found: Vec<(String, Raw)>, chooses: bool) {
-        let (name, called) = job;
-        let mut names = (1..).map(|n| match n {
-            1 => name.to_string(),
-            n => format!("{name}-{n}"),
-        });
-        for (key, value) in found {
+    /// Declares a source for each system that a job has its targets from. Returns one of them, and labels that a
+    /// target of it could have.
+    pub(super) fn sources(&mut self, job: &Job, meta: &MetaLabels) -> Option<(Name, Labels)> {
+        let (mut sources, called) = (Vec::new(), &job.called);
+        for (key, value) in job.discovery.iter().filter(|(_, it)| !items(it).is_empty()) {
             let kind = key.trim_end_matches("_sd_configs");
-            let why = match SYSTEMS.iter().find(|(known, _)| *known == kind) {
-                Some((_, system)) if !chooses => {
-                    let RawValue::List(configs) = value.value else { continue };
-                    for config in configs {
-                        if let Some(name) = names.next().and_then(|name| name.parse().ok()) {
-                            self.source(name, system, job, config);
-                        }
-                    }
-                    continue;
+            let mut not_compared = format!("job {called}: the targets that it discovers by {kind}");
+            if let Some((_, system)) = SYSTEMS.iter().find(|(known, _)| *known == kind) {
+                for config in items(value) {
+                    let name = self.source_name(&job.name, &sources);
+                    sources.extend(self.source(name, system, (&job.name, called), config.clone()));
                 }
-                Some(_) => CHOSEN,
-                None => "is not supported yet; import a list of its hosts",
-            };
-            let message = format!("job {called}: discovery by {kind} {why}");
-            self.file.problem(value.place.0, Code::NotSupported, message);
+                not_compared.push_str(", except for a sample");
+                if kind == "consul" && meta.is_empty() {
+                    let note = format!("job {called}: the metadata of services become labels");
+                    self.file.note(value.place.0, note);
+                }
+            } else {
+                let why = "is not supported yet; import a list of its hosts";
+                let message = format!("job {called}: discovery by {kind} {why}");
+                self.file.problem(value.place.0, Code::NotSupported, message);
+            }
+            self.file.baseline.not_compared.push(not_compared);
         }
+        Some((sources.into_iter().next()?, sample_labels(job, meta)))
     }
 
-    fn source(&mut self, name: Name, system: &str, (job, called): (&Name, &str), config: Raw) {
+    /// After its job; one that exists only if it is that job's.
+    fn source_name(&self, job: &Name, taken: &[Name]) -> Name {
+        names::free(&[job.to_string()], |text| {
+            let stored = self.state.get(Kind::Source, text);
+            !taken.iter().any(|name| name.as_str() == text)
+                && stored.is_none_or(|stored| stored.spec["job"] == job.as_str())
+        })
+    }
+
+    /// An address or URL of the file as the nodes reach it; a problem if that is not known.
+    pub(super) fn reachable(&mut self, address: &str, holder: &str, line: u32) -> Option<String> {
+        let relocated = old_host::relocated(address, self.options.old_host.as_deref());
+        if relocated.is_none() {
+            let message = format!("{holder}: {}", old_host::advice(address));
+            self.file.problem(line, Code::TargetAddress, message);
+        }
+        relocated
+    }
+
+    fn source(&mut self, name: Name, system: &str, (job, called): (&Name, &str), config: Raw) -> Option<Name> {
         let place = config.place;
-        let RawValue::Map(pairs) = config.value else { return };
+        let RawValue::Map(pairs) = config.value else { return None };
         let (mut spec, mut places) = (Map::new(), Positions::default());
         places.set("", place);
         let (mut scheme, mut server) = ("http".to_owned(), "localhost:8500".to_owned());
@@ -108,9 +90,9 @@ impl Reader<'_> {
                 ("consul", "token")
                 | (_, "basic_auth" | "authorization" | "bearer_token" | "bearer_token_file") => {
                     let holder = Holder { kind: Kind::Source, name: &name, called };
-                    let Some(login) = self.login_of_source(&holder, key, value) else { return };
-                    login
+                    self.login_of_source(&holder, key, value)?
                 }
+                ("consul", "tag_separator") if said == "," => continue,
                 (_, usual) if USUAL.contains(&usual) => continue,
                 (_, other) => {
                     let message =
@@ -125,21 +107,21 @@ impl Reader<'_> {
         if system == "consul" {
             spec.insert("url".to_owned(), json!(format!("{scheme}://{server}")));
         }
-        let project = self.project_of_sources();
-        if let Some(why) = hindrance(&spec, project.as_ref()) {
-            self.file.problem(place.0, Code::NotSupported, format!("job {called}: {why}"));
-            return;
+        if let Some(Value::String(url)) = spec.get_mut("url") {
+            *url = self.reachable(url, &format!("job {called}"), place.0)?;
         }
+        let project = self.project(None, place.0)?;
         spec.extend([
             ("type".to_owned(), json!(system)),
             ("job".to_owned(), json!(job)),
             ("project".to_owned(), json!(project)),
         ]);
         let spec = Value::Object(spec);
-        let declared = Declared { kind: Kind::Source, name, labels: Labels::new(), spec };
+        let declared = Declared { kind: Kind::Source, name: name.clone(), labels: Labels::new(), spec };
         let put = Put { declared, expect: Expect::Any, places };
         self.state.suppose(&put.declared);
         self.file.puts.push(put);
+        Some(name)
     }
 
     /// A login as a source has it; `None` where sources cannot sign in so.
@@ -164,29 +146,18 @@ impl Reader<'_> {
             _ => ("token_secret".to_owned(), login["credentials_secret"].take()),
         })
     }
-
-    /// The one that was asked for, or the only one.
-    fn project_of_sources(&self) -> Option<Name> {
-        let mut all = self.state.of(Kind::Project);
-        let found = match &self.options.project {
-            Some(wanted) => self.state.get(Kind::Project, wanted),
-            None => all.next().filter(|_| all.next().is_none()),
-        };
-        found.map(|project| project.name.clone())
-    }
 }
 
-/// Why a source would not work from here.
-fn hindrance(spec: &Map<String, Value>, project: Option<&Name>) -> Option<String> {
-    let address = spec.get("url").and_then(Value::as_str).and_then(|url| url.split_once("://"));
-    if let Some((_, local)) = address.filter(|(_, address)| is_local(address)) {
-        let why = "is the machine that the old Prometheus runs on: write its address";
-        return Some(format!("{local} {why}"));
+/// A value for each label that the job reads; one that passes a simple `keep` rule, so that the sample is scraped.
+fn sample_labels(job: &Job, meta: &MetaLabels) -> Labels {
+    let mut labels: Labels = meta.named.iter().map(|name| (name.clone(), "sample".to_owned())).collect();
+    for rule in rules(&job.spec).iter().filter(|rule| rule["action"] == "keep") {
+        let label = rule["source_labels"][0].as_str().and_then(|name| labels.get_mut(name));
+        let (Some(value), Some(regex)) = (label, rule["regex"].as_str()) else { continue };
+        let first = regex.split('|').next().unwrap_or_default();
+        *value = first.replace(".*", "").replace(['(', ')', '\\', '^', '$', '+'], "");
     }
-    project.is_none().then(|| {
-        "say whose the targets of its discovery are: `--project NAME`, of a project that is there"
-            .to_owned()
-    })
+    labels
 }
 
 #[cfg(test)]
@@ -219,12 +190,7 @@ scrape_configs:
         assert!(!format!("{file:?}").contains("hush"), "{file:?}");
         let problems: Vec<String> =
             file.problems.iter().map(|it| format!("{} {}", it.line.unwrap(), it.message)).collect();
-        let expected = [
-            "9 job cmdb: relabel rules that ask for `__meta_…`",
-            "12 job chosen: relabel rules that ask for `__meta_…`",
-            "11 job chosen: discovery by consul with rules that choose targets",
-            "14 job near: localhost:8500 is the machine that the old Prometheus runs on",
-        ];
+        let expected = ["14 job near: localhost is the machine that the old Prometheus runs on"];
         assert_eq!(problems.len(), expected.len(), "{problems:#?}");
         for (problem, start) in problems.iter().zip(expected) {
             assert!(problem.starts_with(start), "{problem}");
@@ -248,8 +214,8 @@ scrape_configs:
             json!({"type": "http-sd", "url": "http://cmdb.example/sd", "job": "cmdb", "project": "shop",
                    "basic_auth": {"username": "u", "password_secret": "scrape-cmdb"}})
         );
-        assert_eq!(after.of(Kind::Source).count(), 3);
-        assert_eq!(spec(Kind::ScrapeJob, "chosen"), json!({}));
+        assert_eq!(after.of(Kind::Source).count(), 4);
+        assert_eq!(spec(Kind::ScrapeJob, "chosen")["relabel_configs"][0]["action"], "keep");
     }
 
     #[test]

@@ -3,7 +3,7 @@
 
 use super::{
     super::{SecretValue, names, passwords::Credential},
-    Reader, plain, text,
+    Reader, pairs, plain, text,
 };
 use serde_json::{Map, Value, json};
 use watchkeep_admission::{
@@ -20,6 +20,13 @@ use watchkeep_model::{Kind, Name, label::Labels, reference::references, resource
 /// Parameters that hold a secret, by what they are called.
 const IN_ADDRESSES: [&str; 7] =
     ["access_token", "api_key", "apikey", "passwd", "password", "secret", "token"];
+
+pub(crate) fn is_secret_param(name: &str) -> bool {
+    IN_ADDRESSES.contains(&name.to_lowercase().as_str())
+}
+
+/// Where a job names the secret with the key of its client certificate.
+const KEY_FIELD: &str = "tls_config/key_secret";
 
 /// What a login is part of.
 pub(super) struct Holder<'a> {
@@ -77,7 +84,7 @@ impl Reader<'_> {
             } else if let Some(shown) =
                 text(&value).and_then(|text| self.options.upload.credentials.shown(&name, text))
             {
-                let secret = self.secret(holder, shown, value.place);
+                let secret = self.secret(holder, shown, value.place, false);
                 login.insert(format!("{field}_secret"), json!(secret));
             }
         }
@@ -85,9 +92,44 @@ impl Reader<'_> {
         (key.to_owned(), (Value::Object(login), place))
     }
 
+    /// A job's `tls_config`: uploaded certificates become texts, and the client's key a secret.
+    pub(super) fn client_tls(&mut self, holder: &Holder<'_>, config: &Raw) -> Value {
+        let Value::Object(mut tls) = plain(config) else { return plain(config) };
+        let credentials = &self.options.upload.credentials;
+        let content = |name: &str| {
+            let (key, value) = pairs(config).iter().find(|(key, _)| key.trim_end_matches("_file") == name)?;
+            match credentials.shown(key, text(value)?)? {
+                Credential::Value(content) => Some((key, content, value.place)),
+                Credential::Elsewhere(_) => None,
+            }
+        };
+        for name in ["ca", "cert"] {
+            let Some((key, pem, _)) = content(name) else { continue };
+            // One file may have both; everybody who sees the job can read its certificates.
+            let blocks = pem.expose().split_inclusive("-----END CERTIFICATE-----");
+            let blocks = blocks.filter(|block| block.ends_with("-----END CERTIFICATE-----"));
+            let blocks = blocks.filter_map(|it| Some(format!("{}\n", &it[it.rfind("-----BEGIN CERTIFICATE-----")?..])));
+            let certificates: String = blocks.collect();
+            if !certificates.is_empty() {
+                tls.remove(key);
+                tls.insert(name.to_owned(), certificates.into());
+            }
+        }
+        if let Some((key, pem, place)) = content("key").filter(|_| tls.contains_key("cert")) {
+            tls.remove(key);
+            let secret = self.secret(holder, Credential::Value(pem), place, true);
+            tls.insert("key_secret".to_owned(), json!(secret));
+        }
+        if let Some(path) = tls.get("ca_file").and_then(Value::as_str) {
+            let note = format!("{holder}: every node needs the file {path}, unless you import it, too");
+            self.file.note(config.place.0, note);
+        }
+        Value::Object(tls)
+    }
+
     /// The secret for what is shown: the one that is there for it, or that something else of this file has for
     /// the same.
-    fn secret(&mut self, holder: &Holder<'_>, shown: Credential, place: (u32, u32)) -> Name {
+    fn secret(&mut self, holder: &Holder<'_>, shown: Credential, place: (u32, u32), is_key: bool) -> Name {
         let value = match &shown {
             Credential::Value(value) => Some(value),
             Credential::Elsewhere(_) => None,
@@ -99,13 +141,13 @@ impl Reader<'_> {
         }
         let stored = self.state.get(holder.kind, holder.name.as_str());
         let stored = stored.map(|it| references(it.kind, &it.spec));
-        let stored = stored.into_iter().flatten().find(|it| it.kind == Kind::Secret);
+        let stored = stored.into_iter().flatten().find(|it| it.kind == Kind::Secret && (it.path == KEY_FIELD) == is_key);
         let stored = stored.and_then(|reference| reference.key()).map(|key| key.name);
         let (line, is_new) = (place.0, stored.is_none());
         let (title, usual) = holder.secret();
         let name = stored.unwrap_or_else(|| {
             let is_free = |text: &str| self.options.is_free(&self.state, Kind::Secret, text);
-            names::free(&[usual], is_free)
+            names::free(&[if is_key { format!("{usual}-key") } else { usual }], is_free)
         });
         if is_new {
             let declared = Declared {
@@ -156,7 +198,7 @@ impl Reader<'_> {
 fn take_hushed(fields: &mut Map<String, Value>, path: &str, found: &mut Vec<String>) {
     let below = |key: &str| if path.is_empty() { key.to_owned() } else { format!("{path}/{key}") };
     let is_hushed = |key: &String, value: &Value| match path {
-        "params" => IN_ADDRESSES.contains(&key.to_lowercase().as_str()),
+        "params" => is_secret_param(key),
         "http_headers" => false,
         _ => validate::is_forbidden_in_job(key) || (key == "proxy_url" && has_login(value)),
     };

@@ -29,13 +29,13 @@ const USUAL: [&str; 4] =
 const REDACTED: &str = "xxxxx";
 
 impl Reader<'_> {
-    pub(super) fn storages(&mut self, writes: Vec<Raw>, reads: Vec<Raw>) {
+    pub(super) fn storages(&mut self, writes: Vec<Raw>, reads: &[Raw]) {
         let mut puts = Vec::new();
         for write in writes {
             let put = self.storage(write, &puts);
             puts.extend(put);
         }
-        for read in &reads {
+        for read in reads {
             self.reading(read, &mut puts);
         }
         for put in puts {
@@ -51,6 +51,7 @@ impl Reader<'_> {
             return None;
         };
         let (url, login) = without_login(&url);
+        let url = self.reachable(&url, "remote_write", write.place.0)?;
         let called = get(&write, "name").unwrap_or_else(|| host(&url).to_owned());
         let name = self.storage_name(&url, &called, before);
         let holder = Holder { kind: Kind::RemoteStorage, name: &name, called: &called };
@@ -170,6 +171,7 @@ impl Reader<'_> {
     fn reading(&mut self, read: &Raw, puts: &mut [Put]) {
         let line = read.place.0;
         let url = get(read, "url").map(|url| without_login(&url).0).unwrap_or_default();
+        let Some(url) = self.reachable(&url, "remote_read", line) else { return };
         let is_same = |put: &&mut Put| {
             let written = put.declared.spec["url"].as_str().unwrap_or_default();
             !url.is_empty() && host(written) == host(&url)

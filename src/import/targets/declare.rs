@@ -5,10 +5,12 @@ use super::{
     super::{ImportOptions, names, report::FileRead},
     address::{self, Place, Url},
     entry::Entry,
+    limit_text,
     objects::NO_PROJECT,
+    watched::{KnownTarget, Watched},
 };
-use serde_json::{Value, json};
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use watchkeep_admission::{
     code::Code,
     document::Positions,
@@ -30,10 +32,12 @@ pub(super) struct Declarer<'a> {
     pub(super) state: &'a DeclaredState,
     pub(super) options: &'a ImportOptions,
     pub(super) file: &'a mut FileRead,
-    /// Address → names of the targets that have it.
-    watched: HashMap<String, Vec<Name>>,
-    /// What this file declares.
-    given: BTreeMap<Name, Target>,
+    watched: Watched<'a>,
+    /// The targets that this list declares.
+    given: BTreeSet<Name>,
+    puts: Vec<Put>,
+    /// Addresses of this import so far.
+    n_addresses: usize,
     numbers: names::Numbers,
     /// Projects and jobs as lists call them → their objects.
     pub(super) found: BTreeMap<(Kind, String), Result<Name, String>>,
@@ -45,34 +49,21 @@ pub(super) struct Declarer<'a> {
     said: BTreeSet<String>,
 }
 
-/// One target, but for its name.
-struct Draft {
-    line: u32,
-    job: Name,
-    project: Name,
-    targets: Vec<String>,
-    labels: Labels,
-}
-
 impl<'a> Declarer<'a> {
     pub(super) fn new(
         state: &'a DeclaredState,
         options: &'a ImportOptions,
         file: &'a mut FileRead,
     ) -> Self {
-        let mut watched: HashMap<_, Vec<Name>> = HashMap::new();
-        for target in state.of(Kind::Target) {
-            let addresses = target.spec["targets"].as_array().into_iter().flatten();
-            for address in addresses.filter_map(Value::as_str) {
-                watched.entry(address.to_owned()).or_default().push(target.name.clone());
-            }
-        }
+        let watched = Watched::of(state);
         Self {
             state,
             options,
             file,
+            n_addresses: watched.n_imported,
             watched,
-            given: BTreeMap::new(),
+            given: BTreeSet::new(),
+            puts: Vec::new(),
             numbers: names::Numbers::default(),
             found: BTreeMap::new(),
             probing: BTreeMap::new(),
@@ -82,12 +73,36 @@ impl<'a> Declarer<'a> {
     }
 
     pub(super) fn declare(&mut self, entry: Entry) {
+        if self.exceeded_limit().is_some() {
+            return;
+        }
         let line = entry.line;
         let Err(message) = self.one(entry) else { return };
         // What a whole list lacks is said once, and not of each of its hosts.
         if message != NO_PROJECT || self.said.insert(message.clone()) {
             self.file.problem(line, Code::TargetAddress, message);
         }
+    }
+
+    /// Hands the objects to the file, targets last; none of a list that exceeds the limit.
+    pub(super) fn finish(mut self) {
+        if let Some(limit) = self.exceeded_limit() {
+            self.file.notes.clear();
+            self.file.problem(0, Code::NotSupported, limit_text(limit));
+            return;
+        }
+        self.puts.sort_by_key(|put| put.declared.kind == Kind::Target);
+        self.file.puts.append(&mut self.puts);
+    }
+
+    pub(super) fn add(&mut self, declared: Declared, line: u32) {
+        let mut places = Positions::default();
+        places.set("", (line, 1));
+        self.puts.push(Put { declared, expect: Expect::Any, places });
+    }
+
+    fn exceeded_limit(&self) -> Option<usize> {
+        self.options.max_hosts.filter(|limit| self.n_addresses > *limit)
     }
 
     fn one(&mut self, mut entry: Entry) -> Result<(), String> {
@@ -103,14 +118,17 @@ impl<'a> Declarer<'a> {
         }
         let job = entry.job.clone().or_else(|| self.options.job.clone());
         let job = self.object(Kind::ScrapeJob, job.as_deref().unwrap_or(USUAL_JOB), entry.line)?;
-        let project = match entry.project.clone().or_else(|| self.options.project.clone()) {
-            Some(project) => self.object(Kind::Project, &project, entry.line),
-            None => self.only_project(),
-        };
+        let project = self.project(entry.project.as_deref(), entry.line);
         let mut found: Vec<(Vec<String>, Labels)> = Vec::new();
+        let mut positions: BTreeMap<Labels, usize> = BTreeMap::new();
         for text in &entry.addresses {
             let (targets, labels) = self.addresses(text, &entry, job.as_str())?;
-            match found.iter_mut().find(|(_, known)| entry.is_one && *known == labels) {
+            self.n_addresses += targets.len();
+            if self.exceeded_limit().is_some() {
+                return Ok(());
+            }
+            let at = entry.is_one.then(|| *positions.entry(labels.clone()).or_insert(found.len()));
+            match at.and_then(|at| found.get_mut(at)) {
                 Some((all, _)) => all.extend(targets),
                 None => found.push((targets, labels)),
             }
@@ -118,9 +136,9 @@ impl<'a> Declarer<'a> {
         // What is wrong with the line itself comes before what the list lacks.
         let project = project?;
         for (targets, labels) in found {
-            let (job, project) = (job.clone(), project.clone());
-            let draft = Draft { line: entry.line, job, project, targets, labels };
-            self.put(draft, entry.name.as_deref())?;
+            let (job, project) = (job.to_string(), project.to_string());
+            let spec = Target { job, project, targets, labels, shard: None, check: None };
+            self.put(spec, entry.name.as_deref(), entry.line);
         }
         Ok(())
     }
@@ -222,119 +240,87 @@ impl<'a> Declarer<'a> {
     }
 
     /// Writes a target down, under the name of the one that has its addresses already.
-    fn put(&mut self, draft: Draft, wanted: Option<&str>) -> Result<(), String> {
-        let here = draft.targets.iter().filter_map(|it| self.watched.get(it)).flatten();
-        let here: BTreeSet<Name> = here.cloned().collect();
-        let mut labels = draft.labels.clone();
+    fn put(&mut self, mut spec: Target, wanted: Option<&str>, line: u32) {
         if let Some(text) = wanted.filter(|text| text.parse::<Name>().is_err()) {
             // The name of an object has fewer letters: what was written stays readable.
-            let is_said = labels.values().any(|value| value == text);
-            if !is_said {
-                labels.insert("name".to_owned(), text.to_owned());
+            if !spec.labels.values().any(|value| value == text) {
+                spec.labels.insert("name".to_owned(), text.to_owned());
             }
         }
-        let mut elsewhere = Vec::new();
-        for name in here {
-            let Some(stored) = self.stored(&name) else { continue };
-            if stored.job != draft.job.as_str() {
-                let (address, job) = (&draft.targets[0], &stored.job);
-                self.file.note(
-                    draft.line,
-                    format!("{address} is also a target of job {job}: target/{name}"),
-                );
+        let addresses: HashSet<&String> = spec.targets.iter().collect();
+        let first = &spec.targets[0];
+        let mut elsewhere = None;
+        for name in self.watched.sharing(&spec) {
+            let Some(stored) = self.watched.get(&name) else { continue };
+            let job = &stored.spec.job;
+            if *job != spec.job {
+                self.file
+                    .note(line, format!("{first} is also a target of job {job}: target/{name}"));
                 continue;
             }
-            if stored.project == draft.project.as_str()
-                && self.is_there(&draft, &labels, &name, stored)
+            if stored.spec.project == spec.project
+                && self.is_there((&spec, &addresses), (&name, &stored), line)
             {
-                return Ok(());
+                return;
             }
-            elsewhere.push(name);
+            elsewhere.get_or_insert(name);
         }
-        let spec = Target {
-            job: draft.job.to_string(),
-            project: draft.project.to_string(),
-            targets: draft.targets.clone(),
-            labels,
-            shard: None,
-            check: None,
-        };
-        if let Some(other) = elsewhere.first() {
-            let message = format!(
-                "{} is also monitored by target/{other}: it will be scraped twice",
-                draft.targets[0]
-            );
-            self.file.note(draft.line, message);
+        if let Some(other) = elsewhere {
+            let message =
+                format!("{first} is also monitored by target/{other}: it will be scraped twice");
+            self.file.note(line, message);
         }
-        let name = self.name(&draft, wanted);
-        self.push(&name, draft.line, &spec);
-        Ok(())
+        let name = self.name(&spec, wanted);
+        self.push(&name, line, &spec);
     }
 
     /// Whether `stored` is the target that is meant. Then it is written down with what is new of it.
-    fn is_there(&mut self, draft: &Draft, labels: &Labels, name: &Name, stored: Target) -> bool {
-        let has_all = draft.targets.iter().all(|it| stored.targets.contains(it));
-        let is_said = labels.iter().all(|(name, value)| stored.labels.get(name) == Some(value));
-        let (first, is_given) = (&draft.targets[0], self.given.contains_key(name));
+    fn is_there(
+        &mut self,
+        (new, addresses): (&Target, &HashSet<&String>),
+        (name, stored): (&Name, &KnownTarget),
+        line: u32,
+    ) -> bool {
+        let has_all = new.targets.iter().all(|it| stored.addresses.contains(it));
+        let stored = &stored.spec;
+        let is_said = new.labels.iter().all(|(name, value)| stored.labels.get(name) == Some(value));
+        let (first, is_given) = (&new.targets[0], self.given.contains(name));
         if has_all && is_said {
             if is_given {
-                self.file.note(draft.line, format!("{first} is already in this list"));
+                self.file.note(line, format!("{first} is already in this list"));
             } else {
-                let message = format!("{first} is already monitored by target/{name}");
-                self.file.note(draft.line, message);
-                self.push(name, draft.line, &stored);
+                self.file.note(line, format!("{first} is already monitored by target/{name}"));
+                self.push(name, line, stored);
             }
             return true;
         }
-        let is_part = stored.targets.iter().all(|it| draft.targets.contains(it));
-        if is_given || !is_part {
+        if is_given || !stored.targets.iter().all(|it| addresses.contains(it)) {
             return false;
         }
-        let labels = stored.labels.clone().into_iter().chain(labels.clone()).collect();
-        let spec = Target { targets: draft.targets.clone(), labels, ..stored };
-        self.push(name, draft.line, &spec);
+        let labels = stored.labels.clone().into_iter().chain(new.labels.clone()).collect();
+        self.push(name, line, &Target { targets: new.targets.clone(), labels, ..stored.clone() });
         true
     }
 
     fn push(&mut self, name: &Name, line: u32, spec: &Target) {
-        let mut places = Positions::default();
-        places.set("", (line, 1));
-        let declared = Declared {
-            kind: Kind::Target,
-            name: name.clone(),
-            labels: self
-                .state
-                .get(Kind::Target, name.as_str())
-                .map(|it| it.labels.clone())
-                .unwrap_or_default(),
-            spec: json!(spec),
-        };
-        self.file.puts.push(Put { declared, expect: Expect::Any, places });
-        for address in &spec.targets {
-            let names = self.watched.entry(address.clone()).or_default();
-            if !names.contains(name) {
-                names.push(name.clone());
-            }
-        }
-        self.given.insert(name.clone(), spec.clone());
-    }
-
-    /// A target as it is, or will be by this file.
-    fn stored(&self, name: &Name) -> Option<Target> {
-        let given = self.given.get(name).cloned();
-        given.or_else(|| self.state.get(Kind::Target, name.as_str())?.spec_as().ok())
+        let stored = self.state.get(Kind::Target, name.as_str());
+        let labels = stored.map(|it| it.labels.clone()).unwrap_or_default();
+        self.add(
+            Declared { kind: Kind::Target, name: name.clone(), labels, spec: json!(spec) },
+            line,
+        );
+        self.watched.add(name, spec);
+        self.given.insert(name.clone());
     }
 
     /// As it is called, or after its address; one that exists only if it is surely the same.
-    fn name(&mut self, draft: &Draft, wanted: Option<&str>) -> Name {
+    fn name(&mut self, draft: &Target, wanted: Option<&str>) -> Name {
         let first = names::slug(&draft.targets[0].replace(['.', ':'], "-"));
         let called = names::slug(wanted.unwrap_or_default());
-        let own = called.parse::<Name>().ok().filter(|name| !self.given.contains_key(name));
-        let is_same = |stored: Target| {
-            stored.job == draft.job.as_str() && stored.project == draft.project.as_str()
-        };
-        if let Some(name) = own
-            && self.stored(&name).is_some_and(is_same)
+        if let Some(name) = called.parse::<Name>().ok().filter(|name| !self.given.contains(name))
+            && let Some(stored) = self.watched.get(&name)
+            && stored.spec.job == draft.job
+            && stored.spec.project == draft.project
         {
             return name;
         }
@@ -351,7 +337,7 @@ impl<'a> Declarer<'a> {
         }
         let (options, state, given) = (self.options, self.state, &self.given);
         self.numbers.free(&candidates, |text| {
-            options.is_free(state, Kind::Target, text) && !given.contains_key(text)
+            options.is_free(state, Kind::Target, text) && !given.contains(text)
         })
     }
 

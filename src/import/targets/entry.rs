@@ -15,7 +15,7 @@ pub(super) const HOST_LABEL: &str = "hostname";
 
 /// What one line says.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct Entry {
+pub(super) struct Entry {
     pub(super) line: u32,
     /// Texts that each stand for one or more addresses.
     pub(super) addresses: Vec<String>,
@@ -34,28 +34,12 @@ pub(crate) struct Entry {
     pub(super) is_one: bool,
 }
 
-/// For those who know more of an entry than the list says.
 impl Entry {
-    pub(crate) fn takes_job(&mut self) -> Option<String> {
-        self.job.take()
-    }
-
-    pub(crate) fn line(&self) -> u32 {
-        self.line
-    }
-
-    pub(crate) fn addresses(&self) -> impl Iterator<Item = &String> {
-        self.addresses.iter()
-    }
-
-    pub(crate) fn is_empty(&self) -> bool {
-        self.addresses.is_empty()
-    }
-
-    pub(crate) fn without(&mut self, goes: impl Fn(&str) -> bool) -> Vec<String> {
-        let (gone, kept) = std::mem::take(&mut self.addresses).into_iter().partition(|it| goes(it));
-        self.addresses = kept;
-        gone
+    /// A host of an inventory, which knows its name and its address.
+    pub(super) fn of_host(line: u32, name: Option<String>, address: String, by_name: bool) -> Self {
+        let mut entry = Self { line, ..Self::default() };
+        choose(&mut entry, None, Some(address), name.filter(|name| !name.is_empty()), by_name);
+        entry
     }
 }
 
@@ -75,6 +59,8 @@ pub(super) fn of_table(table: &Table, by_name: bool) -> (Vec<Entry>, Vec<(u32, S
 fn label_names(table: &Table, notes: &mut Vec<(u32, String)>) -> Vec<String> {
     let mut taken = BTreeSet::new();
     let longest = table.rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
+    let cells = table.rows.iter().flat_map(|row| row.cells.iter().enumerate());
+    let used: BTreeSet<usize> = cells.filter(|(_, it)| !it.is_empty()).map(|(at, _)| at).collect();
     let mut names = Vec::new();
     let line = table.rows.first().map_or(1, |row| row.line);
     for at in 0..longest.max(table.columns.len()) {
@@ -88,14 +74,13 @@ fn label_names(table: &Table, notes: &mut Vec<(u32, String)>) -> Vec<String> {
             _ => String::new(),
         };
         let numbered = format!("column_{}", at + 1);
-        let is_used =
-            || table.rows.iter().any(|row| row.cells.get(at).is_some_and(|it| !it.is_empty()));
+        let is_used = used.contains(&at);
         let is_label =
             matches!(table.columns.get(at), Some(Column::Label(_) | Column::Nameless) | None);
-        if table.columns.get(at) == Some(&Column::Secret) && is_used() {
+        if table.columns.get(at) == Some(&Column::Secret) && is_used {
             notes.push((line, format!("`{head}` is left out: everybody can read labels")));
         }
-        if wanted.is_empty() && is_label && is_used() {
+        if wanted.is_empty() && is_label && is_used {
             let what = if head.is_empty() {
                 format!("column {} has no heading", at + 1)
             } else {

@@ -1,6 +1,7 @@
 //! Heads of columns as people write them, in English and Chinese; that of an IP address, without which
 //! the name beside it would be scraped, in a few more languages.
 
+use super::secrets::is_secret;
 use watchkeep_model::label::is_label_name;
 
 /// What a column holds.
@@ -160,30 +161,6 @@ const CHINESE: [(&str, &str); 27] = [
     ("说明", "note"),
     ("描述", "description"),
 ];
-
-/// What says in a head that secrets are below it.
-const SECRET: [&str; 13] = [
-    "password",
-    "passwd",
-    "passwort",
-    "kennwort",
-    "passphrase",
-    "motdepasse",
-    "contraseña",
-    "credential",
-    "privatekey",
-    "apikey",
-    "密码",
-    "口令",
-    "密钥",
-];
-
-/// Whether something of this name is nobody's to read.
-pub(super) fn is_secret(name: &str) -> bool {
-    let text = plain(name);
-    ["secret", "token", "pwd", "pw", "psk"].contains(&text.as_str())
-        || SECRET.iter().any(|word| text.contains(word))
-}
 
 /// What a head says; its label where it is no column that we know.
 pub(super) fn column(head: &str) -> Column {

@@ -1,13 +1,12 @@
-//! What other programs know of hosts: Ansible's inventories, in which a host stands in each of its
-//! groups, and exports of Zabbix.
+//! Ansible's inventories, in which a host stands in each of its groups.
 
-use super::{
-    lines::Line,
-    table::{self, Record, Table},
-};
+use super::{Notes, lines::Line};
 use crate::form::{find, get};
-use std::collections::HashMap;
+use std::{collections::HashMap, net::Ipv6Addr, ops::RangeInclusive};
 use watchkeep_admission::document::raw::{Raw, RawValue};
+
+/// The ports that Prometheus allocates to exporters.
+const EXPORTER_PORTS: RangeInclusive<u16> = 9100..=9999;
 
 /// Where in an inventory of lines we are.
 #[derive(Debug, PartialEq)]
@@ -48,7 +47,7 @@ fn own_group(name: &str) -> Option<String> {
 }
 
 /// One line a host, with what each of its groups says of it.
-pub(super) fn merged(lines: Vec<Line>, notes: &mut Vec<(u32, String)>) -> Vec<Line> {
+pub(super) fn merged(lines: Vec<Line>, notes: &mut Notes) -> Vec<Line> {
     let mut kept: Vec<Line> = Vec::new();
     let mut places: HashMap<String, usize> = HashMap::new();
     for line in lines {
@@ -70,6 +69,33 @@ pub(super) fn merged(lines: Vec<Line>, notes: &mut Vec<(u32, String)>) -> Vec<Li
         }
     }
     kept
+}
+
+/// To Ansible, the port behind a host is that of SSH. Other lists have `[groups]` too, so unless the
+/// file is surely Ansible's, the port of an exporter stays.
+pub(super) fn remove_ssh_ports(lines: &mut [Line], is_ansible: bool, notes: &mut Notes) {
+    for line in lines {
+        let Some(word) = line.words.first_mut() else { continue };
+        let Some((host, port)) = word.rsplit_once(':') else { continue };
+        let Ok(port) = port.parse::<u16>() else { continue };
+        let is_exporter = !is_ansible && EXPORTER_PORTS.contains(&port) && port % 100 != 22;
+        if is_exporter || word.contains('/') || word.parse::<Ipv6Addr>().is_ok() {
+            continue;
+        }
+        let message =
+            format!("{host}: in an inventory, {port} is the port of SSH and is not scraped");
+        notes.push((line.number, message));
+        *word = host.to_owned();
+    }
+}
+
+/// Whether a text has lines that only an inventory of Ansible has.
+pub(super) fn is_surely_one(text: &str) -> bool {
+    text.lines().any(|line| {
+        let mut variables = line.split(' ').skip(1);
+        Section::of(line.trim()) == Some(Section::Other)
+            || variables.any(|word| word.starts_with("ansible_") && word.contains('='))
+    })
 }
 
 /// Whether a text may be an inventory in YAML: `hosts:` below a group.
@@ -114,41 +140,12 @@ fn of_host(name: &str, vars: &Raw, group: Option<String>) -> Line {
     let address = ["ansible_host", "ansible_ssh_host"].iter().find_map(|key| get(vars, key));
     let address = address.map(|address| format!("ansible_host={address}"));
     let words = [name.to_owned()].into_iter().chain(address).collect();
-    Line { number: vars.place.0, words, is_list: false, group }
-}
-
-/// The hosts of what Zabbix exports. Ports are those of its agent, which has no metrics for us.
-pub(super) fn zabbix(export: &Raw) -> Option<Table> {
-    let hosts = list(export, "hosts");
-    let records: Vec<Record> = hosts.iter().map(of_zabbix).collect();
-    let mut table = table::of_records(&records)?;
-    let message = "of hosts from Zabbix, the name, the address and the first group are imported";
-    table.notes.push((hosts.first().map_or(0, |host| host.place.0), message.to_owned()));
-    Some(table)
-}
-
-fn of_zabbix(host: &Raw) -> Record {
-    let interfaces = list(host, "interfaces");
-    let said =
-        |key: &str| interfaces.iter().find_map(|it| get(it, key).filter(|it| !it.is_empty()));
-    let by_name = said("useip").is_some_and(|it| ["NO", "0"].contains(&it.as_str()));
-    let address = if by_name { said("dns").or_else(|| said("ip")) } else { said("ip") };
-    let group = list(host, "groups").first().and_then(|group| get(group, "name"));
-    let fields = [("hostname", get(host, "host")), ("address", address), ("group", group)];
-    let fields = fields.map(|(name, value)| (name.to_owned(), value.unwrap_or_default()));
-    Record { line: host.place.0, fields: fields.into() }
+    Line { number: vars.place.0, words, is_list: false, group, is_setting: false }
 }
 
 fn pairs(value: &Raw) -> &[(String, Raw)] {
     match &value.value {
         RawValue::Map(pairs) => pairs,
-        _ => &[],
-    }
-}
-
-fn list<'r>(value: &'r Raw, key: &str) -> &'r [Raw] {
-    match find(value, key).map(|it| &it.value) {
-        Some(RawValue::List(items)) => items,
         _ => &[],
     }
 }

@@ -1,18 +1,17 @@
 //! A list without heads: one host a line, or many on one, with whatever people write beside them.
 
 use super::{
+    Notes,
     address::{place_like, places, port_of, ports_of, tidy, url},
     entry::{Entry, HOST_LABEL, unquoted},
-    heads::is_secret,
     inventory::{self, Section},
+    likeness::LineKind,
+    secrets::without_values,
     table::Row,
     words::{bare, is_list, is_word, words},
 };
 use std::net::IpAddr;
 use watchkeep_model::label::is_label_name;
-
-/// What is to be said of lines, each with its number.
-type Notes = Vec<(u32, String)>;
 
 /// A line that may have hosts.
 pub(super) struct Line {
@@ -22,6 +21,8 @@ pub(super) struct Line {
     pub(super) is_list: bool,
     /// Of an inventory.
     pub(super) group: Option<String>,
+    /// It is written like a line of a configuration.
+    pub(super) is_setting: bool,
 }
 
 /// The entries of a text, and what is to be said of lines that are none.
@@ -51,6 +52,11 @@ pub(super) fn entries(lines: Vec<Line>, mut notes: Notes) -> (Vec<Entry>, Notes)
     let stands_out = lines.len() > 2 && names.count() == 1;
     let mut entries = Vec::new();
     for line in &lines {
+        if line.is_setting {
+            let fault = Some("this line is a setting, not a host".to_owned());
+            entries.push(Entry { line: line.number, fault, ..Entry::default() });
+            continue;
+        }
         match talk(line, has_places, is_only) {
             Talk::Name(_) if !has_places && !stands_out => {}
             Talk::None => {}
@@ -83,7 +89,9 @@ pub(super) fn entries(lines: Vec<Line>, mut notes: Notes) -> (Vec<Entry>, Notes)
 fn lines(text: &str, notes: &mut Notes) -> Vec<Line> {
     let mut lines = Vec::new();
     let mut section = Section::None;
-    for (text, number) in text.lines().map(bare).zip(1_u32..) {
+    let is_ansible = inventory::is_surely_one(text);
+    for (whole, number) in text.lines().zip(1_u32..) {
+        let text = bare(whole);
         if text.is_empty() {
             continue;
         }
@@ -92,18 +100,25 @@ fn lines(text: &str, notes: &mut Notes) -> Vec<Line> {
             continue;
         }
         if section == Section::Other {
-            let shown: String = text.chars().take(60).collect();
+            let name = text.split(['=', ':', ' ', '\t']).next().unwrap_or_default();
+            let shown: String = name.chars().take(60).collect();
             notes.push((number, format!("`{shown}` is a setting of the inventory, not a host")));
             continue;
         }
-        let words = words(text);
+        let text = without_values(text);
+        let words = words(&text);
         if text.ends_with([':', '：']) && !words.iter().any(|word| place_like(word)) {
             notes.push((number, "this line is a heading, not a host".to_owned()));
         } else if let Some(reason) = not_scraped(&words) {
             notes.push((number, reason));
         } else {
-            lines.push(Line { number, words, is_list: is_list(text), group: section.group() });
+            let is_setting = LineKind::of(whole, &words) == LineKind::Setting;
+            let (is_list, group) = (is_list(&text), section.group());
+            lines.push(Line { number, words, is_list, group, is_setting });
         }
+    }
+    if section != Section::None || is_ansible {
+        inventory::remove_ssh_ports(&mut lines, is_ansible, notes);
     }
     if section == Section::None { lines } else { inventory::merged(lines, notes) }
 }
@@ -280,9 +295,6 @@ fn set(entry: &mut Entry, name: String, value: String, notes: &mut Notes) {
         }
         _ if name.starts_with("ansible_") => {
             notes.push((entry.line, format!("`{name}` is for Ansible: left out")));
-        }
-        _ if is_secret(&name) => {
-            notes.push((entry.line, format!("`{name}` is left out: everybody can read labels")));
         }
         _ => drop(entry.labels.insert(name, value)),
     }

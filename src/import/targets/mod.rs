@@ -1,8 +1,9 @@
 //! Lists of hosts in whatever form people have them → `target` objects.
 //!
 //! ```text
-//! text ─► records, table (heads) or lines ─┐
-//! JSON, YAML ─► structured ────────────────┴─► entries ─► declare ─► targets, problems, notes
+//! text ─► records, table (heads) or lines ─► likeness ─┐
+//! JSON, YAML ─► structured, netbox, zabbix ────────────┴─► entries ─► declare ─► targets, problems, notes
+//!            └► uptime_kuma ─► objects of the packs
 //! ```
 //!
 //! Each line becomes a target, a problem with its line, or a note why it is none: nothing is lost.
@@ -14,26 +15,46 @@ mod declare;
 mod entry;
 mod heads;
 mod inventory;
+mod likeness;
 mod lines;
+mod netbox;
 mod objects;
 mod range;
 mod records;
+mod secrets;
 mod structured;
 mod table;
+mod uptime_kuma;
+mod watched;
 mod words;
+mod xml;
+mod zabbix;
 
+#[cfg(test)]
+mod inventory_tests;
 #[cfg(test)]
 mod tests;
 
 pub(super) use inventory::may_be_one as may_be_inventory;
-pub(super) use structured::{List, read as of_value};
+pub(super) use secrets::is_secret;
 pub(super) use table::Row;
 
-use super::{ImportOptions, report::FileRead};
-use watchkeep_admission::code::Code;
+use super::{
+    FileKind, ImportOptions,
+    other_formats::{self, UNKNOWN},
+    report::FileRead,
+};
+use declare::Declarer;
+use entry::Entry;
+use watchkeep_admission::{code::Code, document::raw::Raw};
 use watchkeep_model::cluster::DeclaredState;
 
-/// Reads a list that is a text.
+/// How lines were understood, each with its number.
+type Notes = Vec<(u32, String)>;
+/// What a list holds.
+type List = (Vec<Entry>, Notes);
+
+/// Reads a text, if it is a list.
 pub(super) fn of_text(
     text: &str,
     options: &ImportOptions,
@@ -41,20 +62,32 @@ pub(super) fn of_text(
     file: &mut FileRead,
 ) {
     if text.trim_start().starts_with('<') && text.contains("</") {
-        let message = "this is XML or HTML and no list: save it as CSV, as Excel or as YAML";
-        file.problem(1, Code::NotSupported, message);
+        match xml::zabbix_export(text) {
+            Ok(export) => declare(zabbix::hosts(&export, options.by_name), options, state, file),
+            Err((line, message)) => file.problem(line, Code::NotSupported, message),
+        }
         return;
     }
-    let table = records::read(text).or_else(|| table::read(text));
-    if let Some(line) = table.as_ref().and_then(|table| table.open_quote) {
-        let message = "a quote is opened here and never closed: what follows cannot be told apart";
-        file.problem(line, Code::Malformed, message);
+    if is_too_long(text.lines().filter(|line| !line.trim().is_empty()).count(), options, file) {
+        return;
     }
-    let (entries, notes) = match table {
-        Some(table) => entry::of_table(&table, options.by_name),
-        None => lines::read(text),
-    };
-    declare(entries, notes, options, state, file);
+    // In an inventory, a host called `node` is no column head.
+    let may_have_heads = !inventory::is_surely_one(text);
+    let table = may_have_heads.then(|| records::read(text).or_else(|| table::read(text))).flatten();
+    match table {
+        Some(table) if likeness::is_table_of_hosts(&table) => {
+            if let Some(line) = table.open_quote {
+                let message =
+                    "a quote is opened here and never closed: what follows cannot be told apart";
+                file.problem(line, Code::Malformed, message);
+            }
+            declare(entry::of_table(&table, options.by_name), options, state, file);
+        }
+        None if likeness::is_list_of_hosts(text) => {
+            declare(lines::read(text), options, state, file)
+        }
+        _ => other_formats::refuse(file),
+    }
 }
 
 /// Reads the rows of a spreadsheet, with heads or without.
@@ -64,36 +97,82 @@ pub(super) fn of_rows(
     state: &DeclaredState,
     file: &mut FileRead,
 ) {
-    let (entries, notes) = match table::of_rows(rows.clone()) {
+    if is_too_long(rows.len(), options, file) {
+        return;
+    }
+    let list = match table::of_rows(rows.clone()) {
         Some(table) => entry::of_table(&table, options.by_name),
         None => lines::of_rows(&rows),
     };
-    declare(entries, notes, options, state, file);
+    declare(list, options, state, file);
 }
 
-/// Declares what a structured list holds.
-pub(super) fn of_list(
-    list: List,
+/// Reads a document of JSON or YAML, if it is a list.
+pub(super) fn of_document(
+    document: &Raw,
     options: &ImportOptions,
     state: &DeclaredState,
     file: &mut FileRead,
 ) {
-    let (entries, notes) = structured::entries(list, options.by_name);
-    declare(entries, notes, options, state, file);
+    if uptime_kuma::is_backup(document) {
+        file.kind = FileKind::Targets;
+        let mut declarer = Declarer::new(state, options, file);
+        uptime_kuma::read(document, &mut declarer);
+        declarer.finish();
+    } else if let Some(list) = structured::read(document, options.by_name) {
+        file.kind = FileKind::Targets;
+        declare(list, options, state, file);
+    } else {
+        file.problem(document.place.0, Code::Malformed, UNKNOWN);
+    }
+}
+
+/// The project that `named` means, else that of the import, else the only one. One that is missing is added to `file`.
+pub(super) fn project(
+    named: Option<&str>,
+    line: u32,
+    options: &ImportOptions,
+    state: &DeclaredState,
+    file: &mut FileRead,
+) -> Result<watchkeep_model::Name, String> {
+    let mut declarer = Declarer::new(state, options, file);
+    let project = declarer.project(named, line);
+    declarer.finish();
+    project
+}
+
+/// Refuses a list by its length, before its rows are read. Titles and heads come on top of the limit.
+fn is_too_long(n_rows: usize, options: &ImportOptions, file: &mut FileRead) -> bool {
+    let Some(limit) = options.max_hosts.filter(|limit| n_rows > limit + table::HEAD_WITHIN) else {
+        return false;
+    };
+    file.problem(
+        0,
+        Code::NotSupported,
+        format!("this file has {n_rows} lines, and {}", limit_text(limit)),
+    );
+    true
+}
+
+fn limit_text(limit: usize) -> String {
+    format!(
+        "one import takes at most {limit} hosts: import them in parts, or let a source fetch them"
+    )
 }
 
 fn declare(
-    entries: Vec<entry::Entry>,
-    notes: Vec<(u32, String)>,
+    (mut entries, mut notes): List,
     options: &ImportOptions,
     state: &DeclaredState,
     file: &mut FileRead,
 ) {
+    secrets::remove_from_labels(&mut entries, &mut notes);
     for (line, message) in notes {
         file.reading(line, message);
     }
-    let mut declarer = declare::Declarer::new(state, options, file);
+    let mut declarer = Declarer::new(state, options, file);
     for entry in entries {
         declarer.declare(entry);
     }
+    declarer.finish();
 }

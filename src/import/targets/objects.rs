@@ -3,10 +3,6 @@
 use super::{super::names, declare::Declarer};
 use serde_json::json;
 use std::collections::BTreeSet;
-use watchkeep_admission::{
-    document::Positions,
-    request::{Expect, Put},
-};
 use watchkeep_model::{Kind, Name, label::Labels, resource::Declared};
 
 /// Ports of exporters by what their jobs are called.
@@ -63,16 +59,18 @@ impl Declarer<'_> {
         } else {
             json!({})
         };
-        let mut places = Positions::default();
-        places.set("", (line, 1));
         let declared = Declared { kind, name: name.clone(), labels: Labels::new(), spec: title };
-        self.file.puts.insert(0, Put { declared, expect: Expect::Any, places });
+        self.add(declared, line);
         self.file.note(line, format!("{kind}/{name} is new"));
         Ok(name)
     }
 
-    /// The project of a list that names none, where there is one alone.
-    pub(super) fn only_project(&self) -> Result<Name, String> {
+    /// The project that an entry names, else that of the import, else the only one.
+    pub(super) fn project(&mut self, named: Option<&str>, line: u32) -> Result<Name, String> {
+        let options = self.options;
+        if let Some(project) = named.or(options.project.as_deref()) {
+            return self.object(Kind::Project, project, line);
+        }
         let mut all = self.state.of(Kind::Project);
         match (all.next(), all.next()) {
             (Some(only), None) => Ok(only.name.clone()),
@@ -90,8 +88,8 @@ impl Declarer<'_> {
 
     /// What was asked for, else what all of the job's targets have, else what its exporter has.
     pub(super) fn usual_port(&mut self, job: &str) -> Option<u16> {
-        if let Some(port) = self.options.port.or_else(|| *self.ports.get(job)?) {
-            return Some(port);
+        if let Some(port) = self.options.port.map(Some).or_else(|| self.ports.get(job).copied()) {
+            return port;
         }
         let port = self.port_of_job(job);
         self.ports.insert(job.to_owned(), port);

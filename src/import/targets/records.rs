@@ -8,6 +8,7 @@ use super::{
     heads::{Column, column},
     table::{self, Record, Table},
 };
+use std::collections::BTreeSet;
 
 /// The hosts of a text, where it has any in one of these forms.
 pub(super) fn read(text: &str) -> Option<Table> {
@@ -110,7 +111,27 @@ fn fields(text: &str) -> Option<Vec<Record>> {
         }
         records.last_mut()?.fields.push(field(key, value));
     }
-    records.iter().any(|record| record.fields.len() > 1).then_some(records)
+    are_hosts(&records, text).then_some(records)
+}
+
+/// Configurations in YAML have the same lines, but at several depths, and mention a host or two.
+fn are_hosts(records: &[Record], text: &str) -> bool {
+    let depth = |line: &str| line.len() - line.trim_start_matches([' ', '\t', '-']).len();
+    let lines = || text.lines().filter(|line| !line.trim().is_empty());
+    let with_value = lines().filter(|line| !line.trim_end().ends_with(':'));
+    let is_flat = with_value.map(depth).collect::<BTreeSet<_>>().len() == 1;
+    let has_host = |record: &&Record| {
+        record.fields.iter().any(|(name, value)| {
+            let is_named = matches!(column(name), Column::Address | Column::Ip | Column::Host);
+            is_named && !value.is_empty() && (records.len() > 1 || is_address(value))
+        })
+    };
+    let is_section =
+        records.len() == 1 && lines().map(depth).any(|it| it > 0) && !text.contains("- ");
+    is_flat
+        && !is_section
+        && records.iter().any(|record| record.fields.len() > 1)
+        && records.iter().filter(has_host).count() * 2 >= records.len()
 }
 
 fn field(name: &str, value: &str) -> (String, String) {

@@ -1,71 +1,105 @@
 //! Lists in JSON and YAML: Prometheus' `file_sd`, plain lists, and what an inventory exports.
 
 use super::{
+    List,
+    by_values::{is_address, is_aside},
     entry::{self, Entry, unquoted},
-    inventory, lines,
-    table::{self, Record, Table},
+    heads::{Column, column},
+    inventory, likeness, lines, netbox,
+    table::{self, Record},
+    zabbix,
 };
-use crate::form::find;
+use crate::form::{find, items};
 use watchkeep_admission::document::raw::{Raw, RawValue};
 use watchkeep_model::label::Labels;
 
-/// A value that may hold targets.
-pub(crate) enum List {
-    Entries(Vec<Entry>, Vec<(u32, String)>),
-    Table(Table),
-}
+/// Keys under which APIs and people put a list of hosts.
+const LIST_KEYS: [&str; 14] = [
+    "data",
+    "result",
+    "results",
+    "items",
+    "list",
+    "rows",
+    "records",
+    "value",
+    "hosts",
+    "servers",
+    "nodes",
+    "instances",
+    "machines",
+    "devices",
+];
 
-/// What a value lists; `None` where it is nothing of the kind.
-pub(crate) fn read(value: &Raw) -> Option<List> {
+/// What a value lists; `None` if it is no list of hosts.
+pub(super) fn read(value: &Raw, by_name: bool) -> Option<List> {
+    if let Some(devices) = netbox::devices(value, by_name) {
+        return Some(devices);
+    }
     match &value.value {
-        RawValue::List(items) => of_list(items),
+        RawValue::List(items) => of_list(items, by_name),
         RawValue::Map(pairs) if pairs.iter().any(|(key, _)| key == "targets") => {
-            of_list(std::slice::from_ref(value))
+            of_list(std::slice::from_ref(value), by_name)
         }
-        RawValue::Map(pairs) => {
+        RawValue::Map(_) => {
             if let Some(export) = find(value, "zabbix_export") {
-                return inventory::zabbix(export).map(List::Table);
+                return Some(zabbix::hosts(export, by_name));
             }
-            let hosts = inventory::hosts(value);
-            if !hosts.is_empty() {
-                let mut notes = Vec::new();
-                let hosts = inventory::merged(hosts, &mut notes);
-                let (entries, notes) = lines::entries(hosts, notes);
-                return Some(List::Entries(entries, notes));
+            let mut hosts = inventory::hosts(value);
+            if hosts.is_empty() {
+                return wrapped(value, by_name);
             }
-            // `{"data": [...]}`, as inventories answer.
-            let mut lists = pairs
-                .iter()
-                .filter(|(_, it)| matches!(&it.value, RawValue::List(items) if !items.is_empty()));
-            match (lists.next(), lists.next()) {
-                (Some((_, only)), None) => read(only),
-                _ => None,
-            }
+            let mut notes = Vec::new();
+            inventory::remove_ssh_ports(&mut hosts, true, &mut notes);
+            let hosts = inventory::merged(hosts, &mut notes);
+            Some(lines::entries(hosts, notes))
         }
         _ => None,
     }
 }
 
-fn of_list(items: &[Raw]) -> Option<List> {
+/// `{"data": [...]}`, as inventories respond. Many configurations have one list too, so under another
+/// key it must have addresses, or records with host names.
+fn wrapped(value: &Raw, by_name: bool) -> Option<List> {
+    let mut lists = pairs(value)
+        .iter()
+        .filter(|(_, it)| matches!(&it.value, RawValue::List(items) if !items.is_empty()));
+    let ((key, only), None) = (lists.next()?, lists.next()) else { return None };
+    let list = read(only, by_name)?;
+    let fields = items(value, key).first().map_or(&[][..], pairs);
+    let has_host_field =
+        fields.iter().any(|(name, _)| matches!(column(name), Column::Ip | Column::Host));
+    let n_addresses =
+        list.0.iter().filter(|it| it.addresses.iter().any(|it| is_address(it))).count();
+    let has_hosts = has_host_field || (n_addresses * 2 >= list.0.len() && !is_aside(key));
+    (LIST_KEYS.contains(&key.to_lowercase().as_str()) || has_hosts).then_some(list)
+}
+
+fn of_list(items: &[Raw], by_name: bool) -> Option<List> {
     let is = |wanted: fn(&RawValue) -> bool| {
         !items.is_empty() && items.iter().all(|it| wanted(&it.value))
     };
     if is(|it| matches!(it, RawValue::Map(pairs) if pairs.iter().any(|(key, _)| key == "targets")))
     {
-        return Some(List::Entries(items.iter().map(of_file_sd).collect(), Vec::new()));
+        return Some((items.iter().map(of_file_sd).collect(), Vec::new()));
     }
     if is(|it| matches!(it, RawValue::Text(_))) {
+        let texts: Vec<String> =
+            items.iter().map(|it| text(&it.value).unwrap_or_default()).collect();
+        if !likeness::is_list_of_hosts(&texts.join("\n")) {
+            return None;
+        }
         let (mut entries, mut notes) = (Vec::new(), Vec::new());
-        for item in items {
-            let (found, said) = lines::read(&text(&item.value).unwrap_or_default());
+        for (item, text) in items.iter().zip(texts) {
+            let (found, said) = lines::read(&text);
             entries.extend(found.into_iter().map(|it| Entry { line: item.place.0, ..it }));
             notes.extend(said.into_iter().map(|(_, text)| (item.place.0, text)));
         }
-        return Some(List::Entries(entries, notes));
+        return Some((entries, notes));
     }
     if is(|it| matches!(it, RawValue::Map(_))) {
         let records: Vec<Record> = items.iter().map(record).collect();
-        return table::of_records(&records).map(List::Table);
+        return table::of_records(&records).map(|table| entry::of_table(&table, by_name));
     }
     None
 }
@@ -131,13 +165,5 @@ fn text(value: &RawValue) -> Option<String> {
                 |(name, value): &(String, Raw)| Some(format!("{name}=\"{}\"", text(&value.value)?));
             Some(pairs.iter().filter_map(pair).collect::<Vec<_>>().join(","))
         }
-    }
-}
-
-/// The entries of a table, wherever it came from.
-pub(crate) fn entries(list: List, by_name: bool) -> (Vec<Entry>, Vec<(u32, String)>) {
-    match list {
-        List::Entries(entries, notes) => (entries, notes),
-        List::Table(table) => entry::of_table(&table, by_name),
     }
 }

@@ -12,9 +12,12 @@ use super::{
 /// How far below the first line heads are looked for: there may be titles above them.
 pub(super) const HEAD_WITHIN: usize = 30;
 
+/// Records with more different fields than these are no list.
+const MAX_FIELDS: usize = 512;
+
 /// A table with heads.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Table {
+pub(super) struct Table {
     pub(super) columns: Vec<Column>,
     /// As they were written.
     pub(super) heads: Vec<String>,
@@ -104,7 +107,7 @@ fn beginning(text: &str) -> &str {
 }
 
 /// Of rows that are cells already, as a spreadsheet has them.
-pub(crate) fn of_rows(rows: Vec<Row>) -> Option<Table> {
+pub(super) fn of_rows(rows: Vec<Row>) -> Option<Table> {
     find(rows, true)
 }
 
@@ -114,6 +117,9 @@ pub(super) fn of_records(records: &[Record]) -> Option<Table> {
     for (name, _) in records.iter().flat_map(|record| &record.fields) {
         if !heads.contains(name) {
             heads.push(name.clone());
+        }
+        if heads.len() > MAX_FIELDS {
+            return None;
         }
     }
     let row = |record: &Record| {

@@ -121,7 +121,7 @@ fn keyed(words: Vec<String>) -> Vec<String> {
         let is_value = |next: &String| !place_like(next) && self::key(next).is_none();
         let says = column(key);
         if says == Column::Secret {
-            drop(words.next_if(is_value));
+            while words.next_if(|next| is_value(next) && !next.contains('=')).is_some() {}
         } else if is_where(key) || (is_first && n_places != 1) {
             // The value says it itself.
         } else if let Some(value) = words.next_if(|it| is_label_name(key) && is_value(it)) {
@@ -152,7 +152,7 @@ fn key(word: &str) -> Option<&str> {
 }
 
 /// Whether a key speaks of a host or its port: `Server`, `Hosts`, `Addresses`.
-fn is_where(key: &str) -> bool {
+pub(super) fn is_where(key: &str) -> bool {
     let singular = [key, key.trim_end_matches('s'), key.trim_end_matches("es")];
     singular.into_iter().any(|key| {
         let says = column(key);

@@ -333,4 +333,15 @@ pub(super) const PAGES: &[Page] = &[
         "导入的文件有多种理解方式，或者内容重复。提示中说明了采用哪一种。",
         "如果符合预期，无需处理。否则修改文件，或者使用提示中的选项。",
     ),
+    p(
+        "WK-1052",
+        "Not the same as before",
+        "After the import, a target, rule or route would differ from the imported configuration. The message says how.",
+        "Correct the file, or accept the difference with `--partial`.",
+    )
+    .zh(
+        "与之前不同",
+        "导入后，某个目标、规则或路由会与原配置不同。消息中说明了差别。",
+        "修改文件，或用 `--partial` 接受这一差别。",
+    ),
 ];

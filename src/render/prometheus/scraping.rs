@@ -39,6 +39,17 @@ pub(super) fn jobs(
         }
     }
     configs.extend((shard == Shard::FIRST).then(|| central(context, live_dir)).flatten());
+    configs.extend(declared(context, live_dir)?.into_iter().flat_map(|pool| share.part_of(pool)));
+    configs.extend(regions::jobs(context, shard)?);
+    Ok(configs)
+}
+
+/// The pools of all declared jobs, before they are divided among shards.
+pub(crate) fn declared(
+    context: &Context<'_>,
+    live_dir: &Path,
+) -> Result<Vec<Map<String, Value>>, RenderError> {
+    let mut configs = Vec::new();
     let own = context.member;
     let prober = socket(own.loopback, own.ports.blackbox_exporter);
     let claims = Claims::of(context.state);
@@ -56,20 +67,17 @@ pub(super) fn jobs(
             pool.settle(&mut config);
             web_config::let_prober_in(context, &prober, &mut config);
             blackbox_exporter::send_encoded(context, &prober, &mut config);
-            configs.extend(share.part_of(config));
+            configs.push(config);
         }
         if is_one {
             let mut config = head(name, live_dir);
             config.extend(declared);
             web_config::let_prober_in(context, &prober, &mut config);
             blackbox_exporter::send_encoded(context, &prober, &mut config);
-            configs.extend(share.part_of(config));
+            configs.push(config);
         }
     }
-    configs.extend(
-        check_pools(context, &prober, live_dir).into_iter().flat_map(|pool| share.part_of(pool)),
-    );
-    configs.extend(regions::jobs(context, shard)?);
+    configs.extend(check_pools(context, &prober, live_dir));
     Ok(configs)
 }
 

@@ -21,6 +21,7 @@ export interface Usual {
   project?: string;
   job?: string;
   port?: string;
+  old_host?: string;
 }
 
 export const textSource = (name: string, text: string): Source => ({

@@ -52,6 +52,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/alertmanager/api/v2/alerts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Query API of a healthy alertmanager, read-only. */
+        get: operations["alertmanager_get_api_v2_alerts"];
+        put?: never;
+        /** Fire or end alerts (API v2). */
+        post: operations["alertmanager_post_alerts"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/alertmanager/api/v2/silence/{id}": {
         parameters: {
             query?: never;
@@ -952,7 +970,8 @@ export interface paths {
         /**
          * Import what is there already: lists of hosts in any form, rule files, `prometheus.yml`,
          *     `alertmanager.yml`, dashboards of Grafana. The body is one file as it is, or JSON with several:
-         *     `{"files": [{"file": "hosts.csv", "content": "BASE64"}]}`.
+         *     `{"files": [{"file": "hosts.csv", "content": "BASE64"}]}`. One import takes at most 16 MiB, 1000
+         *     files and 20000 objects or hosts.
          */
         post: operations["import"];
         delete?: never;
@@ -3350,6 +3369,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/prometheus/-/healthy": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The same as `/prometheus/-/ready`. */
+        get: operations["prometheus_healthy"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/prometheus/-/ready": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Whether a Prometheus can run a query. */
+        get: operations["prometheus_ready"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/prometheus/graph": {
         parameters: {
             query?: never;
@@ -3367,15 +3420,32 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/health/service/{name}": {
+    "/v1/status/leader": {
         parameters: {
             query?: never;
             header?: never;
             path?: never;
             cookie?: never;
         };
-        /** The instances of a service with their checks. */
-        get: operations["health_service"];
+        /** Address and port of the leader. Clients without a role for all projects get the address that they used instead. */
+        get: operations["status_leader"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/assets/{file}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** A file of the portal. */
+        get: operations["asset"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3418,7 +3488,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/agent/check/warn/{id}": {
+    "/v1/agent/check/update/{id}": {
         parameters: {
             query?: never;
             header?: never;
@@ -3426,8 +3496,25 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Report that somebody should look at a service. */
-        put: operations["agent_check_warn"];
+        /** Report the status of a check. */
+        put: operations["agent_check_update"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agent/checks": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The checks of all registered services. Other targets are left out: scripts deregister what is critical here. */
+        get: operations["agent_checks"];
+        put?: never;
         post?: never;
         delete?: never;
         options?: never;
@@ -3452,7 +3539,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/agent/service/deregister/{id}": {
+    "/v1/agent/check/warn/{id}": {
         parameters: {
             query?: never;
             header?: never;
@@ -3460,8 +3547,8 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Take a service out: its target goes. The scrape job stays. */
-        put: operations["deregister_service"];
+        /** Report that somebody should look at a service. */
+        put: operations["agent_check_warn"];
         post?: never;
         delete?: never;
         options?: never;
@@ -3486,6 +3573,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agent/service/deregister/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Take a service out: its target goes. The scrape job stays. */
+        put: operations["deregister_service"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agent/services": {
         parameters: {
             query?: never;
@@ -3503,15 +3607,49 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/catalog/service/{name}": {
+    "/v1/catalog/datacenters": {
         parameters: {
             query?: never;
             header?: never;
             path?: never;
             cookie?: never;
         };
-        /** The instances of a service. */
-        get: operations["catalog_service"];
+        /** The cluster is the only datacenter. */
+        get: operations["catalog_datacenters"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/catalog/nodes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The hosts that instances are on. */
+        get: operations["catalog_nodes"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agent/service/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** One instance. */
+        get: operations["agent_service"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3532,6 +3670,23 @@ export interface paths {
          *     of the last answer.
          */
         get: operations["catalog_services"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/catalog/service/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The instances of a service. */
+        get: operations["catalog_service"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3749,23 +3904,6 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/alertmanager/api/v2/alerts": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Query API of a healthy alertmanager, read-only. */
-        get: operations["alertmanager_get_api_v2_alerts"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
     "/alertmanager/api/v2/alerts/groups": {
         parameters: {
             query?: never;
@@ -3800,15 +3938,15 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/assets/{file}": {
+    "/v1/health/service/{name}": {
         parameters: {
             query?: never;
             header?: never;
             path?: never;
             cookie?: never;
         };
-        /** A file of the portal. */
-        get: operations["asset"];
+        /** The instances of a service with their checks. */
+        get: operations["health_service"];
         put?: never;
         post?: never;
         delete?: never;
@@ -4254,6 +4392,13 @@ export interface components {
              */
             value?: number | null;
         };
+        /** @description A report of a check. Field names are read in any case. */
+        CheckUpdate: {
+            /** @description The same in words. */
+            Output?: string | null;
+            /** @description How the service is. */
+            Status: components["schemas"]["CheckStatus"];
+        };
         /** @description The Raft group. */
         ClusterLine: {
             /**
@@ -4300,6 +4445,11 @@ export interface components {
         CommentAlert: {
             /** @description 1 to 2,000 characters. */
             text: string;
+        };
+        /** @description How many were compared, and how many of those are the same. */
+        ComparedCount: {
+            same: number;
+            total: number;
         };
         /** @description One supervised program. */
         ComponentLine: {
@@ -4598,7 +4748,7 @@ export interface components {
         };
         /** @description An instance with its checks. */
         HealthService: {
-            /** @description What it says of itself. */
+            /** @description Its TTL checks, or else the result of its scrape. */
             Checks: components["schemas"]["HealthCheck"][];
             /** @description Its host. */
             Node: components["schemas"]["HealthNode"];
@@ -4657,6 +4807,21 @@ export interface components {
             /** @description Where agents reach the nodes, as `--server` takes them. */
             servers: string[];
         };
+        /** @description Before and after, as the bundle's promtool and amtool see them. */
+        ImportComparison: {
+            /** @description What Watchkeep changes on purpose. */
+            intended: string[];
+            /** @description What could not be compared, and why. It is in no count. */
+            not_compared: string[];
+            /** @description By the channels that an alert reaches. */
+            routes: components["schemas"]["ComparedCount"];
+            /** @description By their text. */
+            rules: components["schemas"]["ComparedCount"];
+            /** @description One sentence: "42 of 42 targets, 26 of 26 rules and all routes are the same". */
+            summary: string;
+            /** @description By address, parameters, labels, interval and timeout. */
+            targets: components["schemas"]["ComparedCount"];
+        };
         /** @description One thing to know about a file. */
         ImportFinding: {
             /** @description Stable code, `WK-1234`. */
@@ -4671,6 +4836,7 @@ export interface components {
         };
         /** @description What becomes of files. */
         Imported: {
+            comparison?: components["schemas"]["ImportComparison"] | null;
             /** @description It was a dry run: nothing was written. */
             dry_run: boolean;
             /** @description In the order in which they were sent. */
@@ -4688,7 +4854,7 @@ export interface components {
             encoding: string;
             /** @description Its name. */
             file: string;
-            /** @description `targets`, `rules`, `prometheus`, `alertmanager`, `dashboard` or `resources`. */
+            /** @description `targets`, `rules`, `prometheus`, `alertmanager`, `dashboard`, `resources` or `other`. */
             kind: string;
             /** @description It has problems and changes nothing. */
             left_out: boolean;
@@ -6483,7 +6649,7 @@ export interface components {
             /** @description Their last evaluation failed. */
             failing: number;
             total: number;
-            /** @description Alerting rules of whose alerts, by the labels they set, nobody is told. */
+            /** @description Alerting rules with alerts that would notify nobody. */
             untold: number;
         };
         /** @description A rule to look at. */
@@ -11350,6 +11516,90 @@ export interface operations {
             };
         };
     };
+    alertmanager_get_api_v2_alerts: {
+        parameters: {
+            query?: {
+                active?: string;
+                silenced?: string;
+                inhibited?: string;
+                unprocessed?: string;
+                muted?: string;
+                receiver?: string;
+                filter?: string[];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As the program answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem, or the program's own words */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
+    alertmanager_post_alerts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As Alertmanager answers */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+            /** @description Why it is refused, as a JSON string */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": unknown;
+                };
+            };
+        };
+    };
     alertmanager_get_silence: {
         parameters: {
             query?: never;
@@ -11377,17 +11627,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
+                    "application/json": unknown;
                 };
             };
-            /** @description A problem, or Alertmanager's own words */
+            /** @description Why it is refused, as a JSON string */
             "4XX": {
                 headers: {
                     [name: string]: unknown;
                 };
                 content: {
                     "application/json": unknown;
-                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
         };
@@ -11419,17 +11668,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
+                    "application/json": unknown;
                 };
             };
-            /** @description A problem, or Alertmanager's own words */
+            /** @description Why it is refused, as a JSON string */
             "4XX": {
                 headers: {
                     [name: string]: unknown;
                 };
                 content: {
                     "application/json": unknown;
-                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
         };
@@ -11458,17 +11706,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
+                    "application/json": unknown;
                 };
             };
-            /** @description A problem, or Alertmanager's own words */
+            /** @description Why it is refused, as a JSON string */
             "4XX": {
                 headers: {
                     [name: string]: unknown;
                 };
                 content: {
                     "application/json": unknown;
-                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
         };
@@ -11497,17 +11744,16 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
+                    "application/json": unknown;
                 };
             };
-            /** @description A problem, or Alertmanager's own words */
+            /** @description Why it is refused, as a JSON string */
             "4XX": {
                 headers: {
                     [name: string]: unknown;
                 };
                 content: {
                     "application/json": unknown;
-                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
         };
@@ -11543,7 +11789,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -11553,7 +11798,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -14847,6 +15091,8 @@ export interface operations {
                 encoding?: string;
                 /** @description `true`: scrapes names where a list has both names and addresses. */
                 by_name?: string;
+                /** @description Host name or IP address of the machine that `localhost` means in a `prometheus.yml`. */
+                old_host?: string;
                 /** @description Name of the file, where the body is one. */
                 file?: string;
                 /** @description `true`: says what would happen, writes nothing. */
@@ -23768,7 +24014,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -23778,7 +24023,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24157,6 +24401,82 @@ export interface operations {
             };
         };
     };
+    prometheus_healthy: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It can run a query */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    prometheus_ready: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It can */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     graph_link: {
         parameters: {
             query?: {
@@ -24196,34 +24516,22 @@ export interface operations {
             };
         };
     };
-    health_service: {
+    status_leader: {
         parameters: {
-            query?: {
-                /** @description Only instances of which no check fails */
-                passing?: string;
-                /** @description Only instances with this tag */
-                tag?: string;
-                /** @description `X-Consul-Index` of the last answer */
-                index?: string;
-                /** @description For how long a change is waited for: `5m` */
-                wait?: string;
-            };
+            query?: never;
             header?: never;
-            path: {
-                /** @description Name of the service */
-                name: string;
-            };
+            path?: never;
             cookie?: never;
         };
         requestBody?: never;
         responses: {
-            /** @description None where there is no such service */
+            /** @description Empty while there is no leader */
             200: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["HealthService"][];
+                    "application/json": string;
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
@@ -24242,6 +24550,45 @@ export interface operations {
                 };
                 content: {
                     "text/plain": string;
+                };
+            };
+        };
+    };
+    asset: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Its path below `assets` */
+                file: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The file */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
         };
@@ -24330,12 +24677,9 @@ export interface operations {
             };
         };
     };
-    agent_check_warn: {
+    agent_check_update: {
         parameters: {
-            query?: {
-                /** @description For people */
-                note?: string;
-            };
+            query?: never;
             header?: never;
             path: {
                 /** @description Id of the check */
@@ -24343,7 +24687,11 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: never;
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CheckUpdate"];
+            };
+        };
         responses: {
             /** @description It counts */
             200: {
@@ -24351,6 +24699,55 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+        };
+    };
+    agent_checks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description By id */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        [key: string]: components["schemas"]["HealthCheck"];
+                    };
+                };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
             503: {
@@ -24410,19 +24807,22 @@ export interface operations {
             };
         };
     };
-    deregister_service: {
+    agent_check_warn: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description For people */
+                note?: string;
+            };
             header?: never;
             path: {
-                /** @description Id of the service */
+                /** @description Id of the check */
                 id: string;
             };
             cookie?: never;
         };
         requestBody?: never;
         responses: {
-            /** @description It is gone */
+            /** @description It counts */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -24498,6 +24898,45 @@ export interface operations {
             };
         };
     };
+    deregister_service: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the service */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is gone */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+        };
+    };
     agent_services: {
         parameters: {
             query?: never;
@@ -24515,6 +24954,173 @@ export interface operations {
                 content: {
                     "application/json": {
                         [key: string]: components["schemas"]["AgentService"];
+                    };
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+        };
+    };
+    catalog_datacenters: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Its name */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": string[];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+        };
+    };
+    catalog_nodes: {
+        parameters: {
+            query?: {
+                /** @description `X-Consul-Index` of the last response */
+                index?: string;
+                /** @description How long to wait for a change: `5m` */
+                wait?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description By name */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HealthNode"][];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+        };
+    };
+    agent_service: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the instance */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The instance */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AgentService"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+        };
+    };
+    catalog_services: {
+        parameters: {
+            query?: {
+                /** @description `X-Consul-Index` of the last answer */
+                index?: string;
+                /** @description For how long a change is waited for: `5m` */
+                wait?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description By name */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        [key: string]: string[];
                     };
                 };
             };
@@ -24586,51 +25192,6 @@ export interface operations {
             };
         };
     };
-    catalog_services: {
-        parameters: {
-            query?: {
-                /** @description `X-Consul-Index` of the last answer */
-                index?: string;
-                /** @description For how long a change is waited for: `5m` */
-                wait?: string;
-            };
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description By name */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": {
-                        [key: string]: string[];
-                    };
-                };
-            };
-            /** @description A problem: not now; repeat it after `Retry-After` */
-            503: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "text/plain": string;
-                };
-            };
-            /** @description A problem: the request cannot be done */
-            "4XX": {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "text/plain": string;
-                };
-            };
-        };
-    };
     prometheus_get_api_v1_query: {
         parameters: {
             query: {
@@ -24662,7 +25223,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24672,7 +25232,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24713,7 +25272,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24723,7 +25281,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24762,7 +25319,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24772,7 +25328,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24815,7 +25370,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24825,7 +25379,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24859,7 +25412,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24869,7 +25421,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24907,7 +25458,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24917,7 +25467,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24952,7 +25501,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -24962,7 +25510,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25001,7 +25548,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25011,7 +25557,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25046,7 +25591,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25056,7 +25600,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25095,7 +25638,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25105,7 +25647,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25139,7 +25680,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25149,7 +25689,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25185,7 +25724,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25195,7 +25733,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25225,7 +25762,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25235,7 +25771,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25268,7 +25803,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25278,7 +25812,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25312,7 +25845,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25322,7 +25854,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25352,7 +25883,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25362,7 +25892,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25410,54 +25939,6 @@ export interface operations {
             };
         };
     };
-    alertmanager_get_api_v2_alerts: {
-        parameters: {
-            query?: {
-                active?: string;
-                silenced?: string;
-                inhibited?: string;
-                unprocessed?: string;
-                muted?: string;
-                receiver?: string;
-                filter?: string[];
-            };
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description As the program answers */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": unknown;
-                };
-            };
-            /** @description A problem, or the program's own words */
-            503: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                    "application/json": unknown;
-                };
-            };
-            /** @description A problem, or the program's own words */
-            "4XX": {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                    "application/json": unknown;
-                };
-            };
-        };
-    };
     alertmanager_get_api_v2_alerts_groups: {
         parameters: {
             query?: {
@@ -25490,7 +25971,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25500,7 +25980,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25530,7 +26009,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
@@ -25540,30 +26018,40 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
                     "application/json": unknown;
                 };
             };
         };
     };
-    asset: {
+    health_service: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Only instances of which no check fails */
+                passing?: string;
+                /** @description Only instances with this tag */
+                tag?: string;
+                /** @description `X-Consul-Index` of the last answer */
+                index?: string;
+                /** @description For how long a change is waited for: `5m` */
+                wait?: string;
+            };
             header?: never;
             path: {
-                /** @description Its path below `assets` */
-                file: string;
+                /** @description Name of the service */
+                name: string;
             };
             cookie?: never;
         };
         requestBody?: never;
         responses: {
-            /** @description The file */
+            /** @description None where there is no such service */
             200: {
                 headers: {
                     [name: string]: unknown;
                 };
-                content?: never;
+                content: {
+                    "application/json": components["schemas"]["HealthService"][];
+                };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
             503: {
@@ -25571,7 +26059,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
+                    "text/plain": string;
                 };
             };
             /** @description A problem: the request cannot be done */
@@ -25580,7 +26068,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/problem+json": components["schemas"]["Problem"];
+                    "text/plain": string;
                 };
             };
         };

@@ -218,3 +218,24 @@ async fn importing_again_keeps_the_labels_of_objects() {
     let job = state.get(Kind::ScrapeJob, "app").unwrap();
     assert_eq!((job.spec["metrics_path"].as_str(), job.labels.len()), (Some("/own"), 1));
 }
+
+#[tokio::test]
+async fn an_upload_above_the_limit_is_refused_before_its_body_is_read() {
+    let (site, olga) = shop().await;
+    let request = Request::post(format!("{PATH}&file=big.csv"))
+        .header("host", "mon1:8420")
+        .header("origin", "http://mon1:8420")
+        .header("cookie", &olga)
+        .header("x-wk-request", "1")
+        .header("content-length", 200 << 20);
+    let refused = send(&site.router, request.body(Body::empty()).unwrap()).await;
+    assert_eq!(refused.status, StatusCode::PAYLOAD_TOO_LARGE);
+    assert_eq!(refused.json()["detail"], "big.csv is too large: one import takes at most 16 MiB");
+    let files = vec![json!({"file": "a.csv", "content": ""}); 1_001];
+    let refused = site.call(&olga, "POST", PATH, json!({ "files": files })).await;
+    assert_eq!(refused.status, StatusCode::PAYLOAD_TOO_LARGE);
+    let rows = "10.0.0.5\n".repeat(100_000);
+    let plan = bring(&site, &olga, &format!("{PATH}&dry_run=true"), rows.as_bytes()).await.json();
+    let problem = plan["files"][0]["problems"][0]["message"].as_str().unwrap();
+    assert!(problem.contains("100000 lines") && problem.contains("at most 20000 hosts"), "{problem}");
+}

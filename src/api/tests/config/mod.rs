@@ -6,6 +6,7 @@ mod cases;
 mod import;
 mod project_rules;
 pub(super) mod reads;
+mod reapply;
 mod rules;
 mod scoped_changes;
 mod settings;

@@ -3,7 +3,7 @@
 use crate::testing::site;
 use crate::tests::{tenants::made_token, *};
 use serde_json::json;
-use watchkeep_model::{Kind, spec::RoleName};
+use watchkeep_model::{Kind, observed::ProcessState, spec::RoleName};
 use watchkeep_web::testing::site::*;
 
 /// As clients send it: with their own header, and a body without a type.
@@ -184,4 +184,170 @@ async fn what_services_report_is_news_of_their_health_and_not_of_the_catalogue()
     }
     assert_eq!(index(services).await, before.0);
     assert_ne!(index(health).await, before.1);
+}
+
+async fn read(site: &Site, token: &str, path: &str) -> Value {
+    let response = ask(site, token, "GET", path, Value::Null).await;
+    assert_eq!(response.status, StatusCode::OK, "{path}: {}", text(&response));
+    response.json()
+}
+
+async fn write(site: &Site, token: &str, path: &str, body: Value) {
+    let response = ask(site, token, "PUT", path, body).await;
+    assert_eq!(response.status, StatusCode::OK, "{path}: {}", text(&response));
+}
+
+const REGISTER: &str = "/v1/agent/service/register";
+
+#[tokio::test]
+async fn the_consul_service_of_the_move_in_cases_is_found_and_removed() {
+    let cases = watchkeep_base::testing::required_path("WATCHKEEP_TEST_CASES");
+    let body = std::fs::read(cases.join("move-in/15-consul-service.json")).unwrap();
+    let site = site().await;
+    site.put(Kind::Project, "site", json!({})).await;
+    let token = made_token(&site, "ops", RoleName::Operator, &[]).await;
+    write(&site, &token, REGISTER, serde_json::from_slice(&body).unwrap()).await;
+    let found = read(&site, &token, "/v1/health/service/TillService").await;
+    assert_eq!(found[0]["Service"]["Service"], "TillService");
+    assert_eq!(found[0]["Checks"][0]["Status"], "warning");
+    let filtered =
+        ask(&site, &token, "GET", "/v1/agent/services?filter=Service==none", Value::Null).await;
+    assert_eq!(filtered.status, StatusCode::BAD_REQUEST);
+    write(&site, &token, "/v1/agent/service/deregister/east/shop@till-1", Value::Null).await;
+    assert_eq!(site.store.state().of(Kind::Target).count(), 0);
+}
+
+#[tokio::test]
+async fn no_list_ignores_filter_or_node_meta() {
+    let (site, token) = shop().await;
+    let routes = crate::build(&site.front).declared;
+    let lists: Vec<_> = routes
+        .iter()
+        .filter(|route| route.method == "GET" && route.path.starts_with("/v1/"))
+        .filter(|route| !["/v1/agent/self", "/v1/status/leader"].contains(&route.path.as_str()))
+        .collect();
+    assert!(lists.len() >= 8, "{lists:?}");
+    for route in lists {
+        for (name, value) in [("filter", "Port==1"), ("node-meta", "rack:r1")] {
+            let path = format!("{}?{name}={value}", route.path.replace(['{', '}', '*'], ""));
+            let response = text(&ask(&site, &token, "GET", &path, Value::Null).await);
+            assert!(response.starts_with("400") && response.contains(name), "{path}: {response}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_service_keeps_its_name_and_is_found_in_any_letter_case() {
+    let (site, token) = shop().await;
+    let service = |id: &str, name: &str, port: u16| json!({"ID": id, "Name": name, "Address": "10.0.0.5", "Port": port, "Tags": ["Blue"]});
+    // Both names make the same job.
+    write(&site, &token, REGISTER, service("a", "Pay/API", 1)).await;
+    write(&site, &token, REGISTER, service("b", "pay-api", 2)).await;
+    assert_eq!(site.store.state().get(Kind::Target, "a").unwrap().spec["job"], "pay-api");
+    let names = read(&site, &token, "/v1/catalog/services").await;
+    assert_eq!(names, json!({"Pay/API": ["Blue"], "pay-api": ["Blue"]}));
+    for path in ["/v1/catalog/service/Pay/API", "/v1/catalog/service/pay%2Fapi?tag=blue"] {
+        let found = read(&site, &token, path).await;
+        assert_eq!((&found[0]["ServiceName"], &found[1]), (&json!("Pay/API"), &Value::Null));
+    }
+    write(&site, &token, REGISTER, service("a", "pay-api", 1)).await;
+    assert_eq!(read(&site, &token, "/v1/catalog/services").await, json!({"pay-api": ["Blue"]}));
+}
+
+#[tokio::test]
+async fn an_id_with_a_slash_works_on_every_route() {
+    let (site, token) = shop().await;
+    let body = json!({"ID": "east/1", "Name": "Web", "Address": "10.0.0.5", "Port": 80,
+        "Check": {"TTL": "10m"}});
+    write(&site, &token, REGISTER, body).await;
+    let one = read(&site, &token, "/v1/agent/service/east/1").await;
+    assert_eq!((&one["ID"], &one["Service"]), (&json!("east/1"), &json!("Web")));
+    let update = json!({"Status": "passing", "Output": "fine"});
+    for (action, body, status, output) in [
+        ("warn", Value::Null, "warning", ""),
+        ("pass", Value::Null, "passing", ""),
+        ("fail", Value::Null, "critical", ""),
+        ("update", update, "passing", "fine"),
+    ] {
+        write(&site, &token, &format!("/v1/agent/check/{action}/service:east/1"), body).await;
+        let check = &read(&site, &token, "/v1/agent/checks").await["service:east/1"];
+        assert_eq!((&check["Status"], &check["Output"]), (&json!(status), &json!(output)));
+    }
+    assert_eq!(read(&site, &token, "/v1/health/service/WEB?passing").await[0]["Service"], one);
+    let update = "/v1/agent/check/update/service:east/1";
+    let invalid = ask(&site, &token, "PUT", update, json!({"Status": "ok"})).await;
+    assert_eq!(invalid.status, StatusCode::BAD_REQUEST);
+    write(&site, &token, "/v1/agent/service/deregister/east%2F1", Value::Null).await;
+    // The second belongs to another project.
+    for path in ["/v1/agent/service/east/1", "/v1/agent/service/ledger"] {
+        assert_eq!(ask(&site, &token, "GET", path, Value::Null).await.status, 404, "{path}");
+    }
+    assert!(site.cluster.asked.lock().unwrap().is_empty(), "TTL checks need no Prometheus");
+}
+
+#[tokio::test]
+async fn without_a_ttl_check_health_follows_the_scrape() {
+    let (site, token) = shop().await;
+    for (id, port) in [("a", 1), ("b", 2), ("c", 3)] {
+        let body = json!({"ID": id, "Name": "web", "Address": "10.0.0.5", "Port": port});
+        write(&site, &token, REGISTER, body).await;
+    }
+    let declared = json!({"job": "web", "project": "shop", "targets": ["10.0.0.5:4"]});
+    site.put(Kind::Target, "declared", declared).await;
+    site.cluster.component(1, "prometheus", ProcessState::Ready, None);
+    let scrape = |results: [&str; 2]| {
+        let active = results.iter().zip(1..).map(|(health, port)| {
+            let error = if *health == "down" { "refused" } else { "" };
+            json!({"scrapePool": "web", "health": health, "lastError": error,
+                "discoveredLabels": {"__address__": format!("10.0.0.5:{port}")},
+                "labels": {"job": "web", "project": "shop"}})
+        });
+        let body = json!({"data": {"activeTargets": active.collect::<Vec<_>>()}});
+        site.cluster.answer(1, "prometheus", "/api/v1/targets", &body);
+    };
+    let ids = |response: &TestResponse| -> Value {
+        response.json().as_array().unwrap().iter().map(|it| it["Service"]["ID"].clone()).collect()
+    };
+    let index = |response: &TestResponse| response.header("x-consul-index").parse::<u64>().unwrap();
+
+    scrape(["up", "down"]);
+    let passing = "/v1/health/service/web?passing";
+    let before = ask(&site, &token, "GET", passing, Value::Null).await;
+    assert_eq!(ids(&before), json!(["a"]));
+    let checks = read(&site, &token, "/v1/agent/checks").await;
+    let statuses: Value = checks
+        .as_object()
+        .unwrap()
+        .iter()
+        .map(|(id, it)| (id.clone(), it["Status"].clone()))
+        .collect();
+    let expected = json!({"service:a": "passing", "service:b": "critical", "service:c": "warning"});
+    assert_eq!((statuses, &checks["service:b"]["Output"]), (expected, &json!("refused")));
+
+    // After a restart, Prometheus has not scraped the first one yet.
+    scrape(["unknown", "up"]);
+    let blocking = format!("{passing}&index={}&wait=3m", index(&before));
+    let after = ask(&site, &token, "GET", &blocking, Value::Null).await;
+    assert_eq!(ids(&after), json!(["a", "b"]));
+    assert!(index(&after) > index(&before));
+}
+
+#[tokio::test]
+async fn leader_nodes_and_datacenters_show_only_what_the_client_may_see() {
+    let (site, token) = shop().await;
+    site.is_member().await;
+    let body = json!({"Name": "web", "Address": "10.0.0.5", "Port": 80});
+    write(&site, &token, REGISTER, body).await;
+    let name = site.store.state().meta.name.clone();
+    assert_eq!(read(&site, &token, "/v1/catalog/datacenters").await, json!([name]));
+    let nodes = json!([{"Node": "10.0.0.5", "Address": "10.0.0.5", "Datacenter": name}]);
+    assert_eq!(read(&site, &token, "/v1/catalog/nodes").await, nodes);
+
+    let viewer = made_token(&site, "viewer", RoleName::Viewer, &[]).await;
+    let leader = read(&site, &viewer, "/v1/status/leader").await;
+    assert!(leader.as_str().unwrap().starts_with("10.9.8.7:"), "{leader}");
+    let anonymous = Request::get("/v1/status/leader").header("host", "mon.example:8420");
+    let response = send(&site.router, anonymous.body(Body::empty()).unwrap()).await;
+    assert_eq!(response.json(), "mon.example:8420");
+    assert_eq!(get(&service(&closed()), "/v1/status/leader").await.json(), "");
 }

@@ -1,5 +1,6 @@
 //! The routes of `watchkeep-api-query`.
 
+mod clients;
 mod dashboards;
 mod grafana;
 mod observed;

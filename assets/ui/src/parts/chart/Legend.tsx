@@ -32,7 +32,7 @@ export function Legend({ lines, colours, unit, hidden, toggle }: LegendProps) {
         >
           <i style={{ background: colours[at] }} />
           <span className={style.name}>{line.name}</span>
-          <b>{inUnit(extent(line)?.last, unit)}</b>
+          <b>{inUnit(extent(line)?.last, line.unit ?? unit)}</b>
         </UnstyledButton>
       ))}
       {all || lines.length <= FEW ? null : (

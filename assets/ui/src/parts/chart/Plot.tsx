@@ -38,7 +38,7 @@ export function Plot({ label, say, ...wanted }: PlotProps) {
     const shown = lines.filter(({ name }) => !wanted.hidden.has(name)).slice(0, 5);
     const values = shown.map((line) => {
       const value = valueAt(line, time);
-      return `${line.name} ${inUnit(value, unit)}`;
+      return `${line.name} ${inUnit(value, line.unit ?? unit)}`;
     });
     say(`${absolute(time * 1000, language)}: ${values.join(", ")}`);
   };

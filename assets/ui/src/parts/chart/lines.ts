@@ -1,5 +1,6 @@
 /** Series as a chart holds them. */
 import type uPlot from "uplot";
+import type { Unit } from "./unit";
 
 export interface Line {
   name: string;
@@ -9,6 +10,8 @@ export interface Line {
   values: readonly (readonly [number, number | null])[];
   /** `#rrggbb` in place of the usual colours. */
   own?: string | undefined;
+  /** In place of the chart's unit. */
+  unit?: Unit;
 }
 
 /** Something that lasted: from, to (`null` = still), which line. */

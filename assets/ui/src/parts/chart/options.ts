@@ -16,8 +16,17 @@ export interface Look {
   bands: (hidden: ReadonlySet<string>) => uPlot.Band[];
   /** Of the line at a place. */
   series: (at: number, colour: string) => uPlot.Series;
-  range: (usual: [number, number]) => [number, number];
+  /** In place of the one vertical axis. */
+  axes: readonly ValueAxis[];
   draw: (chart: uPlot) => void;
+}
+
+export interface ValueAxis {
+  /** The key of its scale, which its series name. */
+  scale: string;
+  unit: Unit;
+  isRight?: boolean;
+  range?: (usual: [number, number]) => [number, number];
 }
 
 /** What is on the chart now; it changes under a chart that stays. */
@@ -66,7 +75,7 @@ export function chartOptions(now: () => Drawn, { width, height, element, sync, z
     font: `11.5px ${css.fontFamily}`,
   };
   const { unit, lines, colours } = now();
-  const marks = marksOf(unit);
+  const valueAxes = (): readonly ValueAxis[] => now().look?.axes ?? [{ scale: "y", unit }];
   return {
     width,
     height,
@@ -89,21 +98,32 @@ export function chartOptions(now: () => Drawn, { width, height, element, sync, z
     },
     scales: {
       x: { range: () => spanOf(now()) },
-      y: {
-        range: (_, low, high) => {
-          const usual = rangeOf(low, high, now().threshold, unit);
-          return now().look?.range(usual) ?? usual;
-        },
-      },
+      ...Object.fromEntries(
+        valueAxes().map(({ scale, unit }, at): [string, uPlot.Scale] => [
+          scale,
+          {
+            range: (_, low, high) => {
+              const usual = rangeOf(low, high, now().threshold, unit);
+              return valueAxes()[at]?.range?.(usual) ?? usual;
+            },
+          },
+        ]),
+      ),
     },
     axes: [
       { ...axis, values: clock, space: 62, size: 30 },
-      {
-        ...axis,
-        size: (_, values) => 16 + 6.4 * Math.max(3, ...(values ?? []).map((value) => value.length)),
-        values: (_, splits) => onAxis(splits, unit),
-        ...(marks ? { incrs: marks } : {}),
-      },
+      ...valueAxes().map(({ scale, unit, isRight }, at): uPlot.Axis => {
+        const marks = marksOf(unit);
+        return {
+          ...axis,
+          scale,
+          side: isRight ? 1 : 3,
+          grid: { ...axis.grid, show: at === 0 },
+          size: (_, values) => 16 + 6.4 * Math.max(3, ...(values ?? []).map((value) => value.length)),
+          values: (_, splits) => onAxis(splits, unit),
+          ...(marks ? { incrs: marks } : {}),
+        };
+      }),
     ],
     series: [
       {},

@@ -47,10 +47,11 @@ function rowsOf(chart: uPlot, at: number, { lines, colours, unit }: Drawn): HTML
     // A line may stand on others.
     const value = valueAt(line, time);
     if (height == null || value == null || !shown) return [];
-    return [{ name: line.name, colour: colours[index] ?? "", value, height }];
+    const y = chart.valToPos(height, chart.series[index + 1]?.scale ?? "y");
+    return [{ name: line.name, colour: colours[index] ?? "", value, unit: line.unit ?? unit, y }];
   });
   const { top = -1 } = chart.cursor;
-  const away = ({ height }: { height: number }) => Math.abs(chart.valToPos(height, "y") - top);
+  const away = ({ y }: { y: number }) => Math.abs(y - top);
   const nearest = values.reduce<(typeof values)[number] | undefined>(
     (best, each) => (best === undefined || away(each) < away(best) ? each : best),
     undefined,
@@ -63,7 +64,7 @@ function rowsOf(chart: uPlot, at: number, { lines, colours, unit }: Drawn): HTML
       const [label, number] = [document.createElement("span"), document.createElement("span")];
       label.textContent = each.name;
       label.style.setProperty("--line", each.colour);
-      number.textContent = inUnit(each.value, unit);
+      number.textContent = inUnit(each.value, each.unit);
       if (each === nearest && values.length > 1) row.dataset.near = "";
       row.append(label, number);
       return row;

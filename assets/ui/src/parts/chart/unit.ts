@@ -114,6 +114,8 @@ export function fromZero(unit: Unit): boolean {
 
 /** Steps between the marks of an axis: round in the unit, not in bare numbers. */
 export function marksOf(unit: Unit): number[] | undefined {
+  // uPlot rounds the marks of a step that it does not know to whole numbers.
+  if (typeof unit === "object") return unit.marks?.every(Number.isInteger) ? unit.marks : undefined;
   if (unit === "bytes" || unit === "bytes/s") {
     // 1, 2, 5 ... 500 of each size would not be round: powers of two are.
     return Array.from({ length: 54 }, (_, power) => 2 ** power);

@@ -22,12 +22,13 @@ const calcs: Record<string, Calc> = {
   lastNotNull: (known) => known.at(-1) ?? null,
   firstNotNull: (known) => known[0] ?? null,
   last: (_, all) => all.at(-1) ?? null,
-  first: (_, all) => all[0] ?? null,
+  // The gap before a series begins is not a sample.
+  first: (known) => known[0] ?? null,
   min: least,
   max: most,
   mean,
   sum,
-  count: (_, all) => all.length,
+  count: (known) => known.length,
   range: (known) => most(known) - least(known),
   // What a counter grew by; it begins anew when its program does.
   delta: (known) =>
@@ -38,36 +39,35 @@ const calcs: Record<string, Calc> = {
   diff: change,
   diffperc: (known) => {
     const [first] = ends(known);
-    return first === 0 ? null : change(known) / first;
+    return first === 0 ? null : (change(known) / first) * 100;
   },
   variance,
   stdDev: (known) => Math.sqrt(variance(known)),
-  median: (known) => quantile(known, 0.5),
-  distinctCount: (_, all) => new Set(all).size,
+  median: (known) => (ranked(known, 0.5, Math.floor) + ranked(known, 0.5, Math.ceil)) / 2,
+  distinctCount: (known) => new Set(known).size,
   changeCount: (known) => known.slice(1).filter((value, at) => value !== known[at]).length,
   logmin: (known) => known.filter((value) => value > 0).sort((a, b) => a - b)[0] ?? null,
   allIsZero: (known) => Number(known.every((value) => value === 0)),
+  allIsNull: () => 0,
 };
 
-function quantile(values: readonly number[], share: number): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  const place = share * (sorted.length - 1);
-  const [low, high] = [sorted[Math.floor(place)] ?? 0, sorted[Math.ceil(place)] ?? 0];
-  // Between two that are infinite there is no distance.
-  return low === high ? low : low + (high - low) * (place % 1);
+/** The sample that a share of all samples lies below. */
+function ranked(values: readonly number[], share: number, round = Math.round): number {
+  return [...values].sort((a, b) => a - b)[round(share * (values.length - 1))] ?? 0;
 }
 
 export function calculated(values: readonly Value[], calc: string): Value {
   const known = values.filter((value) => typeof value === "number");
   if (known.length === 0) {
-    if (calc === "count") return values.length;
-    if (calc === "distinctCount") return new Set(values).size;
-    // Texts have a first and a last, and nothing between.
     const texts = values.filter((value) => value !== null);
+    if (calc === "count") return texts.length;
+    if (calc === "distinctCount") return new Set(texts).size;
+    if (calc === "allIsNull") return Number(texts.length === 0);
+    // Texts have a first and a last, and nothing between.
     return (calc.startsWith("first") ? texts[0] : texts.at(-1)) ?? null;
   }
   const [, percent] = /^p(\d{1,2})$/.exec(calc) ?? [];
-  if (percent !== undefined) return quantile(known, Number(percent) / 100);
+  if (percent !== undefined) return ranked(known, Number(percent) / 100);
   return (calcs[calc] ?? calcs.lastNotNull)?.(known, values) ?? null;
 }
 

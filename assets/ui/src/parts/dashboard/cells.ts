@@ -1,8 +1,10 @@
 /** A table as it is shown: columns with their names, cells with their text and colour. */
-import { type Told, told } from "./config";
+import { type Config, isHiddenFrom, type Told, told } from "./config";
 import { type Drawn, numbers, type Sheet, timesOf } from "./drawn";
-import { titleOf } from "./frames";
-import { fields, text } from "./json";
+import { titleOf, type Value } from "./frames";
+import { type Fields, fields, items, number, text } from "./json";
+import { compared } from "./transform/choose";
+import { shareOf } from "./values";
 
 export interface Head {
   title: string;
@@ -10,8 +12,10 @@ export interface Head {
 }
 
 export interface Cell extends Told {
-  /** What colours: the text, all of the cell, or nothing. */
-  look: "plain" | "text" | "background";
+  /** What has the colour: nothing, the text, all of the cell, or a bar beside the text. */
+  look: "plain" | "text" | "background" | "gauge";
+  /** The length of that bar, 0 to 1. */
+  share?: number;
 }
 
 export interface Cells {
@@ -23,37 +27,58 @@ export interface Cells {
 
 const MOST = 1000;
 
-export function cellsOf({ sheets }: Drawn, words: { series: string; value: string }): Cells {
-  const [only, ...more] = sheets;
-  if (only === undefined) return { head: [], rows: [], total: 0 };
-  return more.length === 0 && !isSeries(only) ? ofSheet(only) : ofSeries(sheets, words);
+/** One table for each sheet that is a table, and one for all series. */
+export function tablesOf(
+  { sheets }: Drawn,
+  words: { series: string; value: string },
+  options: Fields = {},
+): Cells[] {
+  const series = sheets.filter(isSeries);
+  const tables = sheets.filter((sheet) => !isSeries(sheet)).map((sheet) => ofSheet(sheet, options));
+  return series.length > 0 ? [...tables, ofSeries(series, words)] : tables;
 }
 
 /** A series over time that nobody made a table of. */
 const isSeries = (sheet: Sheet) =>
   sheet.length === 2 && timesOf(sheet) !== undefined && numbers(sheet)[0]?.field.labels !== undefined;
 
-function ofSheet(sheet: Sheet): Cells {
-  const shown = sheet.filter(({ config }) => String(config.custom.hidden) !== "true");
-  const total = shown[0]?.field.values.length ?? 0;
+/** The places of the rows in the order that the panel asks for. */
+function orderOf(sheet: Sheet, options: Fields): number[] {
+  const places = [...(sheet[0]?.field.values.keys() ?? [])];
+  const [{ displayName, index, desc } = {} as Fields] = items(options.sortBy);
+  const values = (sheet.find(({ title }) => title === displayName) ?? sheet[number(index) ?? -1])?.field
+    .values;
+  return values ? places.sort((a, b) => (desc === true ? -1 : 1) * compared(values[a], values[b])) : places;
+}
+
+function ofSheet(sheet: Sheet, options: Fields): Cells {
+  const shown = sheet.filter(
+    ({ config }) => String(config.custom.hidden) !== "true" && !isHiddenFrom("viz", config),
+  );
+  const order = orderOf(sheet, options);
   return {
     head: shown.map(({ title, field }) => ({ title, isNumber: field.type === "number" })),
-    rows: Array.from({ length: Math.min(total, MOST) }, (_, at) =>
+    rows: order.slice(0, MOST).map((at) =>
       shown.map(({ field, config }) => {
-        const value = field.values[at] ?? null;
-        const shown = told(value, config);
-        // A cell without a value is empty, unless somebody says what stands there.
-        const isEmpty = value === null && shown.text === "–";
-        return { ...shown, text: isEmpty ? "" : shown.text, look: lookOf(config.custom) };
+        const cell = cellOf(field.values[at] ?? null, config);
+        // A cell without a value is empty, unless the panel has a text for it.
+        return field.values[at] === null && cell.text === "–" ? { ...cell, text: "" } : cell;
       }),
     ),
-    total,
+    total: order.length,
   };
+}
+
+function cellOf(value: Value, config: Config): Cell {
+  const look = lookOf(config.custom);
+  const hasBar = look === "gauge" && typeof value === "number";
+  return { ...told(value, config), look, share: hasBar ? shareOf(value, config.ends) : undefined };
 }
 
 function lookOf(custom: Record<string, unknown>): Cell["look"] {
   const type = text(fields(custom.cellOptions).type) ?? text(custom.displayMode) ?? "auto";
   if (type.startsWith("color-background")) return "background";
+  if (type === "basic" || type.endsWith("gauge")) return "gauge";
   return type === "color-text" ? "text" : "plain";
 }
 
@@ -69,7 +94,7 @@ function ofSeries(sheets: readonly Sheet[], { series, value }: { series: string;
       const last = field.values.findLast((each) => each !== null) ?? null;
       return [
         { text: title || titleOf(field), colour: undefined, look: "plain" as const },
-        { ...told(last, config), look: lookOf(config.custom) },
+        cellOf(last, config),
       ];
     }),
     total: all.length,

@@ -2,6 +2,7 @@
  * How the values of a field read and look: `fieldConfig` with its overrides, for one field. What is
  * shown of a value is made here and nowhere else.
  */
+import { calculated } from "./calc";
 import { colourOf, onScale } from "./colour";
 import { type Field, type Frame, titleOf, type Value } from "./frames";
 import { type Fields, fields, items, list, number, pattern, text, within } from "./json";
@@ -14,6 +15,11 @@ export interface Step {
   colour: string | undefined;
 }
 
+export interface Ends {
+  min: number;
+  max: number;
+}
+
 export interface Config {
   unit: string | undefined;
   write: Write;
@@ -21,6 +27,10 @@ export interface Config {
   writeWith: (decimals: number) => Write;
   min: number | undefined;
   max: number | undefined;
+  /** Of its scale, for colours and bars: `min` and `max`, else the unit's, else from zero to the largest value. */
+  ends: Ends;
+  /** A gap counts as zero. */
+  isGapZero: boolean;
   /** In place of a value that is not there. */
   empty: string | undefined;
   mappings: readonly Mapping[];
@@ -39,9 +49,12 @@ export interface Configs {
   defaults: Fields;
   overrides: readonly Fields[];
   language: string;
+  /** The extremes of all numbers of the panel. */
+  extremes?: Ends;
 }
 
-export function configOf(field: Field, frame: Frame, { defaults, overrides, language }: Configs): Config {
+export function configOf(field: Field, frame: Frame, configs: Configs): Config {
+  const { defaults, overrides, language } = configs;
   let all: Fields = defaults;
   for (const override of overrides) {
     if (!isMeant(field, frame, fields(override.matcher))) continue;
@@ -51,12 +64,16 @@ export function configOf(field: Field, frame: Frame, { defaults, overrides, lang
   const write = (decimals: number | undefined) =>
     writer(unit ?? (field.type === "time" ? "dateTimeAsIso" : undefined), decimals, language);
   const thresholds = fields(all.thresholds);
+  const extremes = (all.fieldMinMax === true ? undefined : configs.extremes) ?? extremesOf([field]);
+  const whole = unit === "percent" ? 100 : unit === "percentunit" ? 1 : extremes.max;
   return {
     unit,
     write: write(number(all.decimals)),
     writeWith: write,
     min: number(all.min),
     max: number(all.max),
+    ends: { min: number(all.min) ?? extremes.min, max: number(all.max) ?? whole },
+    isGapZero: all.nullValueMode === "null as zero",
     empty: text(all.noValue),
     mappings: mappingsOf(all.mappings),
     steps: items(thresholds.steps).map(({ value, color }, at) => ({
@@ -68,6 +85,19 @@ export function configOf(field: Field, frame: Frame, { defaults, overrides, lang
     fixed: colourOf(text(within(all.color, "fixedColor"))),
     custom: fields(all.custom),
   };
+}
+
+/** They include zero. */
+export function extremesOf(all: readonly Field[]): Ends {
+  const ends = { min: 0, max: 0 };
+  for (const { values } of all.filter(({ type }) => type === "number")) {
+    for (const value of values) {
+      if (typeof value !== "number" || !Number.isFinite(value)) continue;
+      ends.min = Math.min(ends.min, value);
+      ends.max = Math.max(ends.max, value);
+    }
+  }
+  return ends;
 }
 
 function put(into: Fields, [name = "", ...path]: readonly string[], value: unknown): Fields {
@@ -96,7 +126,7 @@ function isMeant(field: Field, frame: Frame, { id, options }: Fields): boolean {
     case "byName":
       return names.includes(String(options));
     case "byRegexp":
-      return names.some((name) => pattern(String(options))?.test(name));
+      return pattern(String(options))?.test(titleOf(field)) ?? false;
     case "byNames": {
       const wanted = list(fields(options).names);
       const found = names.some((name) => wanted.includes(name));
@@ -108,10 +138,26 @@ function isMeant(field: Field, frame: Frame, { id, options }: Fields): boolean {
       return field.type === "number";
     case "byFrameRefID":
       return frame.refId === options;
+    case "byValue":
+      return field.type !== "time" && hasValue(field, fields(options));
     default:
       return false;
   }
 }
+
+function hasValue({ values }: Field, { reducer, op = "eq", value }: Fields): boolean {
+  const reduced = calculated(values, String(reducer));
+  if (reducer === "allIsZero" || reducer === "allIsNull") return reduced === 1;
+  const than = number(value);
+  if (typeof reduced !== "number" || than === undefined) return false;
+  const holds =
+    reduced < than ? ["lt", "lte", "neq"] : reduced > than ? ["gt", "gte", "neq"] : ["eq", "lte", "gte"];
+  return holds.includes(String(op));
+}
+
+/** Whether an override hides the field from the drawing or from the legend. */
+export const isHiddenFrom = (place: "viz" | "legend", { custom }: Config) =>
+  within(custom, "hideFrom", place) === true;
 
 /** A value as it is shown. */
 export interface Told {
@@ -137,7 +183,7 @@ function written(value: Value, config: Config): string {
 export function colourAt(value: Value, config: Config): string | undefined {
   if (config.colour === "fixed") return config.fixed;
   if (typeof value !== "number") return undefined;
-  const { min = 0, max = 100 } = config;
+  const { min, max } = config.ends;
   const share = (value - min) / (max - min || 1);
   const scale = config.colour && onScale(config.colour, share);
   if (scale) return scale;

@@ -1,7 +1,7 @@
 /** What a panel has to show: its columns, each with its name and the way it reads. */
-import { type Config, type Configs, configOf, renamed } from "./config";
+import { type Config, type Configs, configOf, extremesOf, renamed } from "./config";
 import { type Field, type Frame, titleOf } from "./frames";
-import { type Chosens, inText } from "./interpolate";
+import { type Chosens, inOptions, inText } from "./interpolate";
 import type { Panel } from "./panel";
 import { transformed } from "./transform/transformed";
 
@@ -16,8 +16,6 @@ export type Sheet = readonly Column[];
 
 export interface Drawn {
   sheets: readonly Sheet[];
-  /** Transformations that are not known here. */
-  unknown: readonly string[];
 }
 
 export function drawnOf(
@@ -26,15 +24,24 @@ export function drawnOf(
   chosens: Chosens,
   language: string,
 ): Drawn {
-  const { frames: left, unknown } = transformed(frames, panel.transformations);
-  const configs: Configs = { defaults: panel.defaults, overrides: panel.overrides, language };
+  const left = transformed(frames, inOptions(panel.transformations, chosens));
+  const configs: Configs = {
+    defaults: panel.defaults,
+    overrides: panel.overrides,
+    language,
+    extremes: extremesOf(left.flatMap(({ fields }) => fields)),
+  };
   const sheets = left.map((frame) =>
     frame.fields.map((original): Column => {
+      // Overrides match the name that a field has before any of them renames it.
+      const config = configOf(original, frame, configs);
       const field = renamed(original, frame, configs);
-      return { title: inText(titleOf(field), chosens), field, config: configOf(field, frame, configs) };
+      const values =
+        config.isGapZero && field.type === "number" ? field.values.map((value) => value ?? 0) : field.values;
+      return { title: inText(titleOf(field), chosens), field: { ...field, values }, config };
     }),
   );
-  return { sheets, unknown };
+  return { sheets };
 }
 
 export const numbers = (sheet: Sheet) => sheet.filter(({ field }) => field.type === "number");

@@ -107,7 +107,7 @@ function tableOf(refId: string, rows: readonly Row[], value: string): Frame {
       ...names.map((name) => ({
         name,
         type: "string" as const,
-        values: column(({ labels }) => labels[name] ?? null),
+        values: column(({ labels }) => labels[name] ?? ""),
       })),
       { name: value, type: "number", values: column((_, [, known]) => known) },
     ],
@@ -116,7 +116,9 @@ function tableOf(refId: string, rows: readonly Row[], value: string): Frame {
 
 /** `{{instance}}` filled in; without a form, what tells the series apart. */
 function titlesOf(legend: string | undefined, sets: readonly Labels[], unnamed: string): string[] {
-  if (legend !== undefined) return sets.map((labels) => filledLegend(legend, labels));
+  // A series without any of the labels is named after them, so that it has a name at all.
+  if (legend !== undefined)
+    return sets.map((labels) => filledLegend(legend, labels) || legend.replace(/[{}]/g, "").trim());
   return namesOf(sets).map((name) => (name === "{}" ? unnamed : name));
 }
 

@@ -51,6 +51,15 @@ export function inText(text: string, chosens: Chosens): string {
   );
 }
 
+/** For every text within the options of transformations. */
+export function inOptions<Options>(options: Options, chosens: Chosens): Options {
+  return JSON.parse(JSON.stringify(options), (_, value) =>
+    typeof value === "string"
+      ? filled(value, chosens, (chosen, format = "glob") => inFormat(chosen, format))
+      : value,
+  );
+}
+
 /** For Prometheus: as much is escaped as the place asks for. */
 export function inExpr(expr: string, chosens: Chosens): string {
   return filled(expr, chosens, (chosen, format, at) =>

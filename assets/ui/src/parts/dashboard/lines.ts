@@ -2,17 +2,16 @@
 import type { Line } from "../chart/lines";
 import type { OwnUnit } from "../chart/unit";
 import { calculated } from "./calc";
-import { type Config, colourAt } from "./config";
+import { type Config, colourAt, isHiddenFrom } from "./config";
 import { type Drawn, numbers, timesOf } from "./drawn";
 import { type Fields, fields, list, number, text, within } from "./json";
-import { marksOf } from "./units";
+import { marksOf, writer } from "./units";
 
-/** Lines of one unit: they share an axis, and others have a graph of their own below. */
-export interface Group {
+/** The vertical axis of lines that have the same unit and range. */
+export interface Axis {
   unit: OwnUnit;
-  lines: readonly PanelLine[];
-  isStacked: boolean;
-  /** Of the axis, where it was set. */
+  isRight: boolean;
+  /** Where it was set. */
   min: number | undefined;
   max: number | undefined;
   levels: readonly { value: number; colour: string }[];
@@ -20,6 +19,12 @@ export interface Group {
 
 export interface PanelLine extends Line {
   config: Config;
+  /** Its place among the axes. */
+  axis: number;
+  /** Lines with the same key are stacked; `isPercent`: to shares of their sum. */
+  stack: { key: string; isPercent: boolean; isDownward: boolean } | undefined;
+  /** It is drawn below zero; its values keep their sign. */
+  isMirrored: boolean;
   /** How dense the colour is below it, 0 to 1. */
   fill: number;
   /** Pixels. */
@@ -28,44 +33,58 @@ export interface PanelLine extends Line {
   isDashed: boolean;
 }
 
-/** With more graphs in one panel none can be read. */
-const GROUPS = 3;
+export interface Graph {
+  axes: readonly Axis[];
+  lines: readonly PanelLine[];
+}
 
-export function groupsOf({ sheets }: Drawn): Group[] {
+export function graphOf({ sheets }: Drawn): Graph {
+  const axes: Axis[] = [];
+  const keys: string[] = [];
+  const axisFor = (config: Config) => {
+    const isRight = config.custom.axisPlacement === "right";
+    const key = JSON.stringify([
+      config.unit,
+      config.min,
+      config.max,
+      isRight,
+      stackingOf(config) === "percent",
+    ]);
+    if (!keys.includes(key)) {
+      keys.push(key);
+      axes.push(axisOf(config, isRight || axes.some((axis) => !axis.isRight)));
+    }
+    return keys.indexOf(key);
+  };
   const lines = sheets.flatMap((sheet) => {
     const times = timesOf(sheet);
     if (times === undefined) return [];
     return numbers(sheet).flatMap(({ title, field, config }): PanelLine[] => {
-      if (within(config.custom, "hideFrom", "viz") === true) return [];
-      const sign = config.custom.transform === "negative-Y" ? -1 : 1;
-      const values = field.values.map((value, at) => {
-        const known = typeof value === "number" ? value * sign : null;
-        return [Number(times[at]) / 1000, known] as const;
-      });
-      return [{ name: title, values, config, ...lookOf(config, field.values) }];
+      if (isHiddenFrom("viz", config) && isHiddenFrom("legend", config)) return [];
+      const values = field.values.map(
+        (value, at) => [Number(times[at]) / 1000, typeof value === "number" ? value : null] as const,
+      );
+      const line = {
+        name: title,
+        values,
+        config,
+        unit: unitOf(config),
+        axis: axisFor(config),
+        ...lookOf(config, field.values),
+      };
+      return [{ ...line, stack: stackOf(line) }];
     });
   });
-  const units = [...new Set(lines.map(({ config }) => config.unit))].slice(0, GROUPS);
-  const last = units.length - 1;
-  return units.map((unit, at) =>
-    groupOf(
-      lines.filter(({ config }) => config.unit === unit || (at === last && !units.includes(config.unit))),
-    ),
-  );
+  return { axes, lines };
 }
 
-function lookOf(
-  { custom, colour, fixed, ...config }: Config,
-  values: Parameters<typeof calculated>[0],
-): Omit<PanelLine, "name" | "values" | "config"> {
+function lookOf(config: Config, values: Parameters<typeof calculated>[0]) {
+  const { custom, colour, fixed } = config;
   const dash = within(custom, "lineStyle", "fill");
   const bySize = colour !== undefined && !colour.startsWith("palette") && colour !== "fixed";
   return {
-    own:
-      fixed ??
-      (bySize
-        ? colourAt(calculated(values, "lastNotNull"), { custom, colour, fixed, ...config })
-        : undefined),
+    own: fixed ?? (bySize ? colourAt(calculated(values, "lastNotNull"), config) : undefined),
+    isMirrored: custom.transform === "negative-Y",
     fill: Math.min(Math.max(number(custom.fillOpacity) ?? 0, 0), 100) / 100,
     width: number(custom.lineWidth),
     shape: shapeOf(custom),
@@ -78,25 +97,41 @@ function shapeOf({ drawStyle, lineInterpolation }: Fields): PanelLine["shape"] {
   return text(lineInterpolation)?.startsWith("step") ? "steps" : undefined;
 }
 
-function groupOf(lines: readonly PanelLine[]): Group {
-  const [first] = lines;
-  const config = first?.config;
-  const stacking = (line: PanelLine) => within(line.config.custom, "stacking", "mode");
-  const shows = text(within(config?.custom, "thresholdsStyle", "mode")) ?? "off";
-  const steps = shows === "off" || config?.relative ? [] : (config?.steps ?? []);
+const stackingOf = ({ custom }: Config) => within(custom, "stacking", "mode");
+
+/** As in Grafana, lines are stacked only if they have the same group, axis, shape and direction. */
+function stackOf({ config, values, axis, shape, isMirrored }: Omit<PanelLine, "stack">): PanelLine["stack"] {
+  const mode = stackingOf(config);
+  if (mode !== "normal" && mode !== "percent") return undefined;
+  const isNegative = values.reduce((sum, [, value]) => sum + Math.sign(value ?? 0), 0) < 0;
+  const isDownward = isNegative !== isMirrored;
+  // `false` is a group, too: it is how Grafana converts "do not stack" of an old graph.
+  const group = within(config.custom, "stacking", "group") ?? "A";
+  return { key: JSON.stringify([group, axis, shape, isDownward]), isPercent: mode === "percent", isDownward };
+}
+
+function unitOf({ unit, write, writeWith }: Pick<Config, "unit" | "write" | "writeWith">): OwnUnit {
   return {
-    unit: {
-      key: JSON.stringify([config?.unit, config?.write(1.23456)]),
-      write: (value, decimals) =>
-        config ? (decimals === undefined ? config.write : config.writeWith(decimals))(value) : String(value),
-      marks: marksOf(config?.unit),
-      isShare: config?.unit === "percentunit",
-    },
-    lines,
-    isStacked:
-      lines.length > 1 && lines.some((line) => stacking(line) === "normal" || stacking(line) === "percent"),
-    min: config?.min,
-    max: config?.max,
+    key: JSON.stringify([unit, write(1.23456)]),
+    write: (value, decimals) => (decimals === undefined ? write : writeWith(decimals))(value),
+    marks: marksOf(unit),
+    isShare: unit === "percentunit",
+  };
+}
+
+function axisOf(config: Config, isRight: boolean): Axis {
+  if (stackingOf(config) === "percent") {
+    const writeWith = (decimals?: number) => writer("percentunit", decimals, "en");
+    const unit = unitOf({ unit: "percentunit", write: writeWith(), writeWith });
+    return { unit, isRight, min: undefined, max: undefined, levels: [] };
+  }
+  const shows = text(within(config.custom, "thresholdsStyle", "mode")) ?? "off";
+  const steps = shows === "off" || config.relative ? [] : config.steps;
+  return {
+    unit: unitOf(config),
+    isRight,
+    min: config.min,
+    max: config.max,
     levels: steps.flatMap(({ from, colour }) =>
       colour === undefined || !Number.isFinite(from) ? [] : [{ value: from, colour }],
     ),

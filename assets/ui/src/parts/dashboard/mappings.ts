@@ -31,10 +31,8 @@ function mappingOf(mapping: Fields): Mapping | undefined {
     case "regex": {
       const wanted = pattern(text(options.pattern) ?? "");
       return (value) => {
-        const found = wanted?.exec(String(value ?? ""));
-        if (!found) return undefined;
-        const filled = result.text?.replace(/\$(\d)/g, (_, group: string) => found[Number(group)] ?? "");
-        return { ...result, text: filled };
+        if (typeof value !== "string" || !wanted?.test(value)) return undefined;
+        return { ...result, text: result.text && value.replace(wanted, result.text) };
       };
     }
     case "special":

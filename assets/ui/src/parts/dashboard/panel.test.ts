@@ -1,12 +1,12 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: dashboards write their variables like this
 import { describe, expect, it } from "vitest";
-import { cellsOf } from "./cells";
+import { tablesOf } from "./cells";
 import { colourOf } from "./colour";
 import { drawnOf } from "./drawn";
 import { type Answered, framesOf } from "./frames";
 import { heatOf } from "./heat";
 import type { Fields } from "./json";
-import { groupsOf, legendOf } from "./lines";
+import { graphOf, legendOf } from "./lines";
 import { panelOf } from "./panel";
 import { pluginsOf } from "./source";
 import { meaningsOf, tracksOf } from "./timeline";
@@ -53,13 +53,14 @@ describe("a panel", () => {
       },
       answer([{ a: "one" }, [1, 2]], [{ a: "two" }, [3, null]]),
     );
-    const [group] = groupsOf(graph.drawn);
-    expect(group).toMatchObject({ isStacked: true, min: 0, levels: [{ value: 5, colour: colourOf("red") }] });
-    expect(group?.lines.map(({ name, own, fill }) => [name, own, fill])).toEqual([
+    const { axes, lines } = graphOf(graph.drawn);
+    expect(axes).toMatchObject([{ min: 0, levels: [{ value: 5, colour: colourOf("red") }] }]);
+    expect(lines.every(({ stack }) => stack !== undefined)).toBe(true);
+    expect(lines.map(({ name, own, fill }) => [name, own, fill])).toEqual([
       ["one", "#ff0000", 0.3],
       ["two", undefined, 0.3],
     ]);
-    expect(group?.unit.write(2048)).toBe("2 KiB");
+    expect(axes[0]?.unit.write(2048)).toBe("2 KiB");
     expect(legendOf(graph.panel.options)).toEqual({
       isShown: true,
       isTable: true,
@@ -73,6 +74,9 @@ describe("a panel", () => {
       valueName: "current",
       colorValue: true,
       thresholds: "50,80",
+      // Grafana saved this with every singlestat.
+      mappingType: 1,
+      rangeMaps: [{ from: "null", to: "null", text: "N/A" }],
     };
     const stat = drawn({ ...old, colors: ["green", "orange", "red"] }, answer([{ a: "one" }, [10, 60]]));
     expect(singlesOf(stat.drawn, stat.panel.options)).toMatchObject([
@@ -80,24 +84,99 @@ describe("a panel", () => {
     ]);
   });
 
-  it("with several units has a graph for each", () => {
-    const override = { matcher: { id: "byName", options: "t" }, properties: [{ id: "unit", value: "s" }] };
-    const { drawn: two } = drawn(
-      { type: "timeseries", fieldConfig: { defaults: { unit: "bytes" }, overrides: [override] } },
-      answer([{ a: "b" }, [1]], [{ a: "t" }, [2]]),
-    );
-    const names = (all: typeof two) => groupsOf(all).map(({ lines }) => lines.map(({ name }) => name));
-    expect(names(two)).toEqual([["b"], ["t"]]);
+  it("of the old pie plugin is a pie chart", () => {
+    const pie = drawn({ type: "grafana-piechart-panel", valueName: "total" }, answer([{ a: "x" }, [1, 2]]));
+    expect(pie.panel.drawing).toBe("pie");
+    expect(singlesOf(pie.drawn, pie.panel.options)).toMatchObject([{ name: "x", value: 3 }]);
+  });
 
-    // As many as can be read: the last one has the rest.
-    const units = ["bytes", "s", "percent", "hertz"];
-    const overrides = units.map((value) => ({
-      matcher: { id: "byName", options: value },
-      properties: [{ id: "unit", value }],
-    }));
-    const many = answer(...units.map((a): [{ a: string }, number[]] => [{ a }, [1]]));
-    const { drawn: four } = drawn({ type: "timeseries", fieldConfig: { overrides } }, many);
-    expect(names(four)).toEqual([["bytes"], ["s"], ["percent", "hertz"]]);
+  it("has an axis for each unit, the second one on the right", () => {
+    const two = answer([{ a: "b" }, [1]], [{ a: "t" }, [2]]);
+    const override = { matcher: { id: "byName", options: "t" }, properties: [{ id: "unit", value: "s" }] };
+    for (const raw of [
+      { type: "timeseries", fieldConfig: { defaults: { unit: "bytes", min: 0 }, overrides: [override] } },
+      {
+        type: "graph",
+        yaxes: [{ format: "bytes" }, { format: "s" }],
+        seriesOverrides: [{ alias: "t", yaxis: 2 }],
+      },
+    ]) {
+      const { axes, lines } = graphOf(drawn(raw, two).drawn);
+      expect(axes.map(({ unit, isRight }) => [unit.write(2), isRight])).toEqual([
+        ["2 B", false],
+        ["2 s", true],
+      ]);
+      expect(lines.map(({ axis }) => axis)).toEqual([0, 1]);
+    }
+  });
+
+  it("matches overrides by the name before any renaming, and by value", () => {
+    const overrides = [
+      {
+        matcher: { id: "byName", options: "D" },
+        properties: [
+          { id: "displayName", value: "Disk" },
+          { id: "unit", value: "s" },
+        ],
+      },
+      { matcher: { id: "byRegexp", options: "/Val/" }, properties: [{ id: "unit", value: "bytes" }] },
+      {
+        matcher: { id: "byValue", options: { reducer: "allIsZero" } },
+        properties: [{ id: "decimals", value: 1 }],
+      },
+    ];
+    const stat = drawn(
+      { type: "stat", fieldConfig: { overrides } },
+      answer([{ a: "D" }, [2]], [{ a: "Z" }, [0]]),
+    );
+    expect(singlesOf(stat.drawn, {}).map(({ name, text }) => `${name} ${text}`)).toEqual([
+      "Disk 2 s",
+      "Z 0.0",
+    ]);
+  });
+
+  const ofRows = { targets: [{ expr: "x", format: "table", instant: true }] };
+  const twoRows = {
+    samples: [
+      { labels: { a: "x" }, values: ["25"] },
+      { labels: { a: "y" }, values: ["50"] },
+    ],
+    at: 1,
+  };
+  function tableOf(raw: Fields) {
+    const table = drawn({ type: "table", ...ofRows, ...raw }, twoRows);
+    return tablesOf(table.drawn, { series: "", value: "" }, table.panel.options)[0];
+  }
+
+  it("gives a column of an old table only the first style that fits", () => {
+    const styles = [
+      { pattern: "Value", alias: "Size", type: "number", unit: "bytes" },
+      { pattern: "/.*/", alias: "", type: "hidden", decimals: 2 },
+    ];
+    expect(tableOf({ styles, transform: "table", sort: { col: 2, desc: true } })).toMatchObject({
+      head: [{ title: "Size" }],
+      rows: [[{ text: "50 B" }], [{ text: "25 B" }]],
+    });
+  });
+
+  it("sorts a table, and gives its gauge cells a bar", () => {
+    const defaults = { unit: "percent", custom: { cellOptions: { type: "gauge" } } };
+    const table = tableOf({
+      fieldConfig: { defaults },
+      options: { sortBy: [{ displayName: "Value", desc: true }] },
+    });
+    expect(table?.rows.map((row) => row.at(-1)?.share)).toEqual([0.5, 0.25]);
+  });
+
+  it("has a bar for every row of a bar chart, and for every point of its series", () => {
+    const rows = drawn({ type: "barchart", ...ofRows }, twoRows);
+    expect(singlesOf(rows.drawn, rows.panel.options)).toMatchObject([
+      { name: "x", value: 25 },
+      { name: "y", value: 50 },
+    ]);
+    const series = drawn({ type: "barchart" }, answer([{ a: "x" }, [1, 2]]));
+    expect(series.panel.drawing).toBe("timeseries");
+    expect(graphOf(series.drawn).lines).toMatchObject([{ shape: "bars" }]);
   });
 
   it("puts a gauge's values and steps on its scale", () => {
@@ -110,8 +189,8 @@ describe("a panel", () => {
       answer([{ a: "x" }, [0.25]]),
     );
     const singles = singlesOf(gauge, {});
-    const ends = endsOf(singles);
-    expect(ends).toEqual({ min: 0, max: 1 });
+    const ends = { min: 0, max: 1 };
+    expect(singles.map(({ config }) => endsOf(config, singles))).toEqual([ends]);
     const [single] = singles;
     expect(single && stretchesOf(single.config, ends).map(({ from, to }) => [from, to])).toEqual([
       [0, 0.5],
@@ -173,13 +252,13 @@ describe("a panel", () => {
     const raw = { type: "table", fieldConfig: { defaults: {}, overrides: [hide] } };
     const samples = { samples: [{ labels: { a: "x" }, values: ["7"] }], at: 1 };
     const rows = drawn({ ...raw, targets: [{ expr: "x", format: "table", instant: true }] }, samples);
-    expect(cellsOf(rows.drawn, words)).toMatchObject({
+    expect(tablesOf(rows.drawn, words)[0]).toMatchObject({
       head: [{ title: "a" }, { title: "Value", isNumber: true }],
       rows: [[{ text: "x" }, { text: "7" }]],
       total: 1,
     });
     const { drawn: series } = drawn(raw, answer([{ a: "x" }, [1, 2, null]]));
-    expect(cellsOf(series, words).rows).toMatchObject([[{ text: "x" }, { text: "2" }]]);
+    expect(tablesOf(series, words)[0]?.rows).toMatchObject([[{ text: "x" }, { text: "2" }]]);
   });
 
   it("has what several queries say of the same thing in one row", () => {
@@ -187,7 +266,9 @@ describe("a panel", () => {
     const panel = read({ type: "table", targets });
     const answered = { samples: [{ labels: { a: "x" }, values: ["3"] }], at: 1 };
     const frames = panel.queries.flatMap((query) => framesOf(query, answered, true, "Value"));
-    const { rows } = cellsOf(drawnOf(panel, frames, {}, "en"), { series: "Series", value: "Value" });
+    const rows = tablesOf(drawnOf(panel, frames, {}, "en"), { series: "Series", value: "Value" }).flatMap(
+      ({ rows }) => rows,
+    );
     expect(rows.map((row) => row.slice(1).map(({ text }) => text))).toEqual([["x", "3", "3"]]);
   });
 
@@ -195,7 +276,7 @@ describe("a panel", () => {
     const { drawn: ratio } = drawn({ type: "stat" }, answer([{ a: "x" }, [0.5, Number.POSITIVE_INFINITY]]));
     const singles = singlesOf(ratio, {});
     expect(singles.map(({ text }) => text)).toEqual(["∞"]);
-    expect(endsOf(singles)).toEqual({ min: 0, max: 1 });
+    expect(singles.map(({ config }) => endsOf(config, singles))).toEqual([{ min: 0, max: 1 }]);
 
     const raw = { type: "table", targets: [{ expr: "x", format: "table", instant: true }] };
     const samples = [
@@ -203,7 +284,7 @@ describe("a panel", () => {
       { labels: { a: "y" }, values: ["NaN"] },
     ];
     const { drawn: table } = drawn(raw, { samples, at: 1 });
-    const { rows } = cellsOf(table, { series: "Series", value: "Value" });
+    const rows = tablesOf(table, { series: "Series", value: "Value" }).flatMap(({ rows }) => rows);
     expect(rows.map((row) => row.slice(1).map(({ text }) => text))).toEqual([
       ["x", "-∞"],
       ["y", ""],

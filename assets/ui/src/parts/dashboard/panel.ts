@@ -1,4 +1,5 @@
 /** One panel of Grafana's classic model, as far as the portal draws it. */
+import { ignoredOf } from "./ignored";
 import { type Fields, fields, items, number, text } from "./json";
 import { upgraded } from "./legacyPanels";
 import { type Drawing, drawingOf, type Hindrance, hindranceOf, type Plugins } from "./source";
@@ -27,6 +28,8 @@ export interface Panel {
   /** `undefined`: only its queries are shown. */
   drawing: Drawing | undefined;
   hindrance: Hindrance | undefined;
+  /** Settings that it is drawn without. */
+  ignored: readonly string[];
   queries: readonly Query[];
   /** `fieldConfig`: of all fields, and of some. */
   defaults: Fields;
@@ -42,14 +45,11 @@ export interface Panel {
 }
 
 export function panelOf(raw: Fields, plugins: Plugins): Panel {
-  const panel = upgraded(raw);
+  const panel = ofBarChart(upgraded(raw));
   const hindrance = hindranceOf(raw, plugins);
   const config = fields(panel.fieldConfig);
   const queries = items(panel.targets).flatMap((target, at) => queryOf(target, at));
-  const steps = items(panel.transformations);
-  // Of several tables Grafana shows one at a time; what they say of the same thing belongs into one row.
-  const isMerged =
-    panel.type === "table" && steps.length === 0 && queries.filter(({ table }) => table).length > 1;
+  const steps = items(panel.transformations).filter(({ disabled }) => disabled !== true);
   return {
     id: number(panel.id) ?? 0,
     title: text(panel.title) ?? "",
@@ -57,16 +57,47 @@ export function panelOf(raw: Fields, plugins: Plugins): Panel {
     type: text(raw.type) ?? "",
     drawing: hindrance === undefined ? drawingOf(text(panel.type) ?? "") : undefined,
     hindrance,
+    ignored: ignoredOf(raw),
     queries,
     defaults: fields(config.defaults),
     overrides: items(config.overrides),
     options: fields(panel.options),
-    transformations: isMerged ? [{ id: "merge" }] : steps.filter(({ disabled }) => disabled !== true),
+    transformations: panel.type === "table" ? forTable(steps, queries) : steps,
     interval: text(panel.interval),
     points: number(panel.maxDataPoints),
     last: text(panel.timeFrom),
     back: text(panel.timeShift),
   };
+}
+
+/** Of several tables Grafana shows one at a time; what they say of the same thing belongs into one row. */
+function forTable(steps: readonly Fields[], queries: readonly Query[]): readonly Fields[] {
+  const merge = { id: "merge" };
+  if (steps.length === 0) return queries.filter(({ table }) => table).length > 1 ? [merge] : [];
+  // Before Grafana 8, `labelsToFields` merged its result.
+  const isJoined = steps.some(({ id }) => id === "merge" || id === "joinByField" || id === "seriesToColumns");
+  return isJoined ? steps : steps.flatMap((step) => (step.id === "labelsToFields" ? [step, merge] : [step]));
+}
+
+/** A bar chart has a bar for every row: of series that is a graph over time. */
+function ofBarChart(panel: Fields): Fields {
+  if (panel.type !== "barchart") return panel;
+  const options = fields(panel.options);
+  const isOverTime =
+    items(panel.transformations).length === 0 &&
+    items(panel.targets)
+      .flatMap(queryOf)
+      .every(({ instant, table }) => !instant && !table);
+  if (!isOverTime) return { ...panel, options: { ...options, reduceOptions: { values: true } } };
+  const config = fields(panel.fieldConfig);
+  const defaults = fields(config.defaults);
+  const custom = {
+    fillOpacity: 80,
+    ...fields(defaults.custom),
+    drawStyle: "bars",
+    stacking: { mode: options.stacking },
+  };
+  return { ...panel, type: "timeseries", fieldConfig: { ...config, defaults: { ...defaults, custom } } };
 }
 
 /** None of a query that is switched off or still empty. */

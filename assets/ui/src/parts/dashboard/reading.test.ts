@@ -50,7 +50,7 @@ describe("a number", () => {
       "delta",
       "p50",
     ];
-    expect(said.map((calc) => calculated(values, calc))).toEqual([3, null, null, 3, 2, 4, 9, 5, 2, 3, 3]);
+    expect(said.map((calc) => calculated(values, calc))).toEqual([3, null, 4, 3, 2, 4, 9, 3, 2, 3, 3]);
     expect(calculated([null, null], "mean")).toBeNull();
     expect(calculated(["a", null, "b"], "lastNotNull")).toBe("b");
   });

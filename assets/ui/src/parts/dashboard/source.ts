@@ -1,6 +1,6 @@
 /**
  * Which panels can be drawn: those of a known type that ask Prometheus. The server judges alike when
- * it imports a dashboard (`src/dashboard/report.rs`).
+ * it imports a dashboard (`src/dashboard/report.rs`). The types are those of `supported.json`.
  */
 import { type Fields, fields, items, text } from "./json";
 
@@ -19,6 +19,7 @@ const drawings = {
   heatmap: "heatmap",
   text: "text",
   piechart: "pie",
+  "grafana-piechart-panel": "pie",
   barchart: "bars",
 } as const;
 export type Drawing = (typeof drawings)[keyof typeof drawings];

@@ -32,7 +32,7 @@ export const writtenLength = (seconds: number) =>
 
 /** Of one panel: it may have a span of its own, or show another time. */
 export function panelTime({ last, back }: Pick<Panel, "last" | "back">, time: TimeSearch): TimeSearch {
-  const [own, earlier] = [lengthOf(last), lengthOf(back)];
+  const [own, earlier] = [lengthOf(last?.replace(/^now-/, "")), lengthOf(back)];
   if (own === undefined && earlier === undefined) return time;
   const whole = intervalOf(time, 0);
   const length = own ?? whole.to - whole.from;

@@ -28,6 +28,7 @@ size(1024, "bit/s", "binbps Kibits Mibits Gibits Tibits Pibits");
 size(1000, "bit/s", "bps Kbits Mbits Gbits Tbits Pbits");
 size(1000, "p/s", "pps");
 size(1000, "Hz", "hertz Khertz Mhertz Ghertz");
+size(1000, "Hz", "rothz");
 size(1000, "W", "watt kwatt megwatt gwatt");
 size(1000, "Wh", "watth kwatth");
 size(1000, "V", "volt kvolt");

@@ -1,6 +1,6 @@
 /** Single values: what stat, gauge, bar gauge, pie and bar chart show. */
 import { calculated } from "./calc";
-import { type Config, type Told, told } from "./config";
+import { type Config, type Ends, isHiddenFrom, type Told, told } from "./config";
 import { type Drawn, numbers, type Sheet, timesOf } from "./drawn";
 import type { Value } from "./frames";
 import { type Fields, fields, list, number, pattern, text } from "./json";
@@ -23,10 +23,10 @@ export function singlesOf({ sheets }: Drawn, options: Fields): Single[] {
   const calcs = list(reduced.calcs).map(String);
   const each = reduced.values === true;
   const singles = sheets.flatMap((sheet) => {
-    const shown = meant(sheet, text(reduced.fields));
+    const shown = meant(sheet, text(reduced.fields)).filter(({ config }) => !isHiddenFrom("viz", config));
     return each
       ? rows(sheet, shown, number(reduced.limit) ?? MOST)
-      : columns(sheet, shown, calcs[0] ?? "lastNotNull");
+      : columns(sheet, shown, calcs.length > 0 ? calcs : ["lastNotNull"]);
   });
   return singles.slice(0, MOST);
 }
@@ -41,14 +41,22 @@ function meant(sheet: Sheet, wanted: string | undefined): Sheet {
   );
 }
 
-function columns(sheet: Sheet, shown: Sheet, calc: string): Single[] {
+function columns(sheet: Sheet, shown: Sheet, calcs: readonly string[]): Single[] {
   const times = timesOf(sheet) ?? [];
-  return shown.map(({ title, field, config }) => {
-    const value = calculated(field.values, calc);
+  return shown.flatMap(({ title, field, config }) => {
     const line = field.values.map(
       (value, at) => [Number(times[at] ?? 0) / 1000, isPlaced(value) ? value : null] as const,
     );
-    return { name: title, value, config, line, ...told(value, config) };
+    return calcs.map((calc) => {
+      const value = calculated(field.values, calc);
+      return {
+        name: calcs.length > 1 ? `${title} (${calc})` : title,
+        value,
+        config,
+        line,
+        ...told(value, config),
+      };
+    });
   });
 }
 
@@ -60,27 +68,22 @@ function rows(sheet: Sheet, shown: Sheet, most: number): Single[] {
     const name = names.map(({ field }) => String(field.values[at] ?? "")).join(" ");
     return shown.map(({ title, field, config }) => {
       const value = field.values[at] ?? null;
-      return { name: name || title, value, config, line: [], ...told(value, config) };
+      const full = name && shown.length > 1 ? `${name} ${title}` : name || title;
+      return { name: full, value, config, line: [], ...told(value, config) };
     });
   }).flat();
 }
 
-export interface Ends {
-  min: number;
-  max: number;
-}
-
 /** Of a gauge: as it was set, else so that all its values and steps are on it. */
-export function endsOf(singles: readonly Single[]): Ends {
+export function endsOf(own: Config, singles: readonly Single[]): Ends {
   const sizes = singles.flatMap(({ value, config }) => [
     ...(isPlaced(value) ? [value] : []),
     ...(config.relative ? [] : config.steps.map(({ from }) => from).filter(Number.isFinite)),
   ]);
-  const set = (end: "min" | "max") => singles.find(({ config }) => config[end] !== undefined)?.config[end];
-  const unit = singles[0]?.config.unit;
+  const { unit } = own;
   const usual = unit === "percent" ? 100 : unit === "percentunit" ? 1 : Math.max(0, ...sizes);
-  const min = set("min") ?? Math.min(0, ...sizes);
-  const max = set("max") ?? usual;
+  const min = own.min ?? Math.min(0, ...sizes);
+  const max = own.max ?? usual;
   // Beside an enormous number, one more is no distance.
   return { min, max: max > min ? max : min + Math.max(1, Math.abs(min) * 1e-9) };
 }
@@ -88,7 +91,7 @@ export function endsOf(singles: readonly Single[]): Ends {
 /** From 0 to 1. */
 export function shareOf(value: Value, { min, max }: Ends): number {
   if (typeof value !== "number" || Number.isNaN(value)) return 0;
-  return Math.min(Math.max((value - min) / (max - min), 0), 1);
+  return Math.min(Math.max((value - min) / (max - min || 1), 0), 1);
 }
 
 /** The coloured stretches of a scale, by share. */

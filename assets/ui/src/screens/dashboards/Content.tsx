@@ -103,10 +103,13 @@ function Measured({
   const inGrafana = useGrafanaLink(data.exprs, time);
   const change = t(asTable ? "graphs.as_graph" : "graphs.as_table");
   const isTable = panel.drawing === "table";
+  const ignored =
+    panel.ignored.length > 0 ? t("dashboards.ignored", { names: panel.ignored.join(", ") }) : undefined;
   return (
     <>
       <div className={style.head}>
         {head}
+        {ignored ? <Ignored text={ignored} /> : null}
         {data.missing.length > 0 ? <Missing nodes={data.missing} /> : null}
         <span className={`${style.tools} ${tools ? "" : style.quiet}`}>
           {tools}
@@ -153,7 +156,19 @@ function Measured({
           <Shown {...{ panel, title, data, isNear }} isTable={isTable || asTable} />
         </PanelErrorBoundary>
       </div>
+      {ignored ? <p className={style.ignored}>{ignored}</p> : null}
     </>
+  );
+}
+
+/** The line below the panel may be cut, and a low panel has none. */
+function Ignored({ text }: { text: string }) {
+  return (
+    <Tooltip multiline maw={360} label={text}>
+      <UnstyledButton className={style.tool} aria-label={text}>
+        <IconAlertTriangle className={style.missing} size={15} aria-hidden />
+      </UnstyledButton>
+    </Tooltip>
   );
 }
 
@@ -183,26 +198,14 @@ function Shown({ panel, title, data, isNear, isTable }: ShownProps) {
   const isEmpty = drawn.sheets.every((sheet) =>
     sheet.every(({ field }) => field.type === "time" || field.values.every((value) => value === null)),
   );
-  const leftOut =
-    drawn.unknown.length > 0 ? (
-      <p className={style.problem}>{t("dashboards.left_out", { names: drawn.unknown.join(", ") })}</p>
-    ) : null;
   if (isEmpty)
     return error ? null : (
-      <>
-        <p className={style.nothing} data-empty>
-          {text(panel.defaults.noValue) ?? t("dashboards.nothing")}
-        </p>
-        {leftOut}
-      </>
+      <p className={style.nothing} data-empty>
+        {text(panel.defaults.noValue) ?? t("dashboards.nothing")}
+      </p>
     );
   const view: ViewProps = { title, data: { drawn, from, to }, options: panel.options };
-  return (
-    <>
-      {isTable ? <Grid {...view} /> : drawnAs(panel, view)}
-      {leftOut}
-    </>
-  );
+  return isTable ? <Grid {...view} /> : drawnAs(panel, view);
 }
 
 function drawnAs({ drawing }: Panel, view: ViewProps): ReactNode {

@@ -1,7 +1,7 @@
 /** A table of a panel; of any other panel the same as rows. */
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import { type Cell, cellsOf } from "../../parts/dashboard/cells";
+import { type Cell, type Cells, tablesOf } from "../../parts/dashboard/cells";
 import { inked, inkOn, type Scheme } from "../../parts/dashboard/colour";
 import { safeLink } from "../../parts/safeLink";
 import { Table } from "../../parts/Table";
@@ -9,15 +9,28 @@ import { useBoard } from "./board";
 import type { ViewProps } from "./view";
 import style from "./views.module.css";
 
-export function Grid({ title, data }: Pick<ViewProps, "title" | "data">) {
+export function Grid({ title, data, options }: ViewProps) {
   const { t } = useTranslation();
-  const { scheme } = useBoard();
-  const { head, rows, total } = useMemo(
-    () => cellsOf(data.drawn, { series: t("graphs.column.series"), value: t("graphs.column.last") }),
-    [data.drawn, t],
+  const tables = useMemo(
+    () =>
+      tablesOf(data.drawn, { series: t("graphs.column.series"), value: t("graphs.column.last") }, options),
+    [data.drawn, options, t],
   );
   return (
     <div className={style.table}>
+      {tables.map((cells, at) => (
+        // biome-ignore lint/suspicious/noArrayIndexKey: a table is its place
+        <OneTable key={at} title={at === 0 ? title : `${title} (${at + 1})`} {...cells} />
+      ))}
+    </div>
+  );
+}
+
+function OneTable({ title, head, rows, total }: Cells & { title: string }) {
+  const { t } = useTranslation();
+  const { scheme } = useBoard();
+  return (
+    <>
       <Table
         label={title}
         head={
@@ -41,6 +54,13 @@ export function Grid({ title, data }: Pick<ViewProps, "title" | "data">) {
                 data-number={head[column]?.isNumber || undefined}
                 style={lookOf(cell, scheme)}
               >
+                {cell.share === undefined ? null : (
+                  <span className={style.rail}>
+                    <i
+                      style={{ width: `${cell.share * 100}%`, background: cell.colour ?? "var(--wk-accent)" }}
+                    />
+                  </span>
+                )}
                 <Said text={cell.text} />
               </td>
             ))}
@@ -50,12 +70,12 @@ export function Grid({ title, data }: Pick<ViewProps, "title" | "data">) {
       {total > rows.length ? (
         <p className={style.note}>{t("list.more", { shown: rows.length, total })}</p>
       ) : null}
-    </div>
+    </>
   );
 }
 
 function lookOf({ look, colour }: Cell, scheme: Scheme) {
-  if (colour === undefined || look === "plain") return undefined;
+  if (colour === undefined || look === "plain" || look === "gauge") return undefined;
   return look === "text" ? { color: inked(colour, scheme) } : { background: colour, color: inkOn(colour) };
 }
 

@@ -3,6 +3,7 @@ import { Alert, List, Stack, Text } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import type { ImportedPanel } from "../../api/dashboards";
 import type { Imported, ImportedFile, ImportedObject } from "../../api/import";
+import { ignoredOf } from "../../parts/dashboard/ignored";
 import { fields } from "../../parts/dashboard/json";
 import { allPanels, titleOfModel } from "../../parts/dashboard/parts";
 import { hindranceOf, pluginsOf } from "../../parts/dashboard/source";
@@ -72,7 +73,9 @@ function One({ object }: { object: ImportedObject }) {
   const reasonOf = ({ id, reason = "" }: ImportedPanel) => {
     const raw = allPanels(model).find((panel) => panel.id === id);
     const hindrance = raw && hindranceOf(raw, pluginsOf(model));
-    return hindrance ? said(hindrance) : reason;
+    if (hindrance) return said(hindrance);
+    const ignored = raw ? ignoredOf(raw) : [];
+    return ignored.length > 0 ? t("dashboards.ignored", { names: ignored.join(", ") }) : reason;
   };
   return (
     <div>

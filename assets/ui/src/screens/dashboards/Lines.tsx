@@ -1,4 +1,4 @@
-/** Time series: one graph a unit, and below or beside them who is who. */
+/** Time series: one graph with an axis for each unit, and its legend below or beside it. */
 import { UnstyledButton } from "@mantine/core";
 import { useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -7,9 +7,10 @@ import { lineColours } from "../../parts/chart/colours";
 import { Legend } from "../../parts/chart/Legend";
 import { distinct, extent, highest, type Span } from "../../parts/chart/lines";
 import { Plot } from "../../parts/chart/Plot";
-import { inUnit } from "../../parts/chart/unit";
+import { inUnit, type Unit } from "../../parts/chart/unit";
 import { calculated, namedCalc } from "../../parts/dashboard/calc";
-import { type Group, groupsOf, type LegendLook, legendOf, type PanelLine } from "../../parts/dashboard/lines";
+import { isHiddenFrom } from "../../parts/dashboard/config";
+import { graphOf, legendOf, type PanelLine } from "../../parts/dashboard/lines";
 import { useBoard } from "./board";
 import { lookOf } from "./look";
 import { useHeight, useWidth } from "./useInViewport";
@@ -24,86 +25,78 @@ const LEAST = 60;
 /** A narrower place has no room for names beside the lines. */
 const BESIDE = 400;
 
-export default function Lines({ title, data, options }: ViewProps) {
-  const { t } = useTranslation();
-  const groups = useMemo(() => groupsOf(data.drawn), [data.drawn]);
-  const legend = useMemo(() => legendOf(options), [options]);
-  const count = groups.reduce((sum, { lines }) => sum + lines.length, 0);
-  return (
-    <>
-      {groups.map((group) => (
-        <OneGroup key={group.unit.key} {...{ title, group, legend }} from={data.from} to={data.to} />
-      ))}
-      {groups.some(({ lines }) => lines.length > MOST) ? (
-        <p className={style.note}>{t("graphs.highest", { shown: MOST, count })}</p>
-      ) : null}
-    </>
-  );
-}
-
-interface GroupProps {
-  title: string;
-  group: Group;
-  legend: LegendLook;
-  from: number;
-  to: number;
-}
-
-function OneGroup({ title, group, legend, from, to }: GroupProps) {
+export default function Lines({ title, data: { drawn: sheets, from, to }, options }: ViewProps) {
   const { t, i18n } = useTranslation();
   const { zoom, scheme } = useBoard();
+  const graph = useMemo(() => graphOf(sheets), [sheets]);
+  const legend = useMemo(() => legendOf(options), [options]);
   const room = useRef<HTMLDivElement>(null);
   const height = useHeight(room);
   const whole = useRef<HTMLElement>(null);
   const width = useWidth(whole) ?? BESIDE;
   const isBeside = legend.isRight && width >= BESIDE;
-  const lines = useMemo(() => highest(distinct(group.lines), MOST) as readonly PanelLine[], [group]);
+  const lines = useMemo(() => highest(distinct(graph.lines), MOST) as readonly PanelLine[], [graph]);
   const colours = useMemo(() => lineColours(lines, scheme), [lines, scheme]);
-  const [hidden, setHidden] = useState<ReadonlySet<string>>(new Set());
+  const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
+  const hidden = useMemo(
+    () =>
+      new Set(
+        lines.flatMap(({ name, config }) =>
+          isHiddenFrom("viz", config) === toggled.has(name) ? [] : [name],
+        ),
+      ),
+    [lines, toggled],
+  );
   const [said, setSaid] = useState("");
-  const { unit } = group;
-  const look = useMemo(() => lookOf(group, lines), [group, lines]);
+  const look = useMemo(() => lookOf(graph.axes, lines), [graph, lines]);
   const toggle = (name: string) => {
-    const next = new Set(hidden);
+    const next = new Set(toggled);
     if (!next.delete(name)) next.add(name);
-    setHidden(next);
+    setToggled(next);
   };
+  const unit: Unit = graph.axes[0]?.unit ?? "number";
+  const isListed = (_: unknown, at: number) =>
+    lines[at] !== undefined && !isHiddenFrom("legend", lines[at].config);
+  const listed = { lines: lines.filter(isListed), colours: colours.filter(isListed), hidden, toggle };
   const summary = lines.slice(0, 4).flatMap((line) => {
     const found = extent(line);
     if (found === undefined) return [];
-    const [last, low, high] = [found.last, found.min, found.max].map((value) => inUnit(value, unit));
+    const [last, low, high] = [found.last, found.min, found.max].map((value) =>
+      inUnit(value, line.unit ?? unit),
+    );
     return [t("graphs.summary", { name: line.name, last, min: low, max: high })];
   });
   const drawn = { lines, colours, from, to, unit, look };
   return (
-    <figure ref={whole} className={style.graph} data-beside={isBeside || undefined} aria-label={title}>
-      <div ref={room} className={style.room}>
-        {height === undefined ? null : (
-          <Plot
-            label={[title, ...summary, t("graphs.keys")].join(" ")}
-            drawn={{ ...drawn, threshold: undefined, above: true, spans: none, language: i18n.language }}
-            height={Math.max(height, LEAST)}
-            sync="dashboard"
-            hidden={hidden}
-            zoom={zoom}
-            moveThreshold={undefined}
-            say={setSaid}
-          />
-        )}
-      </div>
-      {legend.isShown && lines.length > 0 ? (
-        <div className={style.legend}>
-          {legend.isTable ? (
-            <Calcs {...{ lines, colours, hidden, toggle }} calcs={legend.calcs} />
-          ) : (
-            <Legend {...{ lines, colours, unit, hidden, toggle }} />
+    <>
+      <figure ref={whole} className={style.graph} data-beside={isBeside || undefined} aria-label={title}>
+        <div ref={room} className={style.room}>
+          {height === undefined ? null : (
+            <Plot
+              label={[title, ...summary, t("graphs.keys")].join(" ")}
+              drawn={{ ...drawn, threshold: undefined, above: true, spans: none, language: i18n.language }}
+              height={Math.max(height, LEAST)}
+              sync="dashboard"
+              hidden={hidden}
+              zoom={zoom}
+              moveThreshold={undefined}
+              say={setSaid}
+            />
           )}
         </div>
+        {legend.isShown && listed.lines.length > 0 ? (
+          <div className={style.legend}>
+            {legend.isTable ? <Calcs {...listed} calcs={legend.calcs} /> : <Legend {...listed} unit={unit} />}
+          </div>
+        ) : null}
+        <div className={style.said} aria-live="polite">
+          {said}
+        </div>
+      </figure>
+      {graph.lines.length > MOST ? (
+        <p className={style.note}>{t("graphs.highest", { shown: MOST, count: graph.lines.length })}</p>
       ) : null}
-      <div className={style.said} aria-live="polite">
-        {said}
-      </div>
-    </figure>
+    </>
   );
 }
 

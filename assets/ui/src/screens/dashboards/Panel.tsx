@@ -25,6 +25,8 @@ interface PanelProps {
 
 /** So many columns leave room for another one on a phone. */
 const SMALL = 8;
+/** So few lines leave no room for the usual padding. */
+const LOW = 3;
 
 function placed({ x, y, w, h }: Place): CSSProperties {
   const lines = { "--column": `${x + 1} / span ${w}`, "--row": `${y + 1} / span ${h}`, "--lines": h };
@@ -49,6 +51,7 @@ export function Panel({ raw, place, chosens, level, tools, children }: PanelProp
       ref={frame}
       className={style.panel}
       data-small={(place.w <= SMALL && place.h <= 5) || undefined}
+      data-low={place.h <= LOW || undefined}
       data-bare={raw.transparent === true || undefined}
       style={placed(place)}
       aria-label={title || t("dashboards.untitled")}

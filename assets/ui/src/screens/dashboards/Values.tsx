@@ -5,15 +5,7 @@ import { useTranslation } from "react-i18next";
 import { lineColours } from "../../parts/chart/colours";
 import { inked, inkOn } from "../../parts/dashboard/colour";
 import { type Fields, list, text } from "../../parts/dashboard/json";
-import {
-  type Ends,
-  endsOf,
-  isPlaced,
-  type Single,
-  shareOf,
-  singlesOf,
-  stretchesOf,
-} from "../../parts/dashboard/values";
+import { endsOf, isPlaced, type Single, shareOf, singlesOf, stretchesOf } from "../../parts/dashboard/values";
 import { useBoard } from "./board";
 import { Scrolled } from "./Scrolled";
 import { useWidth } from "./useInViewport";
@@ -54,15 +46,17 @@ export function Stats(props: ViewProps) {
         return (
           // biome-ignore lint/suspicious/noArrayIndexKey: two may have one name, and none moves
           <div key={at} className={style.value} style={look}>
-            {isNamed && mode !== "name" ? <span className={style.name}>{name}</span> : null}
-            {mode === "none" ? null : (
-              <span
-                className={style.number}
-                style={{ "--length": Math.max(lengthOf(said), 3) } as CSSProperties}
-              >
-                {said}
-              </span>
-            )}
+            <div className={style.reading}>
+              {isNamed && mode !== "name" ? <span className={style.name}>{name}</span> : null}
+              {mode === "none" ? null : (
+                <span
+                  className={style.number}
+                  style={{ "--length": Math.max(lengthOf(said), 3) } as CSSProperties}
+                >
+                  {said}
+                </span>
+              )}
+            </div>
             {options.graphMode === "none" ? null : <Spark line={line} />}
           </div>
         );
@@ -109,13 +103,13 @@ const arc = (from: number, to: number, radius: number) =>
 
 export function Dials(props: ViewProps) {
   const singles = useSingles(props);
-  const ends = endsOf(singles);
   const { scheme } = useBoard();
   return (
     <Scrolled label={props.title} many={singles.length > FEW} className={style.values}>
       {singles.map((single, at) => {
         const { name, colour, value, config } = single;
         const said = around(single.text, props.options);
+        const ends = endsOf(config, singles);
         const ink = colour && inked(colour, scheme);
         return (
           // biome-ignore lint/suspicious/noArrayIndexKey: two may have one name, and none moves
@@ -150,11 +144,10 @@ export function Dials(props: ViewProps) {
 
 export function Bars(props: ViewProps) {
   const singles = useSingles(props);
-  const ends: Ends = endsOf(singles);
   const { scheme } = useBoard();
   return (
     <Scrolled label={props.title} many={singles.length > FEW} className={style.bars}>
-      {singles.map(({ name, text, colour, value }, at) => (
+      {singles.map(({ name, text, colour, value, config }, at) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: two may have one name, and none moves
         <div key={at} className={style.bar}>
           <span className={style.cut} title={name}>
@@ -162,7 +155,10 @@ export function Bars(props: ViewProps) {
           </span>
           <span className={style.rail}>
             <i
-              style={{ width: `${shareOf(value, ends) * 100}%`, background: colour ?? "var(--wk-accent)" }}
+              style={{
+                width: `${shareOf(value, endsOf(config, singles)) * 100}%`,
+                background: colour ?? "var(--wk-accent)",
+              }}
             />
           </span>
           <b style={{ color: colour && inked(colour, scheme) }}>{text}</b>

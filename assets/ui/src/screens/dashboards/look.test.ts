@@ -1,31 +1,73 @@
 import { expect, it } from "vitest";
-import type { Group, PanelLine } from "../../parts/dashboard/lines";
-import { bandsOf, lookOf, stacked } from "./look";
+import { drawnOf } from "../../parts/dashboard/drawn";
+import { framesOf } from "../../parts/dashboard/frames";
+import type { Fields } from "../../parts/dashboard/json";
+import { graphOf } from "../../parts/dashboard/lines";
+import { panelOf } from "../../parts/dashboard/panel";
+import { lookOf } from "./look";
 
-const line = (name: string, ...values: (number | null)[]) =>
-  ({ name, values: values.map((value, at) => [at, value]) }) as unknown as PanelLine;
+/** A graph of these series; the one named `x` has the properties of `override`. */
+function graph(defaults: Fields, values: Record<string, (number | null)[]>, override: Fields = {}) {
+  const properties = Object.entries(override).map(([id, value]) => ({ id, value }));
+  const overrides = [{ matcher: { id: "byName", options: "x" }, properties }];
+  const targets = [{ expr: "q", legendFormat: "{{name}}" }];
+  const panel = panelOf({ type: "timeseries", targets, fieldConfig: { defaults, overrides } }, new Map());
+  const series = Object.entries(values).map(([name, all]) => ({
+    labels: { name },
+    values: all.map((value, at) => [at, value] as const),
+  }));
+  const frames = panel.queries.flatMap((query) => framesOf(query, { series }, false, ""));
+  const { axes, lines } = graphOf(drawnOf(panel, frames, {}, "en"));
+  const look = lookOf(axes, lines);
+  return { lines, look, heights: (...hidden: string[]) => look.columns(new Set(hidden)).slice(1) };
+}
+
+const stacked = (mode = "normal") => ({ custom: { stacking: { mode, group: "A" } } });
 
 it("stacks lines, with their gaps, and leaves no room for hidden ones", () => {
-  const lines = [line("a", 1, 2), line("b", 10, null), line("c", 100, 200)];
-  expect(stacked(lines, new Set())).toEqual([
-    [0, 1],
+  const { look, heights } = graph(stacked(), { a: [1, 2], b: [10, null], c: [100, 200] });
+  expect(heights()).toEqual([
     [1, 2],
     [11, null],
     [111, 202],
   ]);
-  expect(stacked(lines, new Set(["b"]))[3]).toEqual([101, 202]);
-  expect(bandsOf(lines, new Set(["b"]))).toEqual([{ series: [3, 1] }]);
+  expect(heights("b")[2]).toEqual([101, 202]);
+  expect(look.bands(new Set(["b"]))).toEqual([{ series: [3, 1], dir: -1 }]);
 });
 
+it.each([
+  { mode: "normal", group: false },
+  { mode: "normal", group: "B" },
+  { mode: "none", group: "A" },
+])("keeps a total with the stacking %j out of the stack of its parts", (stacking) => {
+  const { heights } = graph(stacked(), { x: [10], used: [4], free: [6] }, { "custom.stacking": stacking });
+  expect(heights()).toEqual([[10], [4], [10]]);
+});
+
+it("stacks to shares of the sum", () => {
+  const { look, heights } = graph({ ...stacked("percent"), unit: "bytes" }, { a: [1, 0], b: [3, 0] });
+  expect(heights()).toEqual([
+    [0.25, 0],
+    [1, 0],
+  ]);
+  expect(look.axes).toMatchObject([{ unit: { isShare: true } }]);
+});
+
+it("draws a mirrored line below zero in a stack of its own, and keeps its values", () => {
+  const { lines, heights } = graph(stacked(), { a: [5], x: [2] }, { "custom.transform": "negative-Y" });
+  expect(heights()).toEqual([[5], [-2]]);
+  expect(lines[1]?.values).toEqual([[0, 2]]);
+});
+
+const rangeOf = (defaults: Fields, usual: [number, number]) =>
+  graph(defaults, { a: [1] }).look.axes[0]?.range?.(usual);
+
 it("begins at zero where heights are amounts", () => {
-  const group = { isStacked: true, min: undefined, max: undefined, levels: [] } as unknown as Group;
-  expect(lookOf(group, []).range([0.9, 1.1])).toEqual([0, 1.1]);
-  expect(lookOf({ ...group, isStacked: false }, []).range([0.9, 1.1])).toEqual([0.9, 1.1]);
+  expect(rangeOf(stacked(), [0.9, 1.1])).toEqual([0, 1.1]);
+  expect(rangeOf({}, [0.9, 1.1])).toEqual([0.9, 1.1]);
 });
 
 it("leaves an axis as it is where its set end is too near to the values", () => {
-  const group = { isStacked: false, min: 1, max: undefined, levels: [] } as unknown as Group;
-  const { range } = lookOf(group, []);
-  expect(range([0, 1 + Number.EPSILON])).toEqual([0, 1 + Number.EPSILON]);
-  expect(range([0, 2])).toEqual([1, 2]);
+  expect(rangeOf({ min: 1 }, [0, 1 + Number.EPSILON])).toEqual([0, 1 + Number.EPSILON]);
+  expect(rangeOf({ min: 1 }, [0, 2])).toEqual([1, 2]);
 });

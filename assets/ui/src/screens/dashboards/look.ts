@@ -1,31 +1,55 @@
 /** How dashboards draw lines: filled, stacked, as bars, with marked values. */
 import uPlot from "uplot";
 import { columnsOf } from "../../parts/chart/lines";
-import { dots, type Look, widthAmong } from "../../parts/chart/options";
+import { dots, type Look, type ValueAxis, widthAmong } from "../../parts/chart/options";
 import { isApart } from "../../parts/chart/range";
-import type { Group, PanelLine } from "../../parts/dashboard/lines";
+import type { Axis, PanelLine } from "../../parts/dashboard/lines";
 
 /** From here on the area below a line is read as an amount. */
 const DENSE = 0.5;
 
-/** `lines` are those of the group that are drawn. */
-export function lookOf({ isStacked, min, max, levels }: Group, lines: readonly PanelLine[]): Look {
-  // Twice the height has to be twice as much.
-  const isAmount = isStacked || lines.some(({ fill, shape }) => fill >= DENSE || shape === "bars");
+const scaleOf = (axis: number) => (axis === 0 ? "y" : `y${axis}`);
+
+export function lookOf(axes: readonly Axis[], lines: readonly PanelLine[]): Look {
   return {
     key: JSON.stringify([
-      isStacked,
-      lines.map(({ fill, width, shape, isDashed }) => [fill, width, shape, isDashed]),
+      axes.map(({ unit, isRight }) => [unit.key, isRight]),
+      lines.map(({ axis, fill, width, shape, isDashed, config }) => [
+        axis,
+        fill,
+        width,
+        shape,
+        isDashed,
+        config.custom.spanNulls,
+      ]),
     ]),
-    columns: (hidden) => (isStacked ? stacked(lines, hidden) : columnsOf(lines)),
-    bands: (hidden) => (isStacked ? bandsOf(lines, hidden) : []),
+    columns: (hidden) => heightsOf(lines, hidden),
+    bands: (hidden) => bandsOf(lines, hidden),
     series: (at, colour) => seriesOf(lines[at], colour, lines.length),
-    range: ([low, high]) => {
-      const [from, to] = [min ?? (isAmount ? Math.min(low, 0) : low), max ?? high];
-      return isApart(from, to) ? [from, to] : [low, high];
-    },
+    axes: axes.map((axis, at) => valueAxisOf(axis, at, lines)),
     draw: (chart) => {
-      for (const { value, colour } of levels) mark(chart, value, colour);
+      for (const [at, { levels }] of axes.entries()) {
+        for (const { value, colour } of levels) mark(chart, chart.valToPos(value, scaleOf(at), true), colour);
+      }
+    },
+  };
+}
+
+function valueAxisOf({ unit, isRight, min, max }: Axis, at: number, lines: readonly PanelLine[]): ValueAxis {
+  // Twice the height has to be twice as much.
+  const isAmount = lines.some(
+    ({ axis, stack, fill, shape }) => axis === at && (stack || fill >= DENSE || shape === "bars"),
+  );
+  return {
+    scale: scaleOf(at),
+    unit,
+    isRight,
+    range: ([low, high]) => {
+      const [from, to] = [
+        min ?? (isAmount ? Math.min(low, 0) : low),
+        max ?? (isAmount ? Math.max(high, 0) : high),
+      ];
+      return isApart(from, to) ? [from, to] : [low, high];
     },
   };
 }
@@ -34,8 +58,15 @@ function seriesOf(line: PanelLine | undefined, colour: string, count: number): u
   const { shape, width, fill, isDashed } = line ?? {};
   const { bars, stepped } = uPlot.paths;
   return {
+    scale: scaleOf(line?.axis ?? 0),
+    spanGaps: line?.config.custom.spanNulls === true,
     width: shape === "points" ? 0 : widthAmong(count, width),
-    points: shape === "points" ? { show: true, size: 5 } : shape === "bars" ? { show: false } : dots(colour),
+    points:
+      shape === "points"
+        ? { show: true, size: 4, fill: colour }
+        : shape === "bars"
+          ? { show: false }
+          : dots(colour),
     ...(fill ? { fill: faded(colour, fill) } : {}),
     ...(isDashed ? { dash: [6, 4] } : {}),
     ...(shape === "bars" && bars ? { paths: bars({ size: [0.8, 60] }) } : {}),
@@ -49,31 +80,44 @@ const faded = (colour: string, share: number) =>
     .toString(16)
     .padStart(2, "0")}`;
 
-/** Each line has those below it added, the first at the bottom. What is hidden takes no room. */
-export function stacked(lines: readonly PanelLine[], hidden: ReadonlySet<string>): uPlot.AlignedData {
+/** Where each line is drawn: on top of the earlier ones of its stack. What is hidden takes no room. */
+export function heightsOf(lines: readonly PanelLine[], hidden: ReadonlySet<string>): uPlot.AlignedData {
   const [times, ...columns] = columnsOf(lines);
-  const sums = new Array<number>(times.length).fill(0);
-  const drawn = columns.map((column, at) => {
-    if (hidden.has(lines[at]?.name ?? "")) return column;
-    return Array.from(column, (value, time) => {
+  const sums = new Map<string, number[]>();
+  const heights = lines.map(({ name, stack, isMirrored }, at) => {
+    const column = Array.from(columns[at] ?? [], (value) =>
+      value == null ? null : isMirrored ? -value : value,
+    );
+    if (stack === undefined || hidden.has(name)) return column;
+    const sum = sums.get(stack.key) ?? [];
+    sums.set(stack.key, sum);
+    return column.map((value, time) => {
       // A gap in one line is no gap in those above it.
-      if (value == null) return null;
-      sums[time] = (sums[time] ?? 0) + value;
-      return sums[time] ?? null;
+      if (value === null) return null;
+      sum[time] = (sum[time] ?? 0) + value;
+      return sum[time];
     });
   });
-  return [times, ...drawn];
+  const scaled = heights.map((column, at) => {
+    const stack = lines[at]?.stack;
+    const sum = stack?.isPercent ? sums.get(stack.key) : undefined;
+    return sum ? column.map((height, time) => height && height / Math.abs(sum[time] || 1)) : column;
+  });
+  return [times, ...scaled];
 }
 
-/** Each line is filled down to the one below it that is shown. */
+/** Each stacked line is filled to the one before it that is shown. */
 export function bandsOf(lines: readonly PanelLine[], hidden: ReadonlySet<string>): uPlot.Band[] {
-  const shown = lines.flatMap(({ name }, at) => (hidden.has(name) ? [] : [at + 1]));
-  return shown.slice(1).map((upper, at) => ({ series: [upper, shown[at] ?? upper] }));
+  const tops = new Map<string, number>();
+  return lines.flatMap(({ name, stack }, at): uPlot.Band[] => {
+    if (stack === undefined || hidden.has(name)) return [];
+    const before = tops.get(stack.key);
+    tops.set(stack.key, at + 1);
+    return before === undefined ? [] : [{ series: [at + 1, before], dir: stack.isDownward ? 1 : -1 }];
+  });
 }
 
-function mark(chart: uPlot, value: number, colour: string) {
-  const { ctx, bbox } = chart;
-  const y = chart.valToPos(value, "y", true);
+function mark({ ctx, bbox }: uPlot, y: number, colour: string) {
   if (y < bbox.top || y > bbox.top + bbox.height) return;
   ctx.save();
   ctx.strokeStyle = colour;

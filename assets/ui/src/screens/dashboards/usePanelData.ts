@@ -64,7 +64,7 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
   const drawn = useMemo(() => {
     if (overTime.answers.length + atOnce.answers.length > 0 && !overTime.some && !atOnce.some)
       return undefined;
-    const at = Math.round(atOnce.at / 1000);
+    const at = Math.round(Math.min(atOnce.at / 1000, span.to));
     const answers = new Map<Query, Answered>();
     for (const [place, { query }] of ranges.entries()) {
       const answer = overTime.answers[place];
@@ -74,7 +74,10 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
       const answer = atOnce.answers[place];
       if (answer) answers.set(query, { ...answer, at });
     }
-    const frames = [...answers].flatMap(([query, answer]) => {
+    // In the order of the queries: stacks and the names of joined columns depend on it.
+    const frames = panel.queries.flatMap((query) => {
+      const answer = answers.get(query);
+      if (answer === undefined) return [];
       const legend = query.legend && inText(query.legend, chosens);
       return framesOf({ ...query, legend }, answer, panel.queries.length > 1, title, names);
     });

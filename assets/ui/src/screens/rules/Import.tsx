@@ -1,5 +1,5 @@
 /** Files that people have already become objects: choose or paste them, look, apply. */
-import { Button, Checkbox, Group, List, Select, Stack, Text } from "@mantine/core";
+import { Button, Checkbox, Group, List, Select, Stack, Text, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { useState } from "react";
@@ -24,11 +24,12 @@ export function Import() {
   const [project, setProject] = useState(scope.project ?? "");
   const [sources, setSources] = useState(noSources);
   const [partial, setPartial] = useState(false);
+  const [oldHost, setOldHost] = useState<string | null>(null);
   const [answer, setAnswer] = useState<Imported | null>(null);
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
   const close = () => void navigate({ to: "/rules", search: true });
-  const usual = project === "" ? {} : { project };
+  const usual = { ...(project === "" ? {} : { project }), ...(oldHost ? { old_host: oldHost.trim() } : {}) };
 
   const ask = async (plan?: string) => {
     setBusy(true);
@@ -50,6 +51,7 @@ export function Import() {
     change();
     setAnswer(null);
   };
+  const needsOldHost = answer?.files.some((file) => file.problems.some((it) => it.message.includes("--old-host")));
   const good = answer !== null && changesOf(answer).length > 0;
 
   return (
@@ -75,6 +77,18 @@ export function Import() {
           />
           {error === null ? null : <ProblemBox error={error} title={t("rules.import.refused")} />}
           {answer === null ? null : <Read answer={answer} />}
+          {answer === null ? null : <Comparison plan={answer} />}
+          {needsOldHost || oldHost !== null ? (
+            <TextInput
+              label={t("rules.import.old_host")}
+              description={t("rules.import.old_host_help")}
+              value={oldHost ?? ""}
+              onChange={(event) => {
+                const { value } = event.currentTarget;
+                anew(() => setOldHost(value));
+              }}
+            />
+          ) : null}
           {answer?.files.some((file) => file.problems.length > 0) ? (
             <Checkbox
               label={t("rules.import.partial")}
@@ -103,6 +117,31 @@ export function Import() {
         </Stack>
       </NeedsRight>
     </Panel>
+  );
+}
+
+/** The differences themselves are problems of their files. */
+function Comparison({ plan: { comparison, files } }: { plan: Imported }) {
+  const { t } = useTranslation();
+  if (!comparison) return null;
+  const compared = (["targets", "rules", "routes"] as const).filter((part) => comparison[part].total > 0);
+  const lines = [
+    ...compared.map((part) => t(`rules.import.same.${part}`, comparison[part])),
+    ...(files.some((file) => file.left_out) ? [t("rules.import.if_all")] : []),
+    ...comparison.not_compared.map((what) => t("rules.import.not_compared", { what })),
+    ...comparison.intended.map((what) => t("rules.import.intended", { what })),
+  ];
+  return (
+    <div>
+      <Text size="sm" fw={600}>
+        {t("rules.import.comparison")}
+      </Text>
+      <List size="sm">
+        {lines.map((line) => (
+          <List.Item key={line}>{line}</List.Item>
+        ))}
+      </List>
+    </div>
   );
 }
 

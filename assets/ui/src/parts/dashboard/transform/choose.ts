@@ -42,8 +42,10 @@ export function filterFieldsByName(frames: readonly Frame[], { include, exclude 
 }
 
 export function filterByRefId(frames: readonly Frame[], { include }: Fields): Frame[] {
-  const wanted = new RegExp(`^(?:${String(include ?? "").replace(/[^\w|]/g, "")})$`);
-  return text(include) === undefined ? [...frames] : frames.filter(({ refId }) => wanted.test(refId));
+  const wanted = text(include);
+  if (wanted === undefined) return [...frames];
+  const matches = pattern(wanted.startsWith("/") ? wanted : `(?:${wanted})`);
+  return frames.filter(({ refId }) => matches?.test(refId));
 }
 
 export function renameByRegex(frames: readonly Frame[], { regex, renamePattern }: Fields): Frame[] {
@@ -56,7 +58,7 @@ export function renameByRegex(frames: readonly Frame[], { regex, renamePattern }
   return frames.map((frame) => ({ ...frame, fields: frame.fields.map(rename) }));
 }
 
-function compared(a: Value | undefined, b: Value | undefined): number {
+export function compared(a: Value | undefined, b: Value | undefined): number {
   if (typeof a === "number" && typeof b === "number") return a - b;
   return String(a ?? "").localeCompare(String(b ?? ""), undefined, { numeric: true });
 }
@@ -84,7 +86,7 @@ const tests: Record<string, (value: Value, than: Fields) => boolean> = {
   lowerOrEqual: (value, { value: than }) => Number(value) <= Number(than),
   equal: (value, { value: than }) => String(value) === String(than),
   notEqual: (value, { value: than }) => String(value) !== String(than),
-  between: (value, { from, to }) => Number(value) >= Number(from) && Number(value) <= Number(to),
+  between: (value, { from, to }) => Number(value) > Number(from) && Number(value) < Number(to),
   isNull: (value) => value === null,
   isNotNull: (value) => value !== null,
   // Here some part of the value is enough.
@@ -118,7 +120,7 @@ export function convertFieldType(frames: readonly Frame[], options: Fields): Fra
   const convert = (field: Field): Field => {
     const type = wishes.find(({ targetField }) => isNamed(field, targetField))?.destinationType;
     if (type === "string")
-      return { ...field, type, values: field.values.map((value) => value && String(value)) };
+      return { ...field, type, values: field.values.map((value) => (value === null ? null : String(value))) };
     if (type !== "number" && type !== "time") return field;
     const read = (value: Value) => {
       const found =

@@ -37,8 +37,21 @@ export function frameOf(refId: string, columns: ReadonlyMap<string, Field>, rows
   };
 }
 
-export const refIdsOf = (frames: readonly Frame[]) =>
-  [...new Set(frames.map(({ refId }) => refId))].join("-");
+/** As Grafana names the result of a step, `merge-A-B`: later steps and overrides select it by that. */
+export const refIdOf = (step: string, frames: readonly Frame[]) =>
+  [step, ...frames.map(({ refId }) => refId)].join("-");
+
+/** Columns of one name are numbered, `job 1` and `job 2`: later steps select them by that. */
+export function numbered(columns: readonly Field[]): Field[] {
+  const namesakes = new Map<string, Field[]>();
+  for (const field of columns.filter(({ title }) => title === undefined))
+    namesakes.set(field.name, [...(namesakes.get(field.name) ?? []), field]);
+  return columns.map((field) => {
+    const same = namesakes.get(field.name) ?? [];
+    const place = same.indexOf(field);
+    return same.length > 1 && place >= 0 ? { ...field, title: `${field.name} ${place + 1}` } : field;
+  });
+}
 
 /** The rows of a frame at these places. */
 export function atPlaces(frame: Frame, places: readonly number[]): Frame {

@@ -1,29 +1,33 @@
 /** Several frames become one. */
 import { type Field, type Frame, lengthOf, TIME, titleOf, VALUE, type Value } from "../frames";
 import { type Fields, text } from "../json";
-import { columnsOf, findField, frameOf, type Row, refIdsOf, rowsOf } from "./columns";
+import { columnsOf, findField, frameOf, numbered, type Row, refIdOf, rowsOf } from "./columns";
 
-/** Rows that say the same in all columns that the frames share are one row. */
+/**
+ * A row is added to every earlier row that agrees with it in the columns that all frames have, and
+ * contradicts it in no other.
+ */
 export function merge(frames: readonly Frame[]): Frame[] {
   if (frames.length < 2) return [...frames];
   const columns = columnsOf(frames);
   const shared = [...columns.keys()].filter((name) => frames.every((frame) => findField(frame, name)));
+  if (shared.length === 0) return [...frames];
   const rows: Row[] = [];
-  const places = new Map<string, Row[]>();
+  const byKey = new Map<string, Row[]>();
   for (const row of frames.flatMap(rowsOf)) {
     const key = JSON.stringify(shared.map((name) => row[name]));
-    const alike = places.get(key) ?? [];
-    const free = alike.find((known) =>
-      Object.keys(row).every((name) => shared.includes(name) || !(name in known)),
+    const candidates = byKey.get(key) ?? [];
+    const cells = Object.entries(row);
+    const matches = candidates.filter((known) =>
+      cells.every(([name, value]) => (known[name] ?? value) === value),
     );
-    if (free) Object.assign(free, row);
-    else {
-      const made = { ...row };
-      rows.push(made);
-      places.set(key, [...alike, made]);
-    }
+    for (const match of matches) Object.assign(match, row);
+    if (matches.length > 0) continue;
+    rows.push(row);
+    candidates.push(row);
+    byKey.set(key, candidates);
   }
-  return [frameOf(refIdsOf(frames), columns, rows)];
+  return [frameOf(refIdOf("merge", frames), columns, rows)];
 }
 
 /** One column of times, or of another field, and beside it what each frame has there. */
@@ -35,7 +39,7 @@ export function joinByField(frames: readonly Frame[], { byField, mode }: Fields)
     return key ? [{ frame, key }] : [];
   });
   const [first] = able;
-  if (first === undefined) return [...frames];
+  if (first === undefined || frames.length < 2) return [...frames];
   const places = able.map(({ key }) => new Map(key.values.map((value, at) => [value, at])));
   const all = [...new Set(able.flatMap(({ key }) => key.values))];
   const keys = mode === "inner" ? all.filter((key) => places.every((known) => known.has(key))) : all;
@@ -48,13 +52,15 @@ export function joinByField(frames: readonly Frame[], { byField, mode }: Fields)
         return { ...field, values: keys.map(value) };
       }),
   );
-  return [{ refId: refIdsOf(frames), fields: [{ ...first.key, values: keys }, ...others] }];
+  return [
+    { refId: refIdOf("joinByField", frames), fields: numbered([{ ...first.key, values: keys }, ...others]) },
+  ];
 }
 
 /** Labels become columns beside the values. */
 export function labelsToFields(frames: readonly Frame[], { valueLabel, keepLabels }: Fields): Frame[] {
   const kept = Array.isArray(keepLabels) ? keepLabels.map(String) : undefined;
-  const flat = frames.map((frame): Frame => {
+  return frames.map((frame): Frame => {
     const labels = Object.assign({}, ...frame.fields.map((field) => field.labels ?? {})) as Record<
       string,
       string
@@ -78,10 +84,10 @@ export function labelsToFields(frames: readonly Frame[], { valueLabel, keepLabel
     });
     return { ...frame, fields: [...times, ...own, ...plain] };
   });
-  return merge(flat);
 }
 
-const isSeries = ({ fields }: Frame) => fields.length === 2 && fields.some(({ type }) => type === "time");
+export const isSeries = ({ fields }: Frame) =>
+  fields.length === 2 && fields.some(({ type }) => type === "time");
 
 /** One row a point: when, of what, how much. Tables stay as they are. */
 export function seriesToRows(frames: readonly Frame[]): Frame[] {
@@ -104,7 +110,7 @@ export function seriesToRows(frames: readonly Frame[]): Frame[] {
     ["Metric", { name: "Metric", type: "string", values: [] }],
     [VALUE, { name: VALUE, type: "number", values: [] }],
   ]);
-  return [frameOf(refIdsOf(frames), columns, rows)];
+  return [frameOf(refIdOf("seriesToRows", frames), columns, rows)];
 }
 
 /** All columns side by side. */
@@ -114,5 +120,10 @@ export function concatenate(frames: readonly Frame[]): Frame[] {
     ...field,
     values: Array.from({ length }, (_, at) => field.values[at] ?? null),
   });
-  return [{ refId: refIdsOf(frames), fields: frames.flatMap(({ fields }) => fields.map(fill)) }];
+  return [
+    {
+      refId: refIdOf("concatenate", frames),
+      fields: numbered(frames.flatMap(({ fields }) => fields.map(fill))),
+    },
+  ];
 }

@@ -2,7 +2,8 @@
 import { calculated } from "../calc";
 import { type Field, type Frame, titleOf } from "../frames";
 import { type Fields, fields, list, text } from "../json";
-import { frameOf, isNamed, type Row, refIdsOf } from "./columns";
+import { frameOf, isNamed, type Row, refIdOf } from "./columns";
+import { isSeries, joinByField } from "./join";
 
 /** What Grafana calls the columns: later steps speak of them. */
 const titles: Record<string, string> = {
@@ -64,7 +65,7 @@ export function reduce(frames: readonly Frame[], options: Fields): Frame[] {
       return [name, { name, type: "number", values: [] }] as [string, Field];
     }),
   ]);
-  return [frameOf(refIdsOf(frames), columns, rows)];
+  return [frameOf(refIdOf("reduce", frames), columns, rows)];
 }
 
 /** Rows that agree in some columns become one, with calculations over the others. */
@@ -86,7 +87,7 @@ export function groupBy(frames: readonly Frame[], options: Fields): Frame[] {
       return list(aggregations).map(
         (calc): Field => ({
           name: `${titleOf(field)} (${text(calc) ?? ""})`,
-          type: "number",
+          type: /^(first|last)/.test(String(calc)) ? field.type : "number",
           values: places.map((group) =>
             calculated(
               group.map((at) => field.values[at] ?? null),
@@ -114,7 +115,9 @@ const operators: Record<string, (a: number, b: number) => number> = {
 
 /** One more column, calculated from others of its row. */
 export function calculateField(frames: readonly Frame[], options: Fields): Frame[] {
-  return frames.map((frame) => {
+  // The operands may be series of different queries.
+  const joined = options.timeSeries !== false && frames.every(isSeries) ? joinByField(frames, {}) : frames;
+  return joined.map((frame) => {
     const made =
       options.mode === "binary" ? ofTwo(frame, fields(options.binary)) : ofRow(frame, fields(options.reduce));
     if (made === undefined) return frame;

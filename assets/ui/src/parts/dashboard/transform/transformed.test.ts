@@ -53,7 +53,7 @@ const made = (frames: readonly Frame[], ...steps: [string, object?][]) =>
     transformed(
       frames,
       steps.map(([id, options = {}]) => ({ id, options })),
-    ).frames,
+    ),
   );
 
 describe("transformations", () => {
@@ -99,6 +99,7 @@ describe("transformations", () => {
       made(
         series,
         ["labelsToFields"],
+        ["merge"],
         [
           "filterByValue",
           {
@@ -140,7 +141,7 @@ describe("transformations", () => {
     const group = {
       fields: { host: { operation: "groupby" }, Value: { operation: "aggregate", aggregations: ["sum"] } },
     };
-    expect(made(series, ["labelsToFields"], ["groupBy", group])).toEqual([
+    expect(made(series, ["labelsToFields"], ["merge"], ["groupBy", group])).toEqual([
       ["host", "Value (sum)"],
       ["a", 3],
       ["b", 5],
@@ -149,7 +150,7 @@ describe("transformations", () => {
 
   it("make columns of what stood below each other", () => {
     const matrix = { columnField: "host", rowField: "Time", valueField: "Value" };
-    expect(made(series, ["labelsToFields"], ["groupingToMatrix", matrix])).toEqual([
+    expect(made(series, ["labelsToFields"], ["merge"], ["groupingToMatrix", matrix])).toEqual([
       ["Time\\host", "a", "b"],
       [1000, 1, 2],
       [2000, 2, 3],
@@ -158,9 +159,51 @@ describe("transformations", () => {
     expect(made(used, ["groupingToMatrix", { columnField: "none" }])).toEqual(table(used));
   });
 
-  it("that nobody knows are left out and named", () => {
-    const { frames, unknown } = transformed(used, [{ id: "constructor" }, { id: "spatial" }]);
-    expect(frames).toBe(used);
-    expect(unknown).toEqual(["constructor", "spatial"]);
+  it("that are unknown are skipped", () => {
+    expect(transformed(used, [{ id: "constructor" }, { id: "spatial" }])).toEqual(used);
+  });
+
+  const instant = (refId: string, ...samples: [Record<string, string>, number][]) =>
+    framesOf(
+      query({ refId }),
+      { samples: samples.map(([labels, value]) => ({ labels, values: [String(value)] })), at: 5 },
+      true,
+      "",
+    );
+  const withJob = (refId: string, value: number) =>
+    instant(refId, [{ host: "a", job: "x" }, value], [{ host: "a", job: "y" }, value + 1]);
+
+  it("merge queries with more and with fewer labels, and without a result, into one row a target", () => {
+    const frames = [
+      ...withJob("A", 1),
+      ...withJob("B", 10),
+      ...instant("C", [{ host: "a" }, 100]),
+      ...instant("D"),
+    ];
+    expect(made(frames, ["merge"])).toEqual([
+      ["Time", "host", "job", "Value #A", "Value #B", "Value #C"],
+      [5000, "a", "x", 1, 10, 100],
+      [5000, "a", "y", 2, 11, 100],
+    ]);
+  });
+
+  it("number the columns that a join has twice", () => {
+    const organize = { excludeByName: { "Time 1": true }, renameByName: { "Time 2": "When" } };
+    const [head] = made([...used, ...size], ["joinByField", { byField: "host" }], ["organize", organize]);
+    expect(head).toEqual(["host", "Value #A", "When", "Value #B"]);
+  });
+
+  it("calculate across series", () => {
+    const sum = {
+      mode: "binary",
+      alias: "Sum",
+      replaceFields: true,
+      binary: { left: "a!", operator: "+", right: "b!" },
+    };
+    expect(made(series, ["calculateField", sum])).toEqual([
+      ["Time", "Sum"],
+      [1000, 3],
+      [2000, 5],
+    ]);
   });
 });

@@ -1,5 +1,5 @@
 /** What a panel does to answers before it shows them, step by step. */
-import type { Frame } from "../frames";
+import { type Frame, lengthOf } from "../frames";
 import { type Fields, fields, text } from "../json";
 import {
   convertFieldType,
@@ -36,31 +36,24 @@ const known: Record<string, Transform> = {
   seriesToColumns: joinByField,
   seriesToRows,
   sortBy,
-  // Only where series are put into another form for Grafana itself.
-  prepareTimeSeries: (frames) => [...frames],
+  // An approximation, so `supported.json` does not list it.
   timeSeriesTable: (frames) => reduce(frames, { labelsToFields: true }),
 };
 
-export interface Transformed {
-  frames: readonly Frame[];
-  /** Steps that are not known here and were left out. */
-  unknown: readonly string[];
-}
+export const isImplemented = (id: string) => Object.hasOwn(known, id);
 
-export function transformed(frames: readonly Frame[], steps: readonly Fields[]): Transformed {
-  let now = frames;
-  const unknown: string[] = [];
+/** Unknown steps are skipped; `ignoredOf` names them. */
+export function transformed(frames: readonly Frame[], steps: readonly Fields[]): readonly Frame[] {
+  // A query without a result has no label columns, so nothing could be merged or joined with it.
+  let now: readonly Frame[] = frames.filter((frame) => lengthOf(frame) > 0);
   for (const step of steps) {
     const id = text(step.id) ?? "";
-    const transform = Object.hasOwn(known, id) ? known[id] : undefined;
-    if (transform === undefined) {
-      unknown.push(id);
-      continue;
-    }
+    const transform = isImplemented(id) ? known[id] : undefined;
+    if (transform === undefined) continue;
     const only = text(fields(step.filter).options);
     const meant = only ? filterByRefId(now, { include: only }) : now;
     const rest = now.filter((frame) => !meant.includes(frame));
     now = [...transform(meant, fields(step.options)), ...rest];
   }
-  return { frames: now, unknown };
+  return now;
 }

@@ -1,0 +1,80 @@
+//! The part of a plan that compares the imported configuration with what Watchkeep would do.
+
+use super::plan::ImportPlan;
+use serde::Serialize;
+use watchkeep_admission::Code;
+use watchkeep_import::{
+    Finding,
+    verify::{self, Section},
+};
+use watchkeep_web::{change::Author, deps::Deps, error::Problem};
+
+/// Before and after, as the bundle's promtool and amtool see them.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct ImportComparison {
+    /// One sentence: "42 of 42 targets, 26 of 26 rules and all routes are the same".
+    summary: String,
+    /// By address, parameters, labels, interval and timeout.
+    targets: ComparedCount,
+    /// By their text.
+    rules: ComparedCount,
+    /// By the channels that an alert reaches.
+    routes: ComparedCount,
+    /// What could not be compared, and why. It is in no count.
+    not_compared: Vec<String>,
+    /// What Watchkeep changes on purpose.
+    intended: Vec<String>,
+}
+
+/// How many were compared, and how many of those are the same.
+#[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
+pub(crate) struct ComparedCount {
+    total: usize,
+    same: usize,
+}
+
+impl From<&Section> for ComparedCount {
+    fn from(section: &Section) -> Self {
+        Self { total: section.total, same: section.same }
+    }
+}
+
+impl ImportPlan {
+    /// Compares with all that can be imported, as with `partial`: a difference then is a problem like any other, and
+    /// shows what `partial` would cost.
+    pub(super) async fn settle_and_compare(&mut self, deps: &Deps, author: &Author) -> Result<(), Problem> {
+        if !self.files.iter().any(verify::has_baseline) {
+            return self.settle(deps, author).await.map(drop);
+        }
+        let has_left_out = self.left_out() > 0;
+        let partial = std::mem::replace(&mut self.partial, true);
+        let after = self.settle(deps, author).await;
+        self.partial = partial;
+        let after = match after {
+            Ok(after) => after,
+            // The refusal may be of a file that is not going to be written.
+            Err(_) if has_left_out => return self.settle(deps, author).await.map(drop),
+            Err(problem) => return Err(problem),
+        };
+        let comparison = verify::compare(&self.files, &after, deps.admission.checker()).await;
+        for difference in comparison.differences() {
+            let (line, message) = (difference.line, difference.message.clone());
+            let problem = Finding { line, code: Code::Differs, message, is_reading: false };
+            self.files[difference.file].problems.push(problem);
+        }
+        let mut summary = comparison.summary();
+        if self.left_out() > 0 {
+            summary.insert_str(0, "if the files with problems are imported, too: ");
+            self.settle(deps, author).await?;
+        }
+        self.comparison = Some(ImportComparison {
+            summary,
+            targets: (&comparison.targets).into(),
+            rules: (&comparison.rules).into(),
+            routes: (&comparison.routes).into(),
+            not_compared: comparison.not_compared().cloned().collect(),
+            intended: comparison.intended.into_iter().collect(),
+        });
+        Ok(())
+    }
+}

@@ -1,0 +1,229 @@
+//! The files of one import, and which of them a configuration names.
+
+use super::{
+    dashboards,
+    form::{Form, find, form_of},
+    passwords::{self, CredentialFiles},
+    prometheus::Globals,
+    report::{FileKind, FileRead},
+};
+use glob::Pattern;
+use std::{fmt, sync::Arc};
+use watchkeep_admission::document::raw::{self, Raw, RawValue};
+
+/// Without one of these words, no file names another, and none is parsed twice.
+const NAMING_WORDS: [&str; 5] = ["_file", "file_sd_configs", "job_name", "scrape_configs", "prober"];
+/// Endings of the copies that people and package managers leave beside a configuration.
+const COPY_ENDINGS: [&str; 12] = [
+    ".bak",
+    ".backup",
+    ".disabled",
+    ".dpkg-dist",
+    ".dpkg-old",
+    ".example",
+    ".old",
+    ".orig",
+    ".rpmnew",
+    ".rpmsave",
+    ".sample",
+    "~",
+];
+
+/// The files that came together, seen from the one that is being read.
+#[derive(Debug, Clone, Default)]
+pub struct Upload {
+    files: Arc<Vec<UploadedFile>>,
+    pub(super) credentials: CredentialFiles,
+    pub(super) current: usize,
+    /// The `global` section of the configuration that names the current file.
+    pub(super) globals: Option<Globals>,
+}
+
+/// What a configuration does with a file that it names.
+#[derive(Debug, Clone)]
+pub(crate) enum FileUse {
+    /// The job of this name has its targets there.
+    Targets(String),
+    /// Rules or more jobs.
+    Included(Box<Globals>),
+}
+
+pub(super) struct UploadedFile {
+    pub(super) name: String,
+    /// Its first YAML document, null if it has none; or why it cannot be read.
+    pub(super) document: Result<Raw, String>,
+}
+
+impl fmt::Debug for UploadedFile {
+    /// The content may have passwords.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name)
+    }
+}
+
+impl UploadedFile {
+    fn new(name: &str, text: Option<&str>) -> Self {
+        let parse = |text| {
+            let first = raw::parse(text).map_err(|error| match error.line {
+                Some(line) => format!("line {line}: {}", error.message),
+                None => error.message,
+            })?;
+            Ok(first.into_iter().next().unwrap_or(Raw { value: RawValue::Null, place: (0, 0) }))
+        };
+        let text = text.filter(|text| !dashboards::is_meant(text));
+        let document = text.map_or_else(|| Err("it is not YAML or JSON".to_owned()), parse);
+        Self { name: name.to_owned(), document }
+    }
+
+    fn has(&self, key: &str) -> bool {
+        self.document.as_ref().is_ok_and(|document| find(document, key).is_some())
+    }
+
+    pub(super) fn form(&self) -> Form {
+        self.document.as_ref().map_or(Form::Unknown, form_of)
+    }
+
+    pub(super) fn is_rule_test(&self) -> bool {
+        self.has("tests") && self.has("rule_files")
+    }
+
+    /// Whether it is a whole `prometheus.yml`, and not only jobs.
+    pub(super) fn is_prometheus(&self) -> bool {
+        self.form() == Form::Prometheus
+            && !self.is_rule_test()
+            && ["scrape_configs", "scrape_config_files", "rule_files"].iter().any(|it| self.has(it))
+    }
+
+    /// The modules, if it is a configuration of `blackbox_exporter`.
+    pub(super) fn prober_modules(&self) -> Option<&Raw> {
+        let modules = find(self.document.as_ref().ok()?, "modules")?;
+        let RawValue::Map(pairs) = &modules.value else { return None };
+        pairs.iter().any(|(_, module)| find(module, "prober").is_some()).then_some(modules)
+    }
+}
+
+impl Upload {
+    /// `texts` has `None` for a file that is not text.
+    pub(super) fn new(names: &[String], texts: &[Option<&str>]) -> Self {
+        let names_files = |text: &&str| NAMING_WORDS.iter().any(|word| text.contains(word));
+        let is_needed = texts.iter().flatten().any(names_files);
+        let parse = |(name, text): (&String, &Option<&str>)| {
+            UploadedFile::new(name, text.filter(|_| is_needed))
+        };
+        let files: Vec<UploadedFile> = names.iter().zip(texts).map(parse).collect();
+        let documents = files.iter().filter_map(|file| file.document.as_ref().ok());
+        let configurations = documents.filter(|it| passwords::is_configuration(it));
+        let credentials = CredentialFiles::of(names, texts, configurations);
+        Self { files: Arc::new(files), credentials, current: 0, globals: None }
+    }
+
+    pub(super) fn files(&self) -> &[UploadedFile] {
+        &self.files
+    }
+
+    /// A file is read after those that can name it.
+    pub(super) fn reading_order(&self, texts: &[Option<&str>]) -> Vec<usize> {
+        let mut order: Vec<usize> = (0..self.files.len()).collect();
+        order.sort_by_key(|at| match &self.files[*at] {
+            file if file.is_rule_test() => 3,
+            file if file.has("scrape_config_files") => 0,
+            file if file.form() == Form::Prometheus => 1,
+            _ if texts[*at].is_some_and(|text| text.contains("scrape_configs")) => 1,
+            _ => 2,
+        });
+        order
+    }
+
+    /// The files of `form` that a path or pattern in the current file names. The folders may be elsewhere now, or
+    /// lost on the way through a browser, so the files with the longest matching end of the path are taken.
+    pub(super) fn named_by(&self, pattern: &str, form: Form) -> Vec<usize> {
+        let parts = steps(pattern);
+        let is_literal = parts.last().is_some_and(|last| !last.contains(['*', '?', '[']));
+        let pattern: Vec<_> = parts.iter().map(|it| Pattern::new(&it.replace("**", "*"))).collect();
+        let mut folder = self.files.get(self.current).map_or_else(Vec::new, |it| steps(&it.name));
+        folder.pop();
+        let rank = |file: &UploadedFile| {
+            let path = steps(&file.name);
+            let pairs = pattern.iter().rev().zip(path.iter().rev());
+            let common = pairs
+                .take_while(|(pattern, step)| pattern.as_ref().is_ok_and(|it| it.matches(step)))
+                .count();
+            let is_beside = path[..path.len() - common] == folder[..];
+            let is_certain = is_literal || common > 1 || (is_beside && common == pattern.len());
+            let fits = match file.form() {
+                found if found == form => is_certain || is_beside,
+                Form::Unknown => is_certain,
+                _ => false,
+            };
+            (common > 0 && fits).then_some((common, is_beside))
+        };
+        let others = self.files.iter().enumerate().filter(|(at, _)| *at != self.current);
+        let ranked: Vec<_> = others.filter_map(|(at, file)| Some((rank(file)?, at))).collect();
+        let best = ranked.iter().map(|(rank, _)| *rank).max();
+        ranked.into_iter().filter(|(rank, _)| Some(*rank) == best).map(|(_, at)| at).collect()
+    }
+
+    /// Whether the file is a copy of another one, such as `prometheus.yml.bak`.
+    pub(super) fn is_copy(&self, name: &str) -> bool {
+        let mut originals = COPY_ENDINGS.iter().filter_map(|ending| name.strip_suffix(ending));
+        originals.any(|original| self.files.iter().any(|file| file.name == original))
+    }
+
+    /// The report of the current file if it holds no objects of its own.
+    pub(super) fn auxiliary(&self, uses: &[FileUse]) -> Option<FileRead> {
+        let file = &self.files[self.current];
+        let jobs = uses.iter().filter_map(|it| match it {
+            FileUse::Targets(job) => Some(job.as_str()),
+            FileUse::Included(_) => None,
+        });
+        let jobs = jobs.collect::<Vec<_>>().join(", ");
+        let (kind, note) = if !jobs.is_empty() {
+            (FileKind::Targets, format!("its targets are imported with the job {jobs}"))
+        } else if uses.is_empty() && self.is_copy(&file.name) {
+            (FileKind::Other, "not in use: it is a copy of another of these files".to_owned())
+        } else if file.prober_modules().is_some() {
+            let note = "a configuration of blackbox_exporter: its modules become the checks of the \
+                        jobs that use them, in a prometheus.yml that is imported with it";
+            (FileKind::Prometheus, note.to_owned())
+        } else {
+            return self.credentials.read(&file.name);
+        };
+        Some(FileRead::with_note(&file.name, kind, note))
+    }
+}
+
+fn steps(path: &str) -> Vec<&str> {
+    path.split('/').filter(|step| !["", "."].contains(step)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pattern_names_the_files_that_fit_it_best() {
+        const LIST: &str = "- targets: [a:1]";
+        let files = [
+            ("conf/prometheus.yml", "scrape_configs: []"),
+            ("conf/compose.yml", "services: {}"),
+            ("conf/flat.yml", LIST),
+            ("conf/targets/a.yml", LIST),
+            ("conf/targets/a.yml.bak", LIST),
+            ("conf/targets/broken.yml", "- ["),
+            ("conf/targets/rules.yml", "groups: []"),
+            ("conf/backup/targets/a.yml", LIST),
+            ("other/b.json", LIST),
+        ];
+        let upload = Upload::new(&files.map(|it| it.0.to_owned()), &files.map(|it| Some(it.1)));
+        for (pattern, expected) in [
+            ("targets/*.yml", &[3, 5][..]),
+            ("/etc/prometheus/targets/[a-c].y?l", &[3]),
+            ("./backup/targets/*.yml", &[7]),
+            ("/mounted/b.json", &[8]),
+            ("/mounted/*.json", &[]),
+            ("/mounted/*.yml", &[2]),
+        ] {
+            assert_eq!(upload.named_by(pattern, Form::Targets), expected, "{pattern}");
+        }
+    }
+}

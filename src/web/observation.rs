@@ -1,0 +1,64 @@
+//! What Prometheus reports of all monitors, shared by the routes that show their state.
+
+use crate::{
+    AppState,
+    cache::FRESH,
+    deps::{Deps, off_runtime},
+    error::Problem,
+    single_flight::{SingleFlight, Staleness},
+};
+use std::{convert::Infallible, sync::Arc, time::Duration};
+use tokio::sync::Mutex;
+use watchkeep_health::{
+    monitor::{Catalog, Observation, Signals},
+    targets::{ObservedScrapes, longer, see},
+};
+use watchkeep_model::cluster::DeclaredState;
+
+/// The query for them reads a day of samples.
+const PAST_SIGNALS_FRESH: Duration = Duration::from_mins(1);
+
+#[derive(Default)]
+struct Cache {
+    catalog: Mutex<Option<(Arc<DeclaredState>, Arc<Catalog>)>>,
+    scrapes: SingleFlight<ObservedScrapes>,
+    signals: SingleFlight<Signals>,
+    past_signals: SingleFlight<Signals>,
+}
+
+/// What Prometheus says of all monitors, queried at most once a second; less often on a large site.
+///
+/// # Errors
+/// 500: building the catalog panicked.
+pub async fn observe(front: &AppState, deps: &Deps) -> Result<Observation, Problem> {
+    let (cache, state) = (front.cache::<Cache>(), deps.whole());
+    let fresh = Staleness::bounded(FRESH + longer(&state), &state);
+    let sources = || (deps.replicas(), Arc::clone(&state));
+    let (Ok(scrapes), Ok(signals), Ok(past_signals), catalog) = tokio::join!(
+        cache.scrapes.get(fresh, {
+            let (replicas, state) = sources();
+            async move { Ok::<_, Infallible>(see(&replicas, &state).await) }
+        }),
+        cache.signals.get(fresh, {
+            let (replicas, state) = sources();
+            async move { Ok::<_, Infallible>(Signals::current(&replicas, &state).await) }
+        }),
+        cache.past_signals.get(Staleness::bounded(PAST_SIGNALS_FRESH, &state), {
+            let (replicas, state) = sources();
+            async move { Ok::<_, Infallible>(Signals::past(&replicas, &state).await) }
+        }),
+        catalog(&cache, Arc::clone(&state)),
+    );
+    Ok(Observation { catalog: catalog?, scrapes, signals, past_signals })
+}
+
+async fn catalog(cache: &Cache, state: Arc<DeclaredState>) -> Result<Arc<Catalog>, Problem> {
+    let mut last = cache.catalog.lock().await;
+    if let Some((_, catalog)) = last.as_ref().filter(|(of, _)| Arc::ptr_eq(of, &state)) {
+        return Ok(Arc::clone(catalog));
+    }
+    let of = Arc::clone(&state);
+    let catalog = Arc::new(off_runtime(move || Catalog::of(&of)).await?);
+    *last = Some((state, Arc::clone(&catalog)));
+    Ok(catalog)
+}
