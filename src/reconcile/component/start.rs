@@ -131,18 +131,26 @@ impl ComponentTask {
     }
 
     /// Its pid once ready; else why it did not come up.
+    ///
+    /// One exit is no verdict on the settings: an operator or the kernel may kill any process while it starts.
     async fn wait_ready(&self, component: &Component) -> Result<u32, String> {
         let name = &component.process.name;
         let deadline = Instant::now() + component.process.start_timeout;
         let mut statuses = self.parts.supervisor.statuses();
         let mut began = false;
+        // The count of restarts at the first exit, and its reason.
+        let mut first_exit: Option<(u64, String)> = None;
         loop {
             if let Some(status) = statuses.borrow_and_update().get(name) {
                 match (status.state, status.pid) {
                     (ProcessState::Ready, Some(pid)) => return Ok(pid),
                     (ProcessState::BackOff, _) if began => {
-                        let why = status.error.clone();
-                        return Err(why.unwrap_or_else(|| "it ended at start".into()));
+                        let why = status.error.as_deref().unwrap_or("it ended at start").to_owned();
+                        match first_exit {
+                            Some((restarts, _)) if status.restarts > restarts => return Err(why),
+                            Some(_) => {}
+                            None => first_exit = Some((status.restarts, why)),
+                        }
                     }
                     (ProcessState::Starting, _) => began = true,
                     _ => {}
@@ -151,7 +159,10 @@ impl ComponentTask {
             match timeout_at(deadline, statuses.changed()).await {
                 Ok(Ok(())) => {}
                 Ok(Err(_)) => return Err("the supervisor stopped".into()),
-                Err(_) => return Err(format!("{name} was not ready in time")),
+                Err(_) => {
+                    let late = || format!("{name} was not ready in time");
+                    return Err(first_exit.map_or_else(late, |(_, why)| why));
+                }
             }
         }
     }
