@@ -1,6 +1,8 @@
 //! `/api/v1/storage`: where series are kept for years, and how far they got there.
 
 mod blocks;
+mod import;
+mod local;
 mod reports;
 
 use super::program::{self, PATIENCE};
@@ -37,12 +39,13 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
         .add(Policy::Role(RoleName::Viewer), routes!(storage))
         .add(Policy::Role(RoleName::Admin), routes!(check_storage_place))
+        .add_all(&[import::routes])
 }
 
 /// Long-term storage as Thanos' programs see it.
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct StorageState {
-    /// `s3`, `directory` or `site`; none = no place is declared, and there is nothing else to say.
+    /// `s3`, `directory` or `site`; none = no place is declared, and only `local_only` has entries.
     #[serde(rename = "type")]
     kind: Option<&'static str>,
     /// Where it is, for people.
@@ -57,6 +60,8 @@ pub(crate) struct StorageState {
     blocks: Option<StorageBlocks>,
     /// The nodes that keep it themselves; only for `site`.
     nodes: Vec<StorageNode>,
+    /// What each Prometheus has that is not in long-term storage; without that, all of its blocks.
+    local_only: Vec<local::LocalOnlyBlocks>,
 }
 
 /// Where series are kept for years: what was uploaded, who reads it, and whether old blocks are merged and
@@ -84,6 +89,7 @@ async fn storage(ScopedDeps(deps): ScopedDeps, identity: Identity) -> axum::Json
         compact: None,
         blocks: None,
         nodes: Vec::new(),
+        local_only: local::only(&deps).await,
     };
     if kind.is_some() {
         // What went wrong may repeat a log, which operators read.

@@ -208,7 +208,12 @@ async fn import(
         port: query.port,
         encoding: query.encoding,
         by_name: flag("by_name", query.by_name.as_deref())?,
-        old_host: query.old_host.as_deref().filter(|text| !text.is_empty()).map(old_host).transpose()?,
+        old_host: query
+            .old_host
+            .as_deref()
+            .filter(|text| !text.is_empty())
+            .map(old_host)
+            .transpose()?,
         max_hosts: Some(MAX_OBJECTS),
         may_share,
         hidden: Arc::new(hidden(&deps)),
@@ -242,7 +247,9 @@ async fn import(
 
 fn old_host(text: &str) -> Result<String, Problem> {
     import::parse_old_host(text).ok_or_else(|| {
-        Problem::malformed(format!("old_host: `{text}` is not a host name or IP address without a port"))
+        Problem::malformed(format!(
+            "old_host: `{text}` is not a host name or IP address without a port"
+        ))
     })
 }
 

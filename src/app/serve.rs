@@ -41,6 +41,7 @@ use watchkeep_bundle::{Item, Trust};
 use watchkeep_discovery::{Finder, Puller};
 use watchkeep_garage as garage;
 use watchkeep_health::{Replicas, daily::Summaries};
+use watchkeep_history::replicas::{LocalBlocks, ReplicaBlocks};
 use watchkeep_membership::{Patience, keeper::Keeper, level::Raiser};
 use watchkeep_model::{cluster::Member, rpc::Transport};
 use watchkeep_notify::{Notify, OverStore, Tuning};
@@ -100,6 +101,8 @@ pub(super) struct Node {
     binaries: Files,
     /// Other clusters that this one is the centre of.
     regions: Arc<Regions>,
+    /// The blocks of this node's Prometheus.
+    blocks: LocalBlocks,
 }
 
 impl Node {
@@ -136,6 +139,7 @@ impl Node {
         let login = Login::ensure(&data.path)?;
         forwarder.set_targets(component_targets(&me, "", &login));
         let regions = Regions::new(store.clone(), notify.secrets.source(), notifier::lookup());
+        let blocks = LocalBlocks::open(data.join("components"))?;
         let node = Self {
             options,
             data,
@@ -163,6 +167,7 @@ impl Node {
             brought: Arc::default(),
             binaries,
             regions: Arc::new(regions),
+            blocks,
         };
         Ok((node, unpacking))
     }
@@ -322,6 +327,11 @@ impl Node {
                 self.options.embedded.is_none(),
             )),
             upgrades: self.intake(),
+            blocks: ReplicaBlocks {
+                me: self.me.id,
+                local: self.blocks.clone(),
+                transport: Arc::clone(&self.transport),
+            },
             lookup: notifier::lookup(),
             regions: Arc::clone(&self.regions),
             seen: Projects::All,

@@ -1,5 +1,7 @@
 //! `watchkeep storage`: where series are kept for years, and whether that works.
 
+mod import;
+
 use super::{
     Common,
     apply::{apply_one, print, read_all},
@@ -22,6 +24,8 @@ use watchkeep_model::Kind;
       where series are kept for years, and how much has arrived there
   watchkeep storage try
       write, read, list and delete a small object there
+  watchkeep storage import /var/lib/prometheus
+      bring the history of an old Prometheus
 
 Exit code 3 when something does not work.")]
 pub(super) struct StorageArgs {
@@ -41,6 +45,8 @@ enum StorageCommand {
         #[arg(short, long, value_name = "FILE")]
         file: Option<PathBuf>,
     },
+    /// Bring the history of an old Prometheus into the cluster
+    Import(import::ImportArgs),
     /// Stop using long-term storage; the blocks in it are not deleted
     #[command(after_help = "Example:\n  watchkeep storage remove")]
     Remove {
@@ -54,6 +60,7 @@ pub(super) fn run(common: &Common, args: &StorageArgs) -> Outcome {
     match &args.command {
         None => state(common),
         Some(StorageCommand::Try { file }) => attempt(common, file.as_ref()),
+        Some(StorageCommand::Import(args)) => import::run(common, args),
         Some(StorageCommand::Remove { yes }) => remove(common, *yes),
     }
 }
@@ -108,8 +115,15 @@ fn uploads_nothing(state: &Value) -> bool {
 }
 
 fn shown(state: &Value) -> String {
+    let local = match state["local_only"].as_array() {
+        Some(items) if !items.is_empty() => {
+            let fields = ["node", "program", "blocks", "size", "from", "to", "error"];
+            format!("\nonly on the node's own disk\n{}", table(&state["local_only"], &fields))
+        }
+        _ => String::new(),
+    };
     if state["type"].is_null() {
-        return "no place is declared; see `watchkeep manual cluster`".to_owned();
+        return format!("no place is declared; see `watchkeep manual cluster`\n{local}");
     }
     let part = |name: &str, fields: &[&str]| match state[name].as_array() {
         Some(items) if !items.is_empty() => format!("\n{name}\n{}", table(&state[name], fields)),
@@ -144,7 +158,7 @@ fn shown(state: &Value) -> String {
     let nodes = part("nodes", &["node", "state", "free", "pieces", "waiting", "error"]);
     format!(
         "series are kept in {place}\n{uploads}{stores}\ncompact\n{compact}\
-         {gaps}{overlaps}{foreign}{nodes}"
+         {gaps}{overlaps}{foreign}{nodes}{local}"
     )
 }
 
@@ -178,12 +192,20 @@ fn place(text: &str) -> Result<Value, Stop> {
 fn table(list: &Value, fields: &[&str]) -> String {
     let shown = |item: &Value, field: &str| match item[field].as_u64() {
         Some(bytes) if field == "free" => format!("{} GiB", bytes >> 30),
+        Some(bytes) if field == "size" => size(bytes),
         _ => cell(&item[field]),
     };
     let row = |item: &Value| fields.iter().map(|field| shown(item, field)).collect();
     let rows: Vec<Vec<String>> = list.as_array().into_iter().flatten().map(row).collect();
     let headings: Vec<String> = fields.iter().map(|field| field.replace('_', " ")).collect();
     output::table(&headings.iter().map(String::as_str).collect::<Vec<_>>(), &rows)
+}
+
+fn size(bytes: u64) -> String {
+    let units = [(30, "GiB"), (20, "MiB")];
+    let (shift, unit) =
+        units.into_iter().find(|(shift, _)| bytes >> shift >= 10).unwrap_or((10, "KiB"));
+    format!("{} {unit}", bytes.div_ceil(1 << shift))
 }
 
 fn cell(value: &Value) -> String {

@@ -58,14 +58,12 @@ pub use upload::Upload;
 use encoding::{DecodedText, composed};
 use prometheus::Globals;
 use recognise::Content;
-use std::{collections::{BTreeMap, BTreeSet}, sync::Arc};
-use upload::{FileUse, UploadedFile};
-use watchkeep_admission::{
-    code::Code,
-    document,
-    field_error::FieldError,
-    request::Put,
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
 };
+use upload::{FileUse, UploadedFile};
+use watchkeep_admission::{code::Code, document, field_error::FieldError, request::Put};
 use watchkeep_dashboard::Fields;
 use watchkeep_model::{Kind, Name, cluster::DeclaredState, resource::Key};
 
@@ -130,7 +128,8 @@ pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) 
     };
     let texts: Vec<_> = sources.iter().map(decode).collect();
     let names: Vec<String> = sources.iter().map(|source| composed(source.name.clone())).collect();
-    let plain: Vec<_> = texts.iter().map(|it| it.as_ref().ok().map(|it| it.text.as_str())).collect();
+    let plain: Vec<_> =
+        texts.iter().map(|it| it.as_ref().ok().map(|it| it.text.as_str())).collect();
     let upload = Upload::new(&names, &plain);
     let order = upload.reading_order(&plain);
     let configuration = upload.files().iter().find(|file| file.is_prometheus());
@@ -175,6 +174,9 @@ pub fn read(sources: &[Source], options: &ImportOptions, state: &DeclaredState) 
             |put: &&Put| file.kind != FileKind::Targets || put.declared.kind == Kind::Target;
         for put in file.puts.iter().filter(is_own) {
             state.suppose(&put.declared);
+            if put.declared.kind == Kind::RuleGroup {
+                options.upload.rule_groups.insert(put.declared.name.clone());
+            }
         }
         files.insert(at, file);
     }

@@ -34,7 +34,8 @@ impl Checker for RealTools {
         Box::pin(async move {
             let output = tokio::task::spawn_blocking(move || checkers::run(&run)).await.unwrap();
             drop(dir);
-            let words = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+            let words =
+                String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
             match output.status.success() {
                 true => Ok(words),
                 false => Err(CheckFailure::Refused { check: trial.check.name.clone(), words }),
@@ -76,7 +77,10 @@ impl Import {
     fn case(name: &str) -> Self {
         fn collect(path: &Path, found: &mut Vec<Source>) {
             let Ok(entries) = std::fs::read_dir(path) else {
-                found.push(Source { name: path.display().to_string(), bytes: std::fs::read(path).unwrap() });
+                found.push(Source {
+                    name: path.display().to_string(),
+                    bytes: std::fs::read(path).unwrap(),
+                });
                 return;
             };
             let mut paths: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
@@ -138,13 +142,19 @@ impl Import {
 }
 
 fn sources(files: &[(&str, &str)]) -> Vec<Source> {
-    files.iter().map(|(name, text)| Source { name: (*name).into(), bytes: (*text).into() }).collect()
+    files
+        .iter()
+        .map(|(name, text)| Source { name: (*name).into(), bytes: (*text).into() })
+        .collect()
 }
 
 #[tokio::test]
 async fn the_cases_arrive_with_the_same_targets() {
     let cases: [(&str, &[&str]); 10] = [
-        ("01-same-address-two-jobs.yml", &["store 192.0.2.11:9000", "store-buckets 192.0.2.11:9000"]),
+        (
+            "01-same-address-two-jobs.yml",
+            &["store 192.0.2.11:9000", "store-buckets 192.0.2.11:9000"],
+        ),
         ("03-ping-static.yml", &["ping 192.0.2.1", "ping gateway.shop.example"]),
         ("03-ping-file", &["switches 192.0.2.2", "switches 192.0.2.3"]),
         ("04-job-label-in-list", &["apps-orders 192.0.2.21:8443"]),
@@ -158,7 +168,10 @@ async fn the_cases_arrive_with_the_same_targets() {
             ],
         ),
         ("06-alias.yml", &["east 192.0.2.13:9100", "west 192.0.2.14:9100"]),
-        ("11-job-set-by-relabel.yml", &["all-services 192.0.2.61:9000", "all-services 192.0.2.62:9000"]),
+        (
+            "11-job-set-by-relabel.yml",
+            &["all-services 192.0.2.61:9000", "all-services 192.0.2.62:9000"],
+        ),
         ("12-default-interval.yml", &["billed-api 192.0.2.52:9106"]),
         ("18-global-timeout.yml", &["fast 192.0.2.16:9100"]),
         ("19-external-label.yml", &["machines 192.0.2.17:9100"]),
@@ -193,7 +206,8 @@ async fn the_comparison_finds_what_earlier_releases_made_of_the_cases() {
 
     let mut changed = Import::case("08-files-not-in-use");
     changed.spoil(Kind::RuleGroup, "disks", "/rules/0/expr", json!("up"));
-    let expected = r#"rule DiskLow: `expr` will be "up" instead of "node_filesystem_avail_bytes < 1e9""#;
+    let expected =
+        r#"rule DiskLow: `expr` will be "up" instead of "node_filesystem_avail_bytes < 1e9""#;
     assert_eq!(changed.differences().await, [expected]);
 }
 
@@ -209,7 +223,8 @@ async fn the_configuration_says_which_files_count() {
     assert_eq!(endings, ["disabled", "bak"]);
 
     let groups = Import::case("02-same-group-name");
-    let rules = groups.after.of(Kind::RuleGroup).map(|it| it.spec["rules"].as_array().unwrap().len());
+    let rules =
+        groups.after.of(Kind::RuleGroup).map(|it| it.spec["rules"].as_array().unwrap().len());
     assert_eq!(rules.collect::<Vec<_>>(), [2, 2]);
 
     let rules = ("alerts/a.yml", "groups: [{name: a, rules: [{alert: A, expr: up == 0}]}]");
@@ -221,13 +236,23 @@ async fn the_configuration_says_which_files_count() {
 async fn jobs_in_other_files_and_tests_of_rules_come_along() {
     let import = Import::of(&[
         ("a_test.yml", "rule_files: [a.rules]\ntests: [{interval: 1m, input_series: []}]"),
-        ("a.rules", "groups: [{name: a, rules: [{alert: A, expr: up == 0, for: 90s, labels: {n: 1.50}}]}]"),
-        ("jobs/db.yml", "scrape_configs: [{job_name: db, honor_labels: yes, static_configs: [{targets: [db]}]}]"),
-        ("prometheus.yml", "global: {scrape_interval: 7s, sample_limit: 9}\nrule_files: ['*.rules']\nscrape_config_files: [jobs/*.yml]"),
+        (
+            "a.rules",
+            "groups: [{name: a, rules: [{alert: A, expr: up == 0, for: 90s, labels: {n: 1.50}}]}]",
+        ),
+        (
+            "jobs/db.yml",
+            "scrape_configs: [{job_name: db, honor_labels: yes, static_configs: [{targets: [db]}]}]",
+        ),
+        (
+            "prometheus.yml",
+            "global: {scrape_interval: 7s, sample_limit: 9}\nrule_files: ['*.rules']\nscrape_config_files: [jobs/*.yml]",
+        ),
         ("prometheus.yml.bak", "scrape_configs: [{job_name: old}]"),
     ]);
     import.assert_same("1 of 1 targets and 1 of 1 rules are the same").await;
-    let job = json!({"honor_labels": true, "scrape_interval": "7s", "sample_limit": 9, "scheme": "http"});
+    let job =
+        json!({"honor_labels": true, "scrape_interval": "7s", "sample_limit": 9, "scheme": "http"});
     assert_eq!(*import.spec(Kind::ScrapeJob, "db"), job);
     assert_eq!(import.after.of(Kind::ScrapeJob).count(), 1);
     assert_eq!(import.spec(Kind::RuleTest, "a-test")["rule_groups"], json!(["a"]));
@@ -270,15 +295,24 @@ async fn modules_become_checks_and_localhost_the_old_host() {
     let import = Import::new(&files, Some("192.0.2.5"), &site());
     import.assert_same("5 of 5 targets are the same").await;
     let pages = import.spec(Kind::Target, "https-a-example");
-    assert_eq!(pages["check"], json!({"status": ["401"], "method": "HEAD", "insecure_skip_verify": true}));
+    assert_eq!(
+        pages["check"],
+        json!({"status": ["401"], "method": "HEAD", "insecure_skip_verify": true})
+    );
     assert_eq!(pages["targets"][1], "http://192.0.2.5:3000/");
     assert_eq!(import.spec(Kind::ScrapeJob, "ping")["params"]["module"], json!(["icmp"]));
-    assert_eq!(import.spec(Kind::ScrapeJob, "ssh")["relabel_configs"][3]["replacement"], "192.0.2.5:9115");
+    assert_eq!(
+        import.spec(Kind::ScrapeJob, "ssh")["relabel_configs"][3]["replacement"],
+        "192.0.2.5:9115"
+    );
     assert!(import.targets().contains(&"node 192.0.2.5:9100".to_owned()));
 
     let unknown = Import::new(&files, None, &site());
     let problems = unknown.problems();
-    assert!(problems.len() == 3 && problems.iter().all(|it| it.contains("--old-host")), "{problems:#?}");
+    assert!(
+        problems.len() == 3 && problems.iter().all(|it| it.contains("--old-host")),
+        "{problems:#?}"
+    );
 }
 
 #[tokio::test]
@@ -293,17 +327,22 @@ async fn a_discovery_keeps_its_relabelling_and_is_not_called_the_same() {
 
 #[test]
 fn an_external_label_is_a_problem_only_where_it_is_read() {
-    let config = ("prometheus.yml", "global: {external_labels: {dc: a, monitor: b}}\nscrape_configs: []");
-    let routes = "route: {receiver: a, group_by: [monitor], routes: [{matchers: ['dc=\"a\"']}]}\nreceivers: [{name: a}]";
+    let config =
+        ("prometheus.yml", "global: {external_labels: {dc: a, monitor: b}}\nscrape_configs: []");
+    let routes = "route: {receiver: a, group_by: [monitor], routes: [{matchers: ['dc=\"a\"']}]}\nreceivers: [{name: a, webhook_configs: [{url: 'https://hook.example/'}]}]";
     let import = Import::of(&[config, ("alertmanager.yml", routes)]);
     let problems = &import.files[0].problems;
-    assert!(problems.len() == 1 && problems[0].message.contains("dc is not imported"), "{problems:?}");
+    assert!(
+        problems.len() == 1 && problems[0].message.contains("dc is not imported"),
+        "{problems:?}"
+    );
 }
 
 #[test]
 fn a_client_key_becomes_a_secret_even_from_a_file_with_its_certificate() {
     let certificate = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
-    let both = format!("-----BEGIN PRIVATE KEY-----\nhush\n-----END PRIVATE KEY-----\n{certificate}");
+    let both =
+        format!("-----BEGIN PRIVATE KEY-----\nhush\n-----END PRIVATE KEY-----\n{certificate}");
     let job = "scrape_configs: [{job_name: etcd, bearer_token: hush-2, tls_config: {cert_file: c.pem, key_file: c.pem}}]";
     let files = sources(&[("c.pem", &both), ("prometheus.yml", job)]);
     let import = Import::new(&files, None, &site());
@@ -317,18 +356,34 @@ fn a_client_key_becomes_a_secret_even_from_a_file_with_its_certificate() {
 /// A `prometheus.yml` and a list that its jobs share.
 fn set_up() -> impl Strategy<Value = (String, String)> {
     let group = || {
-        let addresses = vec!["a.example:9100", "a.example", "192.0.2.1:80", "'[2001:db8::1]:9100'", "B_1:1"];
+        let addresses =
+            vec!["a.example:9100", "a.example", "192.0.2.1:80", "'[2001:db8::1]:9100'", "B_1:1"];
         let labels = vec![
-            "", "rack: 1.50", "job: Orders", "job: db", "instance: x, n: 007", "__scheme__: https, empty: ''",
-            "__param_q: 'a b'", "environment: test", "__meta_x: m", "project: other",
+            "",
+            "rack: 1.50",
+            "job: Orders",
+            "job: db",
+            "instance: x, n: 007",
+            "__scheme__: https, empty: ''",
+            "__param_q: 'a b'",
+            "environment: test",
+            "__meta_x: m",
+            "project: other",
         ];
-        (prop::collection::vec(select(addresses), 1..3), select(labels))
-            .prop_map(|(it, labels)| format!("{{targets: [{}], labels: {{{labels}}}}}", it.join(", ")))
+        (prop::collection::vec(select(addresses), 1..3), select(labels)).prop_map(|(it, labels)| {
+            format!("{{targets: [{}], labels: {{{labels}}}}}", it.join(", "))
+        })
     };
-    let groups = move || prop::collection::vec(group(), 1..3).prop_map(|it| format!("[{}]", it.join(", ")));
+    let groups =
+        move || prop::collection::vec(group(), 1..3).prop_map(|it| format!("[{}]", it.join(", ")));
     let setting = select(vec![
-        "", "scheme: https,", "scrape_interval: 5s,", "scrape_timeout: 3s,", "honor_labels: true,",
-        "params: {q: [1, b]},", "file_sd_configs: [{files: ['*.json']}],",
+        "",
+        "scheme: https,",
+        "scrape_interval: 5s,",
+        "scrape_timeout: 3s,",
+        "honor_labels: true,",
+        "params: {q: [1, b]},",
+        "file_sd_configs: [{files: ['*.json']}],",
     ]);
     let rule = select(vec![
         "*tier",
@@ -341,8 +396,10 @@ fn set_up() -> impl Strategy<Value = (String, String)> {
         "{action: labelmap, regex: __meta_(x)}",
     ]);
     let job = (setting, groups(), prop::collection::vec(rule, 0..3));
-    let global = select(vec!["", "scrape_interval: 8s", "scrape_interval: 2m, scrape_timeout: 40s"]);
-    let names = Just(vec!["db", "DB", "d b", "d-b", "db-orders", "数据库", "watchkeep"]).prop_shuffle();
+    let global =
+        select(vec!["", "scrape_interval: 8s", "scrape_interval: 2m, scrape_timeout: 40s"]);
+    let names =
+        Just(vec!["db", "DB", "d b", "d-b", "db-orders", "数据库", "watchkeep"]).prop_shuffle();
     (global, prop::collection::vec(job, 3), names, groups()).prop_map(|(global, jobs, names, list)| {
         let mut lines = vec![
             format!("global: {{{global}}}\nscrape_configs:"),
@@ -367,7 +424,11 @@ async fn generated_set_ups_arrive_the_same_and_a_second_import_changes_nothing()
         let import = Import::new(&files, None, &site());
         let comparison = import.compare().await;
         let is_same = comparison.differences().count() + comparison.not_compared().count() == 0;
-        assert!(is_same && import.problems().is_empty(), "{config}\n{list}\n{:?}\n{comparison:#?}", import.problems());
+        assert!(
+            is_same && import.problems().is_empty(),
+            "{config}\n{list}\n{:?}\n{comparison:#?}",
+            import.problems()
+        );
         compared += comparison.targets.total;
         let objects = |state: &DeclaredState| -> Vec<_> {
             let all = state.of(Kind::ScrapeJob).chain(state.of(Kind::Target));

@@ -165,7 +165,8 @@ impl Reader<'_> {
                 self.file.baseline.not_compared.push(message);
             }
         }
-        let included = used.into_iter().map(|at| (at, FileUse::Included(Box::new(self.globals.clone()))));
+        let included =
+            used.into_iter().map(|at| (at, FileUse::Included(Box::new(self.globals.clone()))));
         self.file.uses.extend(included);
     }
 }

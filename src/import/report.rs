@@ -105,7 +105,13 @@ impl FileRead {
     }
 
     /// Adds an object that stands at `place` in the file.
-    pub(super) fn declare(&mut self, kind: Kind, name: Name, spec: serde_json::Value, place: (u32, u32)) {
+    pub(super) fn declare(
+        &mut self,
+        kind: Kind,
+        name: Name,
+        spec: serde_json::Value,
+        place: (u32, u32),
+    ) {
         let mut put = Put::new(Declared { kind, name, labels: Labels::new(), spec });
         put.places.set("", place);
         self.puts.push(put);

@@ -76,7 +76,9 @@ fn declare(
             places: group.into_put(same.name.clone(), home, state).places,
         };
     }
-    if let Some(before) = of_home().find(|it| is_alike(it, home, &group)) {
+    // A group of another file of this import is not an earlier version of this one.
+    let mut earlier = of_home().filter(|it| !options.upload.rule_groups.contains(&it.name));
+    if let Some(before) = earlier.find(|it| is_alike(it, home, &group)) {
         let name = before.name.clone();
         return group.into_put(name, home, state);
     }

@@ -8,11 +8,13 @@ use super::{
     report::{FileKind, FileRead},
 };
 use glob::Pattern;
-use std::{fmt, sync::Arc};
+use std::{collections::BTreeSet, fmt, sync::Arc};
 use watchkeep_admission::document::raw::{self, Raw, RawValue};
+use watchkeep_model::Name;
 
 /// Without one of these words, no file names another, and none is parsed twice.
-const NAMING_WORDS: [&str; 5] = ["_file", "file_sd_configs", "job_name", "scrape_configs", "prober"];
+const NAMING_WORDS: [&str; 5] =
+    ["_file", "file_sd_configs", "job_name", "scrape_configs", "prober"];
 /// Endings of the copies that people and package managers leave beside a configuration.
 const COPY_ENDINGS: [&str; 12] = [
     ".bak",
@@ -37,6 +39,8 @@ pub struct Upload {
     pub(super) current: usize,
     /// The `global` section of the configuration that names the current file.
     pub(super) globals: Option<Globals>,
+    /// The rule groups that the files before the current one declare.
+    pub(super) rule_groups: BTreeSet<Name>,
 }
 
 /// What a configuration does with a file that it names.
@@ -114,7 +118,7 @@ impl Upload {
         let documents = files.iter().filter_map(|file| file.document.as_ref().ok());
         let configurations = documents.filter(|it| passwords::is_configuration(it));
         let credentials = CredentialFiles::of(names, texts, configurations);
-        Self { files: Arc::new(files), credentials, current: 0, globals: None }
+        Self { files: Arc::new(files), credentials, ..Self::default() }
     }
 
     pub(super) fn files(&self) -> &[UploadedFile] {

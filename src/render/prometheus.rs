@@ -40,6 +40,8 @@ pub static PROMETHEUS: Known = Known {
     told: &[
         // What has most series is for nodes, which say it of all projects together.
         Told { method: "GET", path: "/api/v1/status/tsdb", by_nodes_alone: true },
+        // The retention that is in effect, and the start of the head, for an import of blocks.
+        Told { method: "GET", path: "/metrics", by_nodes_alone: true },
         // The way of `entry` to series of other nodes: they choose who answers.
         Told { method: "POST", path: "/api/v1/read", by_nodes_alone: true },
     ],

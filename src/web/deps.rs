@@ -10,6 +10,7 @@ use watchkeep_base::redact::Secret;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
 use watchkeep_health::Replicas;
+use watchkeep_history::replicas::ReplicaBlocks;
 use watchkeep_model::{NodeId, UnixMs, audit, cluster::DeclaredState, resource::Declared};
 use watchkeep_notify::{
     Inbound,
@@ -162,6 +163,8 @@ pub struct Deps {
     pub installer: Arc<dyn Installer>,
     /// Takes binaries and bundles.
     pub upgrades: Intake,
+    /// The blocks of each Prometheus.
+    pub blocks: ReplicaBlocks,
     /// Resolves the names of other sites.
     pub lookup: Lookup,
     /// Other clusters that this one is the centre of.

@@ -31,6 +31,7 @@ mod grafana;
 mod graphs;
 mod harness;
 mod heartbeat;
+mod history;
 mod hosts;
 mod inside;
 mod intake;

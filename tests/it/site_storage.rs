@@ -10,6 +10,7 @@ use crate::{
         processes::{pids, pids_of_part},
         wait::{always, eventually},
     },
+    history,
     storage::{AGE_S, before, give_to_prometheus, made},
     thanos::Site,
 };
@@ -34,6 +35,8 @@ async fn the_nodes_keep_it_themselves_and_one_of_them_may_be_lost() {
     keeps(&site, 0, 3).await;
 
     let at = before(AGE_S);
+    // Before Prometheus is killed: the import asks it for the targets.
+    imports(&site, &made(dir.path(), at - AGE_S)).await;
     uploads(&site, &made(dir.path(), at)).await;
     for node in &site.nodes {
         // Store looks for new blocks every five minutes, and at its start.
@@ -56,6 +59,7 @@ async fn loses_nodes(site: &mut Site, at: u64) {
         keeps(site, other, 2).await;
         takes_more(site, other).await;
         answers(site, other, at).await;
+        answers(site, other, at - AGE_S).await;
         site.gets_back(lost);
         keeps(site, other, 3).await;
     }
@@ -89,6 +93,24 @@ async fn keeps(site: &Site, n: usize, n_keeping: usize) {
         if n_ready == n_keeping { Ok(()) } else { Err(state.to_string()) }
     })
     .await;
+}
+
+/// Imports a block as the history of an old Prometheus, and finds it there afterwards.
+async fn imports(site: &Site, block: &Path) {
+    eventually("the cluster to be ready for an import", PATIENCE, || async {
+        let request = json!({"blocks": {}});
+        match site.nodes[0].call(&site.admin, "POST", "/api/v1/storage/import", request).await? {
+            (200, _) => Ok(()),
+            (_, problem) => Err(problem.to_string()),
+        }
+    })
+    .await;
+    takes_more(site, 0).await;
+    for action in ["import", "present"] {
+        let (code, plan) = history::import(&site.nodes[0], block.parent().unwrap(), &["--yes"]);
+        assert_eq!((code, history::count(&plan, action)), (0, 1), "{plan}");
+    }
+    fs::remove_dir_all(block).unwrap();
 }
 
 /// Gives a block to a Prometheus and takes it away again once it is uploaded.

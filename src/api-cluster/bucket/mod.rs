@@ -9,9 +9,10 @@ mod site;
 mod tests;
 mod words;
 
+pub(crate) use s3::{Bucket, Payload};
 use serde::Serialize;
 use std::time::{Duration, Instant};
-use watchkeep_model::spec::StoragePlace;
+use watchkeep_model::spec::{S3Place, StoragePlace};
 use watchkeep_web::deps::Deps;
 
 /// A graph of a year asks for hundreds of objects.
@@ -90,6 +91,16 @@ pub(crate) async fn attempt(deps: &Deps, place: &StoragePlace) -> Vec<StorageSte
         }
         StoragePlace::Site(_) => site::attempt(deps).await,
     }
+}
+
+/// The bucket at `place`.
+pub(crate) fn open(deps: &Deps, place: &S3Place) -> Result<Bucket, String> {
+    Bucket::new(deps, s3::Access::of(deps, place)?)
+}
+
+/// The bucket of the site's own Garage.
+pub(crate) fn open_site(deps: &Deps) -> Result<Bucket, String> {
+    Bucket::new(deps, site::access(deps)?)
 }
 
 /// Name of the object: nobody else's.

@@ -6,10 +6,14 @@ use super::{
     StorageTried::{self, Delete, List, Read, Secret, Write},
     TEXT, Trial, ensure, name, sign, words,
 };
-use reqwest::{Client, ClientBuilder, Method, Url, header::DATE};
+use reqwest::{
+    Body, Client, ClientBuilder, Method, RequestBuilder, Response, StatusCode, Url,
+    header::{CONTENT_LENGTH, DATE},
+};
 use std::time::{Duration, Instant};
 use watchkeep_base::{clock::now_unix_ms, http_client, redact};
 use watchkeep_egress::outgoing::Guard;
+use watchkeep_history::replicas::FILE_TIMEOUT;
 use watchkeep_model::{
     UnixMs,
     spec::{S3Encryption, S3Place},
@@ -23,40 +27,45 @@ const MAX_BYTES: usize = 1 << 16;
 const BY_NAME: [&str; 4] =
     [".amazonaws.com", ".amazonaws.com.cn", ".aliyuncs.com", "storage.googleapis.com"];
 
+/// Where a bucket is, and what it takes to use it.
+pub(super) struct Access {
+    pub(super) place: S3Place,
+    pub(super) secret: redact::Secret<String>,
+    pub(super) guard: Guard,
+}
+
+impl Access {
+    pub(super) fn of(deps: &Deps, place: &S3Place) -> Result<Self, String> {
+        let secret = (deps.secret_value)(&place.secret_key)?;
+        Ok(Self { place: place.clone(), secret, guard: Guard::of(&deps.whole()) })
+    }
+}
+
 pub(super) async fn attempt(deps: &Deps, place: &S3Place) -> Vec<StorageStep> {
-    let mut trial = Trial::default();
-    let began = Instant::now();
-    let secret = match (deps.secret_value)(&place.secret_key) {
-        Ok(secret) => secret,
-        Err(why) => {
-            trial.note(Secret, began, Err(why));
-            return trial.0;
-        }
-    };
-    trial.note(Secret, began, Ok(()));
-    attempt_with(deps, place, secret, Guard::of(&deps.whole()), trial).await
+    let (mut trial, began) = (Trial::default(), Instant::now());
+    let access = Access::of(deps, place);
+    trial.note(Secret, began, access.as_ref().map(drop).map_err(String::clone));
+    match access {
+        Ok(access) => attempt_with(deps, access, trial).await,
+        Err(_) => trial.0,
+    }
 }
 
 /// The steps after its key is known.
 pub(super) async fn attempt_with(
     deps: &Deps,
-    place: &S3Place,
-    secret: redact::Secret<String>,
-    guard: Guard,
+    access: Access,
     mut trial: Trial,
 ) -> Vec<StorageStep> {
     let began = Instant::now();
-    let bucket = match Bucket::new(deps, place, secret, guard) {
+    let bucket = match Bucket::new(deps, access) {
         Ok(bucket) => bucket,
         Err(why) => {
             trial.note(Write, began, Err(why));
             return trial.0;
         }
     };
-    let key = match place.prefix.as_str() {
-        "" => name(),
-        prefix => format!("{prefix}/{}", name()),
-    };
+    let key = bucket.key(&name());
     let written = bucket.ask(Write, Method::PUT, &key, "").await;
     if !trial.note(Write, began, written.map(drop)) {
         return trial.0;
@@ -78,22 +87,33 @@ pub(super) async fn attempt_with(
     trial.0
 }
 
-struct Bucket<'a> {
-    place: &'a S3Place,
+/// The body of a request, with what its signature needs.
+pub(crate) struct Payload {
+    pub(crate) body: Body,
+    pub(crate) sha256: String,
+    pub(crate) bytes: u64,
+}
+
+impl Payload {
+    pub(crate) fn of(content: Vec<u8>) -> Self {
+        Self { sha256: sign::sum(&content), bytes: content.len() as u64, body: content.into() }
+    }
+}
+
+pub(crate) struct Bucket {
+    place: S3Place,
     secret: redact::Secret<String>,
     client: Client,
     /// Where its objects are.
     url: Url,
 }
 
-impl<'a> Bucket<'a> {
-    fn new(
+impl Bucket {
+    pub(super) fn new(
         deps: &Deps,
-        place: &'a S3Place,
-        secret: redact::Secret<String>,
-        guard: Guard,
+        Access { place, secret, guard }: Access,
     ) -> Result<Self, String> {
-        let url = address(place)?;
+        let url = address(&place)?;
         guard.check_written(&url).map_err(|error| error.to_string())?;
         let tls = place.ca.as_deref().map(http_client::config_for).transpose()?;
         let set = |builder: ClientBuilder| builder.timeout(TIMEOUT);
@@ -102,7 +122,32 @@ impl<'a> Bucket<'a> {
         Ok(Self { place, secret, client, url })
     }
 
-    /// What it answers; why not, in words.
+    fn key(&self, path: &str) -> String {
+        match self.place.prefix.as_str() {
+            "" => path.to_owned(),
+            prefix => format!("{prefix}/{path}"),
+        }
+    }
+
+    /// Writes the object `path` below the prefix.
+    pub(crate) async fn put(&self, path: &str, payload: Payload) -> Result<(), String> {
+        let request = self.request(Method::PUT, &self.key(path), "", payload);
+        self.text(Write, self.send(request.timeout(FILE_TIMEOUT)).await?).await.map(drop)
+    }
+
+    /// The size of the object `path` below the prefix, if there is one.
+    pub(crate) async fn size(&self, path: &str) -> Result<Option<u64>, String> {
+        let request = self.request(Method::HEAD, &self.key(path), "", Payload::of(Vec::new()));
+        let response = self.send(request).await?;
+        if response.status() == StatusCode::NOT_FOUND {
+            return Ok(None);
+        }
+        let size =
+            response.headers().get(CONTENT_LENGTH).and_then(|it| it.to_str().ok()?.parse().ok());
+        self.text(Read, response).await.map(|_| size)
+    }
+
+    /// One step of a trial.
     async fn ask(
         &self,
         step: StorageTried,
@@ -110,19 +155,24 @@ impl<'a> Bucket<'a> {
         key: &str,
         query: &str,
     ) -> Result<String, String> {
+        let content = if method == Method::PUT { TEXT } else { "" };
+        let request = self.request(method, key, query, Payload::of(content.into()));
+        self.text(step, self.send(request).await?).await
+    }
+
+    fn request(&self, method: Method, key: &str, query: &str, payload: Payload) -> RequestBuilder {
         let mut url = self.url.clone();
         url.set_path(&format!("{}{key}", self.url.path()));
         url.set_query(Some(query).filter(|query| !query.is_empty()));
         let is_written = method == Method::PUT;
-        let body = if is_written { TEXT } else { "" };
-        let (stamp, sum) = (sign::stamp(UnixMs(now_unix_ms())), sign::sum(body.as_bytes()));
+        let (stamp, sum) = (sign::stamp(UnixMs(now_unix_ms())), payload.sha256);
         let mut headers = vec![
             ("host", host(&url)),
             ("x-amz-content-sha256", sum.clone()),
             ("x-amz-date", stamp.clone()),
         ];
         if is_written {
-            headers.extend(encryption(self.place));
+            headers.extend(encryption(&self.place));
         }
         let signed = sign::Request {
             method: method.as_str(),
@@ -142,16 +192,27 @@ impl<'a> Bucket<'a> {
             request = request.header(name, value);
         }
         if is_written {
-            request = request.body(body);
+            request = request.header(CONTENT_LENGTH, payload.bytes).body(payload.body);
         }
-        let lost = |error: reqwest::Error| words::lost(self.place, &error.without_url());
-        let mut answer = request.send().await.map_err(lost)?;
-        let status = answer.status();
-        let date = answer.headers().get(DATE).and_then(|date| date.to_str().ok());
+        request
+    }
+
+    fn lost(&self, error: reqwest::Error) -> String {
+        words::lost(&self.place, &error.without_url())
+    }
+
+    async fn send(&self, request: RequestBuilder) -> Result<Response, String> {
+        request.send().await.map_err(|error| self.lost(error))
+    }
+
+    /// The body of a successful response; else the reason, in words.
+    async fn text(&self, step: StorageTried, mut response: Response) -> Result<String, String> {
+        let status = response.status();
+        let date = response.headers().get(DATE).and_then(|date| date.to_str().ok());
         let ahead_ms = date.map_or(0, |date| ahead_ms(date, now_unix_ms()));
         let mut said = Vec::new();
         while said.len() < MAX_BYTES
-            && let Some(part) = answer.chunk().await.map_err(lost)?
+            && let Some(part) = response.chunk().await.map_err(|error| self.lost(error))?
         {
             said.extend_from_slice(&part);
         }
@@ -160,7 +221,7 @@ impl<'a> Bucket<'a> {
             return Ok(said);
         }
         let refusal = words::Refusal { status: status.as_u16(), ahead_ms, said: &said };
-        Err(redact::scrub(&refusal.told(step, self.place), &[secret]))
+        Err(redact::scrub(&refusal.told(step, &self.place), &[self.secret.expose().trim()]))
     }
 }
 

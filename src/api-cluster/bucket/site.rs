@@ -9,10 +9,20 @@ use watchkeep_render::garage::{BUCKET, REGION, s3_of};
 use watchkeep_web::deps::Deps;
 
 pub(super) async fn attempt(deps: &Deps) -> Vec<StorageStep> {
-    let (mut trial, began, state) = (Trial::default(), Instant::now(), deps.whole());
+    let mut trial = Trial::default();
+    match access(deps) {
+        Ok(access) => s3::attempt_with(deps, access, trial).await,
+        Err(why) => {
+            trial.note(Secret, Instant::now(), Err(why));
+            trial.0
+        }
+    }
+}
+
+pub(super) fn access(deps: &Deps) -> Result<s3::Access, String> {
+    let state = deps.whole();
     let (Some(member), Ok(key)) = (state.members.get(&deps.node), deps.key()) else {
-        trial.note(Secret, began, Err("this node is not ready yet".to_owned()));
-        return trial.0;
+        return Err("this node is not ready yet".to_owned());
     };
     let (address, AccessKey { id, secret }) = (s3_of(member), access_key(&key));
     let place = S3Place {
@@ -27,5 +37,5 @@ pub(super) async fn attempt(deps: &Deps) -> Vec<StorageStep> {
         kms_key: None,
         insecure: true,
     };
-    s3::attempt_with(deps, &place, secret, Guard::of(&state).and(address), trial).await
+    Ok(s3::Access { place, secret, guard: Guard::of(&state).and(address) })
 }

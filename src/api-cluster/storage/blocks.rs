@@ -6,14 +6,13 @@
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::{UnixMs, shard::PROMETHEUS};
+use watchkeep_render::thanos::ORIGIN;
 
 /// What a Store answers there with the blocks that it reads: without those that were merged into others.
 pub(super) const PATH: &str = "/api/v1/blocks?view=loaded";
 
 /// The label that tells the blocks of one shard from those of another.
 const SHARD: &str = "watchkeep_shard";
-/// The label that says who has uploaded it: `CLUSTER/NODE`.
-const ORIGIN: &str = "watchkeep_origin";
 /// A block begins with its first sample, which may come a little after the end of the one before.
 const SHORTEST_GAP_MS: i64 = 10 * 60 * 1000;
 /// So many of each are told.

@@ -42,7 +42,11 @@ impl From<&Section> for ComparedCount {
 impl ImportPlan {
     /// Compares with all that can be imported, as with `partial`: a difference then is a problem like any other, and
     /// shows what `partial` would cost.
-    pub(super) async fn settle_and_compare(&mut self, deps: &Deps, author: &Author) -> Result<(), Problem> {
+    pub(super) async fn settle_and_compare(
+        &mut self,
+        deps: &Deps,
+        author: &Author,
+    ) -> Result<(), Problem> {
         if !self.files.iter().any(verify::has_baseline) {
             return self.settle(deps, author).await.map(drop);
         }

@@ -40,7 +40,16 @@ impl ImportPlan {
     pub(super) fn new(files: Vec<FileRead>, partial: bool) -> Self {
         let refused = files.iter().map(|_| Vec::new()).collect();
         let (bad, outcome, warnings) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
-        Self { files, partial, refused, bad, outcome, values: BTreeMap::new(), warnings, comparison: None }
+        Self {
+            files,
+            partial,
+            refused,
+            bad,
+            outcome,
+            values: BTreeMap::new(),
+            warnings,
+            comparison: None,
+        }
     }
 
     pub(super) fn is_left_out(&self, at: usize) -> bool {
@@ -69,7 +78,11 @@ impl ImportPlan {
     }
 
     /// Leaves out what cannot be, and then what needs it, until the rest is good. Returns the state with that rest.
-    pub(super) async fn settle(&mut self, deps: &Deps, author: &Author) -> Result<DeclaredState, Problem> {
+    pub(super) async fn settle(
+        &mut self,
+        deps: &Deps,
+        author: &Author,
+    ) -> Result<DeclaredState, Problem> {
         (self.outcome, self.warnings) = Default::default();
         // Files of other systems have no labels of objects, so importing them again removes none.
         let state = deps.state();

@@ -66,6 +66,7 @@ impl Node {
                 ("store/", self.store.service()),
                 ("status/", Arc::new(self.board.clone()) as Arc<dyn Service>),
                 ("notify/", self.notify.service()),
+                (watchkeep_history::replicas::METHODS, Arc::new(self.blocks.clone())),
             ],
             routes: self
                 .forwarder

@@ -65,7 +65,13 @@ impl Reader<'_> {
         relocated
     }
 
-    fn source(&mut self, name: Name, system: &str, (job, called): (&Name, &str), config: Raw) -> Option<Name> {
+    fn source(
+        &mut self,
+        name: Name,
+        system: &str,
+        (job, called): (&Name, &str),
+        config: Raw,
+    ) -> Option<Name> {
         let place = config.place;
         let RawValue::Map(pairs) = config.value else { return None };
         let (mut spec, mut places) = (Map::new(), Positions::default());
@@ -117,7 +123,8 @@ impl Reader<'_> {
             ("project".to_owned(), json!(project)),
         ]);
         let spec = Value::Object(spec);
-        let declared = Declared { kind: Kind::Source, name: name.clone(), labels: Labels::new(), spec };
+        let declared =
+            Declared { kind: Kind::Source, name: name.clone(), labels: Labels::new(), spec };
         let put = Put { declared, expect: Expect::Any, places };
         self.state.suppose(&put.declared);
         self.file.puts.push(put);
@@ -150,7 +157,8 @@ impl Reader<'_> {
 
 /// A value for each label that the job reads; one that passes a simple `keep` rule, so that the sample is scraped.
 fn sample_labels(job: &Job, meta: &MetaLabels) -> Labels {
-    let mut labels: Labels = meta.named.iter().map(|name| (name.clone(), "sample".to_owned())).collect();
+    let mut labels: Labels =
+        meta.named.iter().map(|name| (name.clone(), "sample".to_owned())).collect();
     for rule in rules(&job.spec).iter().filter(|rule| rule["action"] == "keep") {
         let label = rule["source_labels"][0].as_str().and_then(|name| labels.get_mut(name));
         let (Some(value), Some(regex)) = (label, rule["regex"].as_str()) else { continue };

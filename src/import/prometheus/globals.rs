@@ -84,7 +84,8 @@ impl Globals {
 
     /// Writes into a job what it inherited, where the cluster would give it something else.
     pub(super) fn apply_to_job(&self, spec: &mut Map<String, Value>) {
-        let global = |key: &str, default: &str| self.timing.get(key).cloned().unwrap_or(json!(default));
+        let global =
+            |key: &str, default: &str| self.timing.get(key).cloned().unwrap_or(json!(default));
         let as_text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
         let global_interval = global("scrape_interval", DEFAULT_INTERVAL);
         let global_timeout =

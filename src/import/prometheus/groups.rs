@@ -27,13 +27,22 @@ pub(crate) struct TargetGroup {
 }
 
 impl Reader<'_> {
-    pub(super) fn groups(&mut self, job: &Raw, called: &str, meta: &MetaLabels) -> Vec<TargetGroup> {
+    pub(super) fn groups(
+        &mut self,
+        job: &Raw,
+        called: &str,
+        meta: &MetaLabels,
+    ) -> Vec<TargetGroup> {
         let mut groups = Vec::new();
         for entry in list(job, "static_configs") {
             match group(entry) {
                 Ok(group) => groups.push(group),
                 Err(why) => {
-                    self.file.problem(entry.place.0, Code::Malformed, format!("job {called}: {why}"));
+                    self.file.problem(
+                        entry.place.0,
+                        Code::Malformed,
+                        format!("job {called}: {why}"),
+                    );
                 }
             }
         }
@@ -86,19 +95,22 @@ fn groups_of_file(document: &Raw) -> Result<Vec<TargetGroup>, String> {
     if !matches!(document.value, RawValue::List(_) | RawValue::Null) {
         return Err("it must be a list of entries with `targets` and `labels`".to_owned());
     }
-    let at_line = |entry: &Raw| group(entry).map_err(|why| format!("line {}: {why}", entry.place.0));
+    let at_line =
+        |entry: &Raw| group(entry).map_err(|why| format!("line {}: {why}", entry.place.0));
     items(document).iter().map(at_line).collect()
 }
 
 fn group(entry: &Raw) -> Result<TargetGroup, String> {
-    let malformed = || "an entry has a list `targets` and a map `labels`, and nothing else".to_owned();
+    let malformed =
+        || "an entry has a list `targets` and a map `labels`, and nothing else".to_owned();
     let RawValue::Map(fields) = &entry.value else { return Err(malformed()) };
     let mut group = TargetGroup { line: entry.place.0, ..TargetGroup::default() };
     for (key, value) in fields {
         match (key.as_str(), &value.value) {
             ("targets" | "labels", RawValue::Null) => {}
             ("targets", RawValue::List(targets)) => {
-                group.targets = targets.iter().map(text).collect::<Option<_>>().ok_or_else(malformed)?;
+                group.targets =
+                    targets.iter().map(text).collect::<Option<_>>().ok_or_else(malformed)?;
             }
             ("labels", RawValue::Map(_)) => {
                 // To Prometheus, an empty label is none.

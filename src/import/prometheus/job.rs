@@ -109,7 +109,12 @@ impl Reader<'_> {
     }
 
     /// The fields of the job that say how it scrapes.
-    fn settings(&mut self, job: &Raw, name: &Name, called: &str) -> (Map<String, Value>, Positions) {
+    fn settings(
+        &mut self,
+        job: &Raw,
+        name: &Name,
+        called: &str,
+    ) -> (Map<String, Value>, Positions) {
         let (mut spec, mut positions) = (Map::new(), Positions::default());
         positions.set("", job.place);
         let holder = Holder { kind: Kind::ScrapeJob, name, called };
@@ -151,12 +156,14 @@ impl Reader<'_> {
     }
 
     fn without_old_self(&mut self, job: &mut Job) {
-        let mut addresses = rules(&job.spec).iter().filter(|it| it["target_label"] == "__address__");
+        let mut addresses =
+            rules(&job.spec).iter().filter(|it| it["target_label"] == "__address__");
         if addresses.any(|rule| constant(rule).is_some()) {
             return;
         }
         for group in &mut job.groups {
-            let gone: Vec<_> = group.targets.extract_if(.., |it| old_host::is_old_self(it)).collect();
+            let gone: Vec<_> =
+                group.targets.extract_if(.., |it| old_host::is_old_self(it)).collect();
             if !gone.is_empty() {
                 let message = format!(
                     "{} was the old monitoring system itself: Watchkeep monitors its own programs",

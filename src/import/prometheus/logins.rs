@@ -97,7 +97,8 @@ impl Reader<'_> {
         let Value::Object(mut tls) = plain(config) else { return plain(config) };
         let credentials = &self.options.upload.credentials;
         let content = |name: &str| {
-            let (key, value) = pairs(config).iter().find(|(key, _)| key.trim_end_matches("_file") == name)?;
+            let (key, value) =
+                pairs(config).iter().find(|(key, _)| key.trim_end_matches("_file") == name)?;
             match credentials.shown(key, text(value)?)? {
                 Credential::Value(content) => Some((key, content, value.place)),
                 Credential::Elsewhere(_) => None,
@@ -108,7 +109,9 @@ impl Reader<'_> {
             // One file may have both; everybody who sees the job can read its certificates.
             let blocks = pem.expose().split_inclusive("-----END CERTIFICATE-----");
             let blocks = blocks.filter(|block| block.ends_with("-----END CERTIFICATE-----"));
-            let blocks = blocks.filter_map(|it| Some(format!("{}\n", &it[it.rfind("-----BEGIN CERTIFICATE-----")?..])));
+            let blocks = blocks.filter_map(|it| {
+                Some(format!("{}\n", &it[it.rfind("-----BEGIN CERTIFICATE-----")?..]))
+            });
             let certificates: String = blocks.collect();
             if !certificates.is_empty() {
                 tls.remove(key);
@@ -121,7 +124,8 @@ impl Reader<'_> {
             tls.insert("key_secret".to_owned(), json!(secret));
         }
         if let Some(path) = tls.get("ca_file").and_then(Value::as_str) {
-            let note = format!("{holder}: every node needs the file {path}, unless you import it, too");
+            let note =
+                format!("{holder}: every node needs the file {path}, unless you import it, too");
             self.file.note(config.place.0, note);
         }
         Value::Object(tls)
@@ -129,7 +133,13 @@ impl Reader<'_> {
 
     /// The secret for what is shown: the one that is there for it, or that something else of this file has for
     /// the same.
-    fn secret(&mut self, holder: &Holder<'_>, shown: Credential, place: (u32, u32), is_key: bool) -> Name {
+    fn secret(
+        &mut self,
+        holder: &Holder<'_>,
+        shown: Credential,
+        place: (u32, u32),
+        is_key: bool,
+    ) -> Name {
         let value = match &shown {
             Credential::Value(value) => Some(value),
             Credential::Elsewhere(_) => None,
@@ -141,7 +151,10 @@ impl Reader<'_> {
         }
         let stored = self.state.get(holder.kind, holder.name.as_str());
         let stored = stored.map(|it| references(it.kind, &it.spec));
-        let stored = stored.into_iter().flatten().find(|it| it.kind == Kind::Secret && (it.path == KEY_FIELD) == is_key);
+        let stored = stored
+            .into_iter()
+            .flatten()
+            .find(|it| it.kind == Kind::Secret && (it.path == KEY_FIELD) == is_key);
         let stored = stored.and_then(|reference| reference.key()).map(|key| key.name);
         let (line, is_new) = (place.0, stored.is_none());
         let (title, usual) = holder.secret();

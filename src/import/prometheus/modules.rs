@@ -3,10 +3,7 @@
 use super::{items, pairs, text};
 use crate::form::{find, get};
 use watchkeep_admission::document::raw::{Raw, RawValue};
-use watchkeep_model::{
-    duration::duration_ms,
-    spec::HttpCheck,
-};
+use watchkeep_model::{duration::duration_ms, spec::HttpCheck};
 use watchkeep_render::has_module;
 
 /// How long the nodes' own modules wait.
@@ -46,7 +43,8 @@ pub(super) fn translate(name: &str, config: Option<&Raw>) -> Result<Module, Stri
     let prober = get(module, "prober").unwrap_or_default();
     let mut options = Vec::new();
     flatten(find(module, &prober), &mut options);
-    let is_ipv4 = take(&mut options, "preferred_ip_protocol").and_then(text).is_none_or(|it| it == "ip4");
+    let is_ipv4 =
+        take(&mut options, "preferred_ip_protocol").and_then(text).is_none_or(|it| it == "ip4");
     if is_ipv4 {
         // Only a host without an IPv4 address can tell the difference.
         take(&mut options, "ip_protocol_fallback");

@@ -21,7 +21,8 @@ pub(super) fn is_local(address: &str) -> bool {
     let ip = host.trim_matches(['[', ']']).parse::<IpAddr>();
     host.eq_ignore_ascii_case("localhost")
         || ip.is_ok_and(|ip| ip.is_loopback() || ip.is_unspecified())
-        || (host.is_empty() && address.strip_prefix(':').is_some_and(|it| it.parse::<u16>().is_ok()))
+        || (host.is_empty()
+            && address.strip_prefix(':').is_some_and(|it| it.parse::<u16>().is_ok()))
 }
 
 /// The old Prometheus and Alertmanager, as every example has them.

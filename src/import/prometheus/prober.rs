@@ -126,7 +126,8 @@ impl Reader<'_> {
             rules.retain(|rule| rule["target_label"] != MODULE_LABEL && !shows_module(rule));
         }
         let has_checks = modules.values().any(|module| module.check.is_some());
-        let usual = modules.get(of_job).filter(|_| !has_checks).map_or(DEFAULT_MODULE, |it| &it.name);
+        let usual =
+            modules.get(of_job).filter(|_| !has_checks).map_or(DEFAULT_MODULE, |it| &it.name);
         if let Value::Object(params) = job.spec.entry("params").or_insert(json!({})) {
             params.insert("module".to_owned(), json!([usual]));
         }
@@ -134,7 +135,9 @@ impl Reader<'_> {
             let module = &modules[name];
             group.labels.remove(MODULE_LABEL);
             group.labels.extend(shown.iter().map(|label| (label.clone(), name.clone())));
-            group.labels.extend((module.name != usual).then(|| (MODULE_LABEL.into(), module.name.clone())));
+            group
+                .labels
+                .extend((module.name != usual).then(|| (MODULE_LABEL.into(), module.name.clone())));
             group.check.clone_from(&module.check);
         }
         for note in modules.values().filter_map(|module| module.note.as_ref()) {
@@ -158,7 +161,8 @@ fn address_rule(spec: &mut Map<String, Value>) -> Option<&mut Value> {
 fn module_choice(spec: &Map<String, Value>) -> Result<(String, String), String> {
     let param = spec.get("params").and_then(|params| params["module"][0].as_str());
     let param = param.unwrap_or(DEFAULT_MODULE);
-    let rules: Vec<_> = rules(spec).iter().filter(|it| it["target_label"] == MODULE_LABEL).collect();
+    let rules: Vec<_> =
+        rules(spec).iter().filter(|it| it["target_label"] == MODULE_LABEL).collect();
     let choice = match rules[..] {
         [] => Some((param, MODULE_LABEL)),
         [rule] => constant(rule).map(|it| (it, "")).or(copied_label(rule).map(|it| (param, it))),

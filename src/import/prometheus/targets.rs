@@ -3,7 +3,10 @@
 use super::{Reader, TargetGroup, constant, rules};
 use crate::{names, targets};
 use serde_json::{Map, Value, json};
-use std::{collections::{BTreeMap, BTreeSet, HashSet}, rc::Rc};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashSet},
+    rc::Rc,
+};
 use watchkeep_admission::code::Code;
 use watchkeep_model::{Kind, Name, Resource, cluster::DeclaredState, spec::Target};
 
@@ -97,7 +100,8 @@ impl StoredTargets {
         let of_project = || overlapping.iter().filter(|(_, it)| it.project == new.project);
         let has_all = |stored: &Target| {
             (&stored.labels, &stored.check) == (&new.labels, &new.check)
-                && stored.targets.iter().filter(|it| addresses.contains(it)).count() >= addresses.len()
+                && stored.targets.iter().filter(|it| addresses.contains(it)).count()
+                    >= addresses.len()
         };
         if let Some((name, stored)) = of_project().find(|(_, stored)| has_all(stored)) {
             return Some(((*name).clone(), (*stored).clone()));

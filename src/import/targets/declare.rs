@@ -250,7 +250,12 @@ impl<'a> Declarer<'a> {
         let addresses: HashSet<&String> = spec.targets.iter().collect();
         let first = &spec.targets[0];
         let mut elsewhere = None;
-        for name in self.watched.sharing(&spec) {
+        let mut sharing = self.watched.sharing(&spec);
+        // A target with the very same labels is meant before one that would get other labels.
+        sharing.sort_by_cached_key(|name| {
+            self.watched.get(name).is_none_or(|it| it.spec.labels != spec.labels)
+        });
+        for name in sharing {
             let Some(stored) = self.watched.get(&name) else { continue };
             let job = &stored.spec.job;
             if *job != spec.job {

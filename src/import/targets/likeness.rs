@@ -4,7 +4,7 @@
 use super::{
     address::{place_like, tidy},
     entry::several,
-    heads::Column,
+    heads::{Column, column},
     inventory::Section,
     secrets::without_values,
     table::{Row, Table},
@@ -44,7 +44,9 @@ impl LineKind {
         if let Some((key, value)) = keyed.filter(|(key, _)| !key.trim().contains([' ', '\t'])) {
             let is_indented = line.starts_with([' ', '\t']);
             let are_names = is_where(key) || is_list(value) || words.iter().all(|it| is_name(it));
-            return if !is_indented && are_names && !words.is_empty() {
+            return if column(key) == Column::Port {
+                Self::Prose
+            } else if !is_indented && are_names && !words.is_empty() {
                 Self::Hosts
             } else if value.trim().contains(' ') {
                 Self::Prose

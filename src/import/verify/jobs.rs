@@ -86,12 +86,16 @@ impl JobBaseline {
         let listed: BTreeSet<String> = listed.map(|address| self.relocated(address)).collect();
         let of_job = pools.iter().filter(|pool| self.jobs.iter().any(|it| it.as_str() == pool.job));
         let runs = |pool: &ScrapePool| {
-            let mut groups: Vec<TargetGroup> = serde_json::from_slice(&pool.targets).unwrap_or_default();
+            let mut groups: Vec<TargetGroup> =
+                serde_json::from_slice(&pool.targets).unwrap_or_default();
             // An object that was there may have more addresses.
             for group in &mut groups {
-                group.targets.retain(|it| it == SAMPLE_ADDRESS || listed.contains(&self.relocated(it)));
+                group
+                    .targets
+                    .retain(|it| it == SAMPLE_ADDRESS || listed.contains(&self.relocated(it)));
             }
-            let fields = FIELDS.iter().filter_map(|key| Some(format!("{key}: {}", pool.config.get(*key)?)));
+            let fields =
+                FIELDS.iter().filter_map(|key| Some(format!("{key}: {}", pool.config.get(*key)?)));
             let name = pool.config["job_name"].as_str().unwrap_or_default();
             scrapes::runs(name, global, &fields.collect::<Vec<_>>(), &groups)
         };
@@ -105,9 +109,13 @@ impl JobBaseline {
     /// Without what is different on purpose: the old host, and the prober with its names of modules.
     fn targets(&self, scrapes: Vec<Scrape>, is_before: bool) -> Targets {
         let mut targets = Targets::new();
-        for Scrape { discovered, mut labels } in scrapes.into_iter().filter(|it| !it.labels.is_empty()) {
+        for Scrape { discovered, mut labels } in
+            scrapes.into_iter().filter(|it| !it.labels.is_empty())
+        {
             let address = discovered.get(ADDRESS).cloned().unwrap_or_default();
-            if labels.contains_key(ENCODED_ADDRESS) && labels.get(ENCODED_ADDRESS) == labels.get("__param_target") {
+            if labels.contains_key(ENCODED_ADDRESS)
+                && labels.get(ENCODED_ADDRESS) == labels.get("__param_target")
+            {
                 labels.insert("__param_target".to_owned(), address.clone());
             }
             if let Some(modules) = &self.prober_modules {
@@ -149,7 +157,10 @@ impl JobBaseline {
                     Some(new) => format!("will have {}", added.changes(&old, &new).join(", ")),
                     None => "will no longer be scraped".to_owned(),
                 };
-                messages.push(format!("{} {effect}", if is_sample { "a discovered target" } else { &address }));
+                messages.push(format!(
+                    "{} {effect}",
+                    if is_sample { "a discovered target" } else { &address }
+                ));
             }
         }
         let new = after.iter().filter(|(_, scrapes)| !scrapes.is_empty());
@@ -173,7 +184,8 @@ struct AddedLabels<'a> {
 impl AddedLabels<'_> {
     /// What else is not as it was.
     fn changes(&mut self, old: &Labels, new: &Labels) -> Vec<String> {
-        let of_project = new.get("project").map(|it| self.state.project_labels(it)).unwrap_or_default();
+        let of_project =
+            new.get("project").map(|it| self.state.project_labels(it)).unwrap_or_default();
         let names: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
         let mut changes = Vec::new();
         for name in names {
@@ -199,7 +211,8 @@ fn meaning(label: &str) -> Option<String> {
     if let Some(name) = label.strip_prefix("__param_") {
         return (!is_secret_param(name)).then(|| format!("parameter {name}"));
     }
-    let of_request = REQUEST.iter().find(|(name, _)| *name == label).map(|(_, it)| (*it).to_owned());
+    let of_request =
+        REQUEST.iter().find(|(name, _)| *name == label).map(|(_, it)| (*it).to_owned());
     of_request.or_else(|| (!label.starts_with("__")).then(|| format!("label {label}")))
 }
 
@@ -210,7 +223,8 @@ pub(super) async fn compare(
     intended: &mut BTreeSet<String>,
 ) -> Section {
     let jobs = files.iter().enumerate();
-    let jobs: Vec<_> = jobs.flat_map(|(at, it)| it.baseline.jobs.iter().map(move |job| (at, job))).collect();
+    let jobs: Vec<_> =
+        jobs.flat_map(|(at, it)| it.baseline.jobs.iter().map(move |job| (at, job))).collect();
     if jobs.is_empty() {
         return Section::default();
     }
@@ -222,7 +236,9 @@ pub(super) async fn compare(
     for (file, job) in jobs {
         let (before, after) = (job.runs_before(), job.runs_after(&pools, &global));
         if runs.len() + before.len() + after.len() > MAX_RUNS {
-            section.not_compared.push(format!("job {}: this import has too many targets", job.name));
+            section
+                .not_compared
+                .push(format!("job {}: this import has too many targets", job.name));
             continue;
         }
         planned.push((file, job, before.len(), after.len()));
@@ -232,7 +248,8 @@ pub(super) async fn compare(
     for run in &runs {
         pending.push(run.scrapes(tools));
     }
-    let mut results = stream::iter(pending).buffered(CONCURRENCY).collect::<Vec<_>>().await.into_iter();
+    let mut results =
+        stream::iter(pending).buffered(CONCURRENCY).collect::<Vec<_>>().await.into_iter();
     let mut added = AddedLabels { state: after, seen: BTreeSet::new() };
     for (file, job, n_before, n_after) in planned {
         let mut side = |count, is_before| -> Result<Targets, ToolError> {
@@ -242,11 +259,14 @@ pub(super) async fn compare(
         };
         let part = match (side(n_before, true), side(n_after, false)) {
             (Ok(before), Ok(after)) => job.section(before, after, &mut added),
-            (Err(why), _) | (_, Err(why)) => Section::not_compared(format!("job {}: {why}", job.name)),
+            (Err(why), _) | (_, Err(why)) => {
+                Section::not_compared(format!("job {}: {why}", job.name))
+            }
         };
         section.add(part, file);
         if job.prober_modules.is_some() {
-            intended.insert("the nodes' own prober takes the place of blackbox_exporter".to_owned());
+            intended
+                .insert("the nodes' own prober takes the place of blackbox_exporter".to_owned());
         }
         intended.extend(job.old_host.iter().map(|host| format!("localhost becomes {host}")));
     }
@@ -267,14 +287,17 @@ fn rendered(
     let imported: BTreeSet<&Name> = jobs.iter().flat_map(|(_, job)| &job.targets).collect();
     let others = after.of(Kind::Target).filter(|it| !imported.contains(&it.name));
     let mut state = after.without(&others.map(watchkeep_model::Resource::key).collect::<Vec<_>>());
-    for (number, (source, labels)) in jobs.iter().filter_map(|(_, job)| job.sample.as_ref()).enumerate() {
+    for (number, (source, labels)) in
+        jobs.iter().filter_map(|(_, job)| job.sample.as_ref()).enumerate()
+    {
         let Some(source) = after.get(Kind::Source, source.as_str()) else { continue };
         let Ok(name) = format!("sample.invalid-{number}").parse() else { continue };
         let spec = json!({"job": source.spec["job"], "project": source.spec["project"],
             "targets": [SAMPLE_ADDRESS], "labels": labels});
         state.suppose(&Declared { kind: Kind::Target, name, labels: Labels::new(), spec });
     }
-    let settings = watchkeep_render::settings(&state).map_err(|error| error.to_string())?.prometheus;
+    let settings =
+        watchkeep_render::settings(&state).map_err(|error| error.to_string())?.prometheus;
     let global = json!({"scrape_interval": settings.scrape_interval, "scrape_timeout": settings.scrape_timeout});
     let pools = scrape_pools(&state, *node, facts).map_err(|error| error.to_string())?;
     Ok((pools, global.to_string()))
@@ -291,7 +314,9 @@ fn flow(value: &Raw) -> String {
         RawValue::Null => "null".to_owned(),
         RawValue::Text(text) => json!(text).to_string(),
         RawValue::Bare(text) => text.clone(),
-        RawValue::List(items) => format!("[{}]", items.iter().map(flow).collect::<Vec<_>>().join(", ")),
+        RawValue::List(items) => {
+            format!("[{}]", items.iter().map(flow).collect::<Vec<_>>().join(", "))
+        }
         RawValue::Map(fields) => format!("{{{}}}", flow_fields(fields.iter()).join(", ")),
     }
 }

@@ -76,7 +76,11 @@ pub fn has_baseline(file: &FileRead) -> bool {
 }
 
 /// `after` is the state with all objects of `files` that can be written.
-pub async fn compare(files: &[FileRead], after: &DeclaredState, checker: &dyn Checker) -> Comparison {
+pub async fn compare(
+    files: &[FileRead],
+    after: &DeclaredState,
+    checker: &dyn Checker,
+) -> Comparison {
     let tools = Tools::new(checker);
     let mut comparison = Comparison::default();
     comparison.targets = jobs::compare(files, after, &tools, &mut comparison.intended).await;
@@ -127,7 +131,8 @@ impl Comparison {
         };
         let routes = &self.routes;
         let has_all_routes = routes.differences.is_empty() && routes.not_compared.is_empty();
-        let routes = counted(routes, "routes").map(|it| if has_all_routes { "all routes".into() } else { it });
+        let routes = counted(routes, "routes")
+            .map(|it| if has_all_routes { "all routes".into() } else { it });
         let parts = [counted(&self.targets, "targets"), counted(&self.rules, "rules"), routes];
         let parts: Vec<String> = parts.into_iter().flatten().collect();
         let mut clauses = vec![match parts.split_last() {

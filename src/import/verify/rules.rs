@@ -29,7 +29,9 @@ pub(super) async fn compare(
     for (at, file) in files.iter().enumerate() {
         let Some(text) = &file.baseline.rule_file else { continue };
         if compared.len() == MAX_FILES {
-            section.not_compared.push(format!("{}: this import has too many rule files", file.file));
+            section
+                .not_compared
+                .push(format!("{}: this import has too many rule files", file.file));
             continue;
         }
         compared.push((at, file, text));
@@ -50,7 +52,8 @@ async fn count(text: &str, tools: &Tools<'_>) -> Result<usize, ToolError> {
     const FILE: &str = "rules.yml";
     let args = ["check", "rules", "--lint=none", FILE];
     let output = tools.run(Program::Promtool, &args, &[(FILE, text)]).await?;
-    let count = output.split_once("SUCCESS: ").and_then(|(_, it)| it.split(' ').next()?.parse().ok());
+    let count =
+        output.split_once("SUCCESS: ").and_then(|(_, it)| it.split(' ').next()?.parse().ok());
     count.ok_or_else(|| ToolError("promtool did not count its rules".to_owned()))
 }
 
@@ -86,15 +89,20 @@ fn compare_file(
             match fields.into_iter().find(|key| !is_same(key, &old[*key], &new[*key])) {
                 None => section.same += 1,
                 Some(key) => {
-                    let name = get(rule, "alert").or_else(|| get(rule, "record")).unwrap_or_default();
-                    let message = format!("rule {name}: `{key}` will be {} instead of {}", new[key], old[key]);
+                    let name =
+                        get(rule, "alert").or_else(|| get(rule, "record")).unwrap_or_default();
+                    let message = format!(
+                        "rule {name}: `{key}` will be {} instead of {}",
+                        new[key], old[key]
+                    );
                     section.differs(rule.place.0, message);
                 }
             }
         }
     }
     if section.same != total && section.differences.is_empty() {
-        section.differs(0, format!("promtool finds {total} rules, and {} are imported", section.same));
+        section
+            .differs(0, format!("promtool finds {total} rules, and {} are imported", section.same));
     }
     section.same = section.same.min(total);
     section

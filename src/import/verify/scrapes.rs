@@ -8,14 +8,8 @@ use watchkeep_model::label::Labels;
 
 /// The fields of a job that decide this. None of them names a file or a server, so a copy with only these is safe
 /// to run.
-pub(super) const FIELDS: [&str; 6] = [
-    "metrics_path",
-    "params",
-    "relabel_configs",
-    "scheme",
-    "scrape_interval",
-    "scrape_timeout",
-];
+pub(super) const FIELDS: [&str; 6] =
+    ["metrics_path", "params", "relabel_configs", "scheme", "scrape_interval", "scrape_timeout"];
 
 /// promtool compares each target of a run with all others, and only 256 KiB of its output are kept.
 const MAX_TARGETS: usize = 100;
@@ -50,7 +44,9 @@ pub(super) fn runs(job: &str, global: &str, fields: &[String], groups: &[TargetG
             bytes += size;
             let entry = json!({"targets": [address], "labels": labels});
             match chunks.last_mut() {
-                Some(last) if last.len() < MAX_TARGETS && bytes <= MAX_LABEL_BYTES => last.push(entry),
+                Some(last) if last.len() < MAX_TARGETS && bytes <= MAX_LABEL_BYTES => {
+                    last.push(entry)
+                }
                 _ => {
                     chunks.push(vec![entry]);
                     bytes = size;

@@ -61,7 +61,12 @@ impl<'a> Tools<'a> {
         })
     }
 
-    fn trial(&self, program: Program, args: &[&str], files: &[(&str, &str)]) -> Result<Trial, ToolError> {
+    fn trial(
+        &self,
+        program: Program,
+        args: &[&str],
+        files: &[(&str, &str)],
+    ) -> Result<Trial, ToolError> {
         let (build, name) = match program {
             Program::Promtool => ("prometheus", "promtool"),
             Program::Amtool => ("alertmanager", "amtool"),

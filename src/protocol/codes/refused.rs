@@ -125,6 +125,17 @@ pub(super) const PAGES: &[Page] = &[
         "`watchkeep upgrade` 会显示正在进行的升级，`watchkeep upgrade --stop` 会终止它。",
     ),
     p(
+        "WK-2043",
+        "The block is not imported",
+        "A file of an old Prometheus' block could not be stored: a node or the object store does not respond, a disk is full, or a part of the block is missing. Blocks that were imported before are kept.",
+        "Remove the cause that the message names, and run `watchkeep storage import` again: it continues where it stopped.",
+    )
+    .zh(
+        "数据块未导入",
+        "原 Prometheus 数据块中的文件无法保存：节点或对象存储没有响应、磁盘已满，或者数据块不完整。之前已导入的数据块不受影响。",
+        "排除提示中的原因后，重新运行 `watchkeep storage import`，它会从中断处继续。",
+    ),
+    p(
         "WK-2050",
         "Internal error",
         "A bug in Watchkeep, or damaged data. The log of the node has the details under the request id.",

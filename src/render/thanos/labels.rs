@@ -20,7 +20,7 @@ use watchkeep_model::shard::Shard;
 const REPLICA: &str = "watchkeep_replica";
 const SHARD: &str = "watchkeep_shard";
 /// Cluster and node, as `CLUSTER/NODE`.
-pub(super) const ORIGIN: &str = "watchkeep_origin";
+pub const ORIGIN: &str = "watchkeep_origin";
 
 const ASKED: &str = "$externalLabels.cluster";
 

@@ -25,6 +25,7 @@ pub(super) mod sidecar;
 pub(super) mod store;
 
 pub use bucket::list_of_uploaded;
+pub use labels::ORIGIN;
 pub(super) use labels::{
     alert_relabeling, are_told_apart, external_labels, of_all, sent_relabeling, with_cluster,
 };

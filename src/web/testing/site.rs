@@ -7,6 +7,7 @@ use std::sync::Arc;
 use watchkeep_admission::{Admission, CheckFailure, Checker};
 use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::Lookup;
+use watchkeep_history::replicas::{LocalBlocks, ReplicaBlocks};
 use watchkeep_model::{Kind, NodeId, label::Labels, spec::RoleName};
 use watchkeep_peer::data_key::DataKey;
 use watchkeep_region::Regions;
@@ -95,6 +96,11 @@ pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
         }),
         installer: Arc::new(FakeInstaller),
         upgrades: watchkeep_upgrade::testing::intake(dir.path()),
+        blocks: ReplicaBlocks {
+            me: NodeId(1),
+            local: LocalBlocks::open(dir.path().join("components")).unwrap(),
+            transport: testing::MemoryNetwork::default().transport(NodeId(1)),
+        },
         lookup: lookup(),
         regions: Arc::new(Regions::new(store.clone(), Arc::new(|_| Err(String::new())), lookup())),
         seen: Projects::All,

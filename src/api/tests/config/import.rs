@@ -237,5 +237,8 @@ async fn an_upload_above_the_limit_is_refused_before_its_body_is_read() {
     let rows = "10.0.0.5\n".repeat(100_000);
     let plan = bring(&site, &olga, &format!("{PATH}&dry_run=true"), rows.as_bytes()).await.json();
     let problem = plan["files"][0]["problems"][0]["message"].as_str().unwrap();
-    assert!(problem.contains("100000 lines") && problem.contains("at most 20000 hosts"), "{problem}");
+    assert!(
+        problem.contains("100000 lines") && problem.contains("at most 20000 hosts"),
+        "{problem}"
+    );
 }

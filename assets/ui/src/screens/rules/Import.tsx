@@ -51,7 +51,9 @@ export function Import() {
     change();
     setAnswer(null);
   };
-  const needsOldHost = answer?.files.some((file) => file.problems.some((it) => it.message.includes("--old-host")));
+  const needsOldHost = answer?.files.some((file) =>
+    file.problems.some((it) => it.message.includes("--old-host")),
+  );
   const good = answer !== null && changesOf(answer).length > 0;
 
   return (

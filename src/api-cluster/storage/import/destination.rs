@@ -1,0 +1,144 @@
+//! What the cluster would keep of old blocks, and which project their series belong to.
+
+use super::sink::Sink;
+use crate::program;
+use serde::Deserialize;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_health::replica;
+use watchkeep_history::{owners::Owners, plan::Destination};
+use watchkeep_model::{
+    Kind, NodeId,
+    duration::duration_ms,
+    label::Labels,
+    shard::Shard,
+    spec::{RuleGroup, StorageRetention},
+};
+use watchkeep_observe::exposition::sample;
+use watchkeep_render as render;
+use watchkeep_scope::access::DIMENSIONS;
+use watchkeep_web::deps::Deps;
+
+pub(super) async fn read(deps: &Deps, sink: &Sink) -> Result<Destination, String> {
+    let limits = if let Sink::Replicas(nodes) = sink {
+        of_replicas(deps, nodes).await?
+    } else {
+        let storage = render::settings(&deps.whole()).map_err(|error| error.to_string())?.storage;
+        of_long_term(&storage.map(|storage| storage.retention).unwrap_or_default(), now())
+    };
+    Ok(Destination { owners: owners(deps).await?, ..limits })
+}
+
+fn now() -> i64 {
+    now_unix_ms().cast_signed()
+}
+
+fn of_long_term(retention: &StorageRetention, now: i64) -> Destination {
+    let since = |time: &Option<String>| {
+        let age = duration_ms(time.as_deref()?).filter(|age| *age > 0)?;
+        Some(now.saturating_sub_unsigned(age))
+    };
+    let all = [&retention.raw, &retention.five_minutes, &retention.one_hour].map(since);
+    // `None`, for ever, sorts first.
+    let kept_since = all.into_iter().min().flatten();
+    Destination { long_term: true, kept_since, raw_since: all[0], ..Destination::default() }
+}
+
+/// The tightest limits that the Prometheus on these nodes run with.
+pub(super) async fn of_replicas(deps: &Deps, nodes: &[NodeId]) -> Result<Destination, String> {
+    let mut all = Destination { accepted_until: Some(now()), ..Destination::default() };
+    for node in nodes {
+        let name = deps.whole().members.get(node).map(|it| it.name.clone()).unwrap_or_default();
+        let metrics = program::ask(deps, *node, Shard::FIRST.prometheus(), "/metrics").await;
+        let metrics =
+            metrics.map_err(|why| format!("Prometheus on {name} must be running: {why}"))?;
+        let one = of_prometheus(&String::from_utf8_lossy(&metrics), now());
+        let one = one.ok_or_else(|| format!("Prometheus on {name} is still starting"))?;
+        all.kept_since = all.kept_since.max(one.kept_since);
+        all.accepted_until = all.accepted_until.min(one.accepted_until);
+        all.free_bytes = all.free_bytes.into_iter().chain(one.free_bytes).min();
+    }
+    Ok(all)
+}
+
+#[expect(
+    clippy::cast_possible_truncation,
+    reason = "whole numbers; that of an empty head saturates"
+)]
+fn of_prometheus(metrics: &str, now: i64) -> Option<Destination> {
+    let value = |name: &str| Some(sample(metrics, &format!("prometheus_tsdb_{name}"))? as i64);
+    let limit = |name: &str| value(name).filter(|limit| *limit > 0);
+    let parts =
+        ["storage_blocks_bytes", "wal_storage_size_bytes", "head_chunks_storage_size_bytes"];
+    let used: i64 = parts.into_iter().filter_map(value).sum();
+    Some(Destination {
+        kept_since: limit("retention_limit_seconds").map(|seconds| now - seconds * 1000),
+        accepted_until: Some(value("head_min_time")?),
+        free_bytes: limit("retention_limit_bytes").map(|it| u64::try_from(it - used).unwrap_or(0)),
+        ..Destination::default()
+    })
+}
+
+#[derive(Deserialize)]
+struct QueryResponse {
+    data: QueryData,
+}
+
+#[derive(Deserialize)]
+struct QueryData {
+    result: Vec<Sample>,
+}
+
+#[derive(Deserialize)]
+struct Sample {
+    metric: Labels,
+}
+
+/// Targets are read from `up`, since only Prometheus knows their `job` and `instance` after relabelling.
+async fn owners(deps: &Deps) -> Result<Owners, String> {
+    let (state, replicas, request) =
+        (deps.whole(), deps.replicas(), replica::get("/api/v1/query?query=up"));
+    let (_, response) = replica::ask(&replicas, &state, "prometheus", &request)
+        .await
+        .map_err(|error| error.to_string())?;
+    let targets: QueryResponse = serde_json::from_slice(response.body())
+        .map_err(|_| format!("Prometheus responds with {} to a query", response.status()))?;
+    let mut owners = Owners::default();
+    for Sample { metric: mut labels } in targets.data.result {
+        let [job, instance] =
+            ["job", "instance"].map(|name| labels.remove(name).unwrap_or_default());
+        labels.retain(|name, _| DIMENSIONS.contains(&name.as_str()));
+        owners.add_target(&job, &instance, &labels);
+    }
+    // The results of a group that reads all projects keep the labels of their targets.
+    let groups = state.of(Kind::RuleGroup).filter_map(|group| group.spec_as::<RuleGroup>().ok());
+    for group in groups.filter(|group| !group.read_all_projects && !group.project.is_empty()) {
+        let labels = state.project_labels(&group.project);
+        for rule in &group.rules {
+            match (&rule.record, &rule.alert) {
+                (Some(name), _) => owners.add_record(name, &labels),
+                (_, Some(name)) => owners.add_alert(name, &labels),
+                _ => {}
+            }
+        }
+    }
+    Ok(owners)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_term_storage_keeps_a_block_as_long_as_its_longest_retention() {
+        let time = |text: &str| Some(text.to_owned());
+        let mut retention =
+            StorageRetention { raw: time("1s"), five_minutes: time("3s"), one_hour: None };
+        let limits = |retention: &StorageRetention| {
+            let limits = of_long_term(retention, 10_000);
+            (limits.raw_since, limits.kept_since)
+        };
+        assert_eq!(limits(&retention), (Some(9000), None));
+        retention.one_hour = time("2s");
+        assert_eq!(limits(&retention), (Some(9000), Some(7000)));
+    }
+}

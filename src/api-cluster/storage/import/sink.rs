@@ -1,0 +1,177 @@
+//! Where imported blocks go: to long-term storage, or else to each Prometheus of the first shard.
+
+use crate::bucket::{self, Bucket, Payload};
+use futures_util::{StreamExt as _, TryStreamExt as _, future::try_join_all, stream};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs::File,
+    io,
+    path::{Path, PathBuf},
+};
+use tokio_util::io::ReaderStream;
+use watchkeep_base::disk;
+use watchkeep_history::{
+    block::{META, Meta},
+    folder::{self, Folder},
+};
+use watchkeep_model::{NodeId, shard::Shard, spec::StoragePlace};
+use watchkeep_render::{Placement, thanos};
+use watchkeep_web::deps::Deps;
+
+const PARALLEL_REQUESTS: usize = 8;
+const READ_BYTES: usize = 256 << 10;
+
+/// A file that a client has sent. It is removed when this is dropped.
+pub(super) struct ReceivedFile {
+    pub(super) path: PathBuf,
+    pub(super) sha256: String,
+    pub(super) bytes: u64,
+}
+
+impl ReceivedFile {
+    pub(super) const fn new(path: PathBuf) -> Self {
+        Self { path, sha256: String::new(), bytes: 0 }
+    }
+}
+
+impl Drop for ReceivedFile {
+    fn drop(&mut self) {
+        // What remains is removed at the next start.
+        let _ = std::fs::remove_file(&self.path);
+    }
+}
+
+pub(super) enum Sink {
+    Replicas(Vec<NodeId>),
+    Directory(PathBuf),
+    Bucket(Box<Bucket>),
+}
+
+impl Sink {
+    pub(super) fn of(deps: &Deps) -> Result<Self, String> {
+        let state = deps.whole();
+        let Some(place) = crate::storage::declared(&state) else {
+            let replicas = Placement::of(&state).prometheus.into_iter();
+            let nodes: Vec<NodeId> = replicas
+                .filter(|((shard, _), _)| *shard == Shard::FIRST)
+                .map(|(_, node)| node)
+                .collect();
+            return match nodes.is_empty() {
+                true => Err("no node runs Prometheus".to_owned()),
+                false => Ok(Self::Replicas(nodes)),
+            };
+        };
+        let nodes = deps.cluster.nodes();
+        if !nodes.iter().flat_map(|node| &node.status.components).any(|it| it.name == thanos::STORE)
+        {
+            return Err("no node runs Thanos Store, so nothing would read the blocks; see `watchkeep storage`".to_owned());
+        }
+        Ok(match place {
+            StoragePlace::Directory(place) => Self::Directory(place.directory.into()),
+            StoragePlace::S3(place) => Self::Bucket(Box::new(bucket::open(deps, &place)?)),
+            StoragePlace::Site(_) => Self::Bucket(Box::new(bucket::open_site(deps)?)),
+        })
+    }
+
+    /// Which of `blocks`, given with their sources, need not be sent.
+    pub(super) async fn present(
+        &self,
+        deps: &Deps,
+        blocks: &BTreeMap<String, Vec<String>>,
+    ) -> Result<BTreeSet<String>, String> {
+        let ids: Vec<String> = blocks.keys().cloned().collect();
+        match self {
+            Self::Replicas(nodes) => {
+                let mut present: BTreeSet<String> = ids.into_iter().collect();
+                for node in nodes {
+                    let stored = deps.blocks.list(*node, Shard::FIRST, None).await?;
+                    let sources: BTreeSet<&String> =
+                        stored.iter().flat_map(|it| &it.sources).collect();
+                    present.retain(|id| {
+                        !blocks[id].is_empty() && blocks[id].iter().all(|it| sources.contains(it))
+                    });
+                }
+                Ok(present)
+            }
+            Self::Directory(path) => {
+                in_folder(path, move |folder| {
+                    Ok(ids.into_iter().filter(|id| folder.has(id)).collect())
+                })
+                .await
+            }
+            Self::Bucket(bucket) => {
+                let look = |id: String| async move {
+                    Ok(bucket.size(&format!("{id}/{META}")).await?.map(|_| id))
+                };
+                let found: Result<Vec<Option<String>>, String> = stream::iter(ids)
+                    .map(look)
+                    .buffer_unordered(PARALLEL_REQUESTS)
+                    .try_collect()
+                    .await;
+                Ok(found?.into_iter().flatten().collect())
+            }
+        }
+    }
+
+    pub(super) async fn put(
+        &self,
+        deps: &Deps,
+        id: &str,
+        path: &str,
+        file: &ReceivedFile,
+    ) -> Result<(), String> {
+        match self {
+            Self::Replicas(nodes) => {
+                let copies = nodes.iter().map(|node| deps.blocks.put(*node, id, path, &file.path));
+                try_join_all(copies).await.map(drop)
+            }
+            Self::Directory(directory) => {
+                let (id, path, source) = (id.to_owned(), path.to_owned(), file.path.clone());
+                in_folder(directory, move |folder| folder.put(&id, &path, &mut File::open(source)?))
+                    .await
+            }
+            Self::Bucket(bucket) => {
+                let content =
+                    tokio::fs::File::open(&file.path).await.map_err(|error| error.to_string())?;
+                let body =
+                    reqwest::Body::wrap_stream(ReaderStream::with_capacity(content, READ_BYTES));
+                let payload = Payload { body, sha256: file.sha256.clone(), bytes: file.bytes };
+                bucket.put(&format!("{id}/{path}"), payload).await
+            }
+        }
+    }
+
+    pub(super) async fn commit(&self, deps: &Deps, meta: Meta) -> Result<(), String> {
+        match self {
+            Self::Replicas(nodes) => {
+                try_join_all(nodes.iter().map(|node| deps.blocks.commit(*node, &meta)))
+                    .await
+                    .map(drop)
+            }
+            Self::Directory(directory) => {
+                in_folder(directory, move |folder| folder.commit(&meta)).await
+            }
+            Self::Bucket(bucket) => {
+                for file in &meta.thanos.files {
+                    if bucket.size(&format!("{}/{}", meta.ulid, file.rel_path)).await?
+                        != Some(file.size_bytes)
+                    {
+                        return Err(folder::incomplete(&file.rel_path));
+                    }
+                }
+                let content = serde_json::to_vec(&meta).map_err(|error| error.to_string())?;
+                bucket.put(&format!("{}/{META}", meta.ulid), Payload::of(content)).await
+            }
+        }
+    }
+}
+
+async fn in_folder<T: Send + 'static>(
+    path: &Path,
+    work: impl FnOnce(&Folder) -> io::Result<T> + Send + 'static,
+) -> Result<T, String> {
+    let owned = path.to_owned();
+    let result = tokio::task::spawn_blocking(move || work(&Folder::open(&owned, &owned)?)).await;
+    let result = result.unwrap_or_else(|error| Err(error.into()));
+    result.map_err(|error| format!("{}: {}", path.display(), disk::advised(error)))
+}

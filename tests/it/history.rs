@@ -1,0 +1,174 @@
+//! `watchkeep storage import` with blocks of the real promtool: the same queries give the same numbers as the
+//! old blocks hold, a project sees its own past, and the source stays as it was.
+
+use crate::{
+    harness::{
+        ask, bundle,
+        demo::kill,
+        home, http,
+        node::{Node, PATIENCE},
+        processes::pids,
+        program, unpacked,
+        wait::eventually,
+    },
+    storage::before,
+    thanos::Site,
+};
+use serde_json::{Value, json};
+use std::{
+    collections::BTreeMap,
+    fmt::Write as _,
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+const NET: &str = "127.0.93";
+/// Nothing listens there: `up` is recorded all the same.
+const TARGET: &str = "127.0.93.9:9";
+const DAY_S: u64 = 24 * 60 * 60;
+const STEP_S: u64 = 600;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn old_blocks_continue_the_series_of_their_project_on_both_replicas() {
+    let dir = home();
+    let site = Site::start(dir.path(), NET, None).await;
+    for (project, job) in [("shop", "web"), ("bank", "db")] {
+        site.put("projects", project, json!({"environment": "live"})).await;
+        site.put("scrape-jobs", job, json!({"scrape_interval": "1s", "scrape_timeout": "1s"}))
+            .await;
+        site.put("targets", job, json!({"job": job, "project": project, "targets": [TARGET]}))
+            .await;
+    }
+    let replicas = scraping_replicas(&site).await;
+    let (start, end) = (before(7 * DAY_S), before(DAY_S));
+    let old = dir.path().join("old");
+    backfill(&old, (start..end).step_by(usize::try_from(STEP_S).unwrap()));
+    backfill(&old, [before(40 * DAY_S)].into_iter());
+    let source = contents(&old);
+    // The node without a Prometheus has to pass all on.
+    let node = &site.nodes[(0..3).find(|n| !replicas.contains(n)).unwrap()];
+
+    let (code, plan) = import(node, &old, &["--dry-run"]);
+    assert_eq!((code, count(&plan, "too-old")), (3, 1), "{plan}");
+    assert_eq!(plan["series"], json!({"": 1, "bank": 1, "shop": 2}), "{plan}");
+    assert!(plan["notes"][0].as_str().unwrap().contains("prometheus.retention_time=41d"), "{plan}");
+    let n_blocks = count(&plan, "import");
+    assert!(n_blocks > 2, "{plan}");
+    assert_eq!(
+        count(&import(node, &old, &["--yes"]).1, "import"),
+        n_blocks,
+        "a dry run sends nothing"
+    );
+    assert_eq!(count(&import(node, &old, &["--yes"]).1, "present"), n_blocks);
+    assert_eq!(contents(&old), source);
+
+    let expected: Vec<Value> = (start..end)
+        .step_by(usize::try_from(STEP_S).unwrap())
+        .map(|at| json!([at, (at % 9973).to_string()]))
+        .collect();
+    for n in replicas {
+        // Prometheus looks for blocks once a minute, and when it starts.
+        pids(&site.nodes[n].plan.home, "prometheus").into_iter().for_each(kill);
+        eventually("the old samples, and new ones in the same series", PATIENCE, || async {
+            let series = query_replica(&site, n, r#"orders_total{project="shop"}[8d]"#).await?;
+            let labels = json!({"__name__": "orders_total", "job": "web", "instance": TARGET,
+                "project": "shop", "environment": "live"});
+            let up = query_replica(&site, n, r#"up{job="web"}[8d]"#).await?;
+            let is_continued = up.as_array().is_some_and(|all| all.len() == 1)
+                && up[0]["values"].as_array().is_some_and(|values| values.len() > expected.len());
+            let is_same = series == json!([{"metric": labels, "values": expected}]);
+            if is_same && is_continued {
+                Ok(())
+            } else {
+                Err(format!("{} {}", series[0]["metric"], up[1]["metric"]))
+            }
+        })
+        .await;
+    }
+
+    let token = json!({"name": "bank", "role": "viewer", "scope": ["project=\"bank\""]});
+    let (_, token) = node.call(&site.admin, "POST", "/api/v1/tokens", token).await.unwrap();
+    let path = format!("/prometheus/api/v1/query?query=orders_total&time={start}");
+    let seen = eventually("the bank's query", PATIENCE, || {
+        site.asks(0, token["token"].as_str().unwrap(), &path)
+    })
+    .await;
+    let jobs: Vec<&Value> =
+        seen["data"]["result"].as_array().unwrap().iter().map(|it| &it["metric"]["job"]).collect();
+    assert_eq!(jobs, ["db"], "{seen}");
+
+    let storage = site.asks(0, &site.admin, "/api/v1/storage").await.unwrap();
+    let local = storage["local_only"].as_array().unwrap();
+    assert!(local.len() == 2 && local.iter().all(|it| it["size"].as_u64() > Some(0)), "{storage}");
+}
+
+/// Runs `storage import` on a node; returns the exit code and the plan.
+pub fn import(node: &Node, dir: &Path, flags: &[&str]) -> (i32, Value) {
+    let mut command = Command::new(program());
+    command.args(["storage", "import", "--output", "json"]).arg(dir).args(flags);
+    let output = command.arg("--data-dir").arg(node.plan.data()).output().unwrap();
+    let code = output.status.code().unwrap();
+    assert!([0, 3].contains(&code), "{}", String::from_utf8_lossy(&output.stderr));
+    (code, serde_json::from_slice(&output.stdout).unwrap())
+}
+
+/// How many blocks of a plan have this action.
+pub fn count(plan: &Value, action: &str) -> usize {
+    plan["blocks"].as_array().unwrap().iter().filter(|block| block["action"] == action).count()
+}
+
+/// Adds blocks with samples at these times to `data`.
+fn backfill(data: &Path, times: impl Iterator<Item = u64>) {
+    let mut text = String::new();
+    for at in times {
+        writeln!(text, "up{{job=\"web\",instance=\"{TARGET}\"}} 1 {at}").unwrap();
+        for job in ["web", "db", "retired"] {
+            writeln!(
+                text,
+                "orders_total{{job=\"{job}\",instance=\"{TARGET}\"}} {} {at}",
+                at % 9973
+            )
+            .unwrap();
+        }
+    }
+    let samples = data.with_extension("txt");
+    fs::write(&samples, text + "# EOF\n").unwrap();
+    let promtool = &unpacked::component(&bundle(), "prometheus").programs["promtool"];
+    let mut command = Command::new(promtool);
+    command.args(["tsdb", "create-blocks-from", "openmetrics", "--max-block-duration=54h"]);
+    let made = command.args([&samples, data]).output().unwrap();
+    assert!(made.status.success(), "{made:?}");
+}
+
+fn contents(path: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+    match fs::read_dir(path) {
+        Ok(entries) => entries.flat_map(|entry| contents(&entry.unwrap().path())).collect(),
+        Err(_) => BTreeMap::from([(path.to_owned(), fs::read(path).unwrap())]),
+    }
+}
+
+async fn query_replica(site: &Site, n: usize, query: &str) -> Result<Value, String> {
+    let url = format!("http://{NET}.{}:9090/api/v1/query", n + 1);
+    let request =
+        ask(&http().build().unwrap(), &site.nodes[n].plan.data(), &url).query(&[("query", query)]);
+    let response = request.send().await.map_err(|error| error.to_string())?;
+    let mut body: Value = response.json().await.map_err(|error| error.to_string())?;
+    Ok(body["data"]["result"].take())
+}
+
+/// The two nodes whose Prometheus has scraped both targets.
+async fn scraping_replicas(site: &Site) -> Vec<usize> {
+    eventually("both replicas to scrape both targets", PATIENCE, || async {
+        let mut replicas = Vec::new();
+        for n in 0..3 {
+            let has_prometheus = !pids(&site.nodes[n].plan.home, "prometheus").is_empty();
+            let query = r#"count(up{job=~"web|db"})"#;
+            if has_prometheus && query_replica(site, n, query).await?[0]["value"][1] == "2" {
+                replicas.push(n);
+            }
+        }
+        if replicas.len() == 2 { Ok(replicas) } else { Err(format!("{replicas:?}")) }
+    })
+    .await
+}
