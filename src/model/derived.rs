@@ -44,12 +44,12 @@ impl<T> Clone for Cache<T> {
 }
 
 impl<T> Cache<T> {
-    /// `compute` may read only these kinds.
+    /// `compute` may read only these kinds. It gets the outdated value, if there is one, to reuse its parts.
     pub(crate) fn get(
         &self,
         state: &DeclaredState,
         kinds: &[Kind],
-        compute: impl FnOnce() -> T,
+        compute: impl FnOnce(Option<&T>) -> T,
     ) -> Arc<T> {
         let sources: Sources = kinds.iter().map(|it| state.resources.get(it).cloned()).collect();
         let is_current = |(old, _): &(Sources, Arc<T>)| {
@@ -58,11 +58,12 @@ impl<T> Cache<T> {
                 (old, new) => old.is_none() && new.is_none(),
             })
         };
-        if let Some((_, value)) = self.lock().as_ref().filter(|it| is_current(it)) {
-            return Arc::clone(value);
-        }
+        let outdated = match self.lock().as_ref() {
+            Some(last) if is_current(last) => return Arc::clone(&last.1),
+            last => last.map(|(_, value)| Arc::clone(value)),
+        };
         // Without the lock: the store copies the state for every write, and must not wait.
-        let value = Arc::new(compute());
+        let value = Arc::new(compute(outdated.as_deref()));
         *self.lock() = Some((sources, Arc::clone(&value)));
         value
     }

@@ -43,7 +43,7 @@ pub async fn overview() {
         let mut times = Vec::new();
         for number in 0..CHANGES {
             sleep(PAUSE).await;
-            let (project, spec) = (format!("bench-{number}"), json!({"owner": name}));
+            let (project, spec) = (format!("bench-{number}"), json!({"system": name}));
             let (status, response) =
                 demo.put(0, "projects", &project, "project", spec).await.unwrap();
             assert!(status < 300, "{status} {response}");

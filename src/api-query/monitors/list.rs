@@ -133,7 +133,7 @@ fn page<'o>(
         *types.entry(monitor_type).or_default() += usize::from(in_state);
         in_state && of_type
     });
-    sort(&mut all, query.sort.as_deref())?;
+    sort(&mut all, query.sort.as_deref(), window.0.saturating_add(window.1))?;
     let facet = |counts: BTreeMap<&str, usize>| {
         let counts = counts.into_iter().filter(|(_, count)| *count > 0);
         counts.map(|(value, count)| (value.to_owned(), count)).collect()
@@ -142,7 +142,8 @@ fn page<'o>(
     Ok(Page { facets, ..Page::cut(all, window) })
 }
 
-fn sort(items: &mut [Status<'_>], sort: Option<&str>) -> Result<(), Problem> {
+/// Only the first `count` items are put in order.
+fn sort(items: &mut [Status<'_>], sort: Option<&str>, count: usize) -> Result<(), Problem> {
     let text = sort.filter(|text| !text.is_empty()).unwrap_or("state");
     let (field, reverse) = text.strip_prefix('-').map_or((text, false), |field| (field, true));
     let by: fn(&Status<'_>, &Status<'_>) -> Ordering = match field {
@@ -152,10 +153,14 @@ fn sort(items: &mut [Status<'_>], sort: Option<&str>) -> Result<(), Problem> {
         "project" => |a, b| a.entry.monitor.project().cmp(b.entry.monitor.project()),
         _ => return Err(Problem::bad_query("`sort` must be state, name, type or project")),
     };
-    items.sort_by(|a, b| {
-        let order = by(a, b).then_with(|| natural(&a.entry.monitor.name, &b.entry.monitor.name));
-        if reverse { order.reverse() } else { order }
-    });
+    let compare = |a: &Status<'_>, b: &Status<'_>| {
+        let (first, second) = (&a.entry.monitor, &b.entry.monitor);
+        let order = by(a, b).then_with(|| natural(&first.name, &second.name));
+        if reverse { order.reverse() } else { order }.then_with(|| first.id.cmp(&second.id))
+    };
+    let head =
+        if count < items.len() { items.select_nth_unstable_by(count, compare).0 } else { items };
+    head.sort_unstable_by(compare);
     Ok(())
 }
 

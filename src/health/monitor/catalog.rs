@@ -16,8 +16,8 @@ use watchkeep_pack::Pack;
 #[derive(Debug)]
 pub struct Entry {
     pub monitor: Arc<Monitor>,
-    /// Its labels without those that only steer the scrape.
-    pub(super) labels: Labels,
+    /// Its labels without those that only steer the scrape, if it has any such.
+    public_labels: Option<Labels>,
     /// The label `job` may say otherwise.
     pub(super) scrape_job: String,
     /// Known by the name of its job.
@@ -60,10 +60,11 @@ impl Catalog {
             let source = state.get(monitor.source.kind, monitor.source.name.as_str());
             let declared_job = source.and_then(|it| it.spec["job"].as_str());
             let scrape_job = declared_job.unwrap_or_else(|| monitor.label("job")).to_owned();
-            let mut labels = monitor.labels.clone();
-            labels.retain(|name, _| !name.starts_with("__"));
+            let is_public = |name: &String| !name.starts_with("__");
+            let public =
+                || monitor.labels.clone().into_iter().filter(|(name, _)| is_public(name)).collect();
             Entry {
-                labels,
+                public_labels: (!monitor.labels.keys().all(is_public)).then(public),
                 pack: watchkeep_pack::of_job(&scrape_job),
                 scrape_job,
                 maintenances: maintenances.remove(&monitor.id).unwrap_or_default(),
@@ -97,9 +98,14 @@ impl Catalog {
 }
 
 impl Entry {
+    /// Its labels without those that only steer the scrape.
+    pub(super) fn labels(&self) -> &Labels {
+        self.public_labels.as_ref().unwrap_or(&self.monitor.labels)
+    }
+
     /// After the job's relabelling, once Prometheus has reported it.
     pub(super) fn series_labels<'a>(&'a self, scrape: Option<&'a ObservedScrape>) -> &'a Labels {
-        scrape.map_or(&self.labels, |scrape| &scrape.labels)
+        scrape.map_or(self.labels(), |scrape| &scrape.labels)
     }
 
     /// Whether a series or an alert of the same `instance` is about this monitor, whose series have the labels `own`.

@@ -117,7 +117,7 @@ impl Observation {
         // The job may have rewritten `instance`.
         let declared = || {
             entry
-                .labels
+                .labels()
                 .clone()
                 .into_iter()
                 .filter(|(name, value)| name != "instance" || value != address)
@@ -125,7 +125,7 @@ impl Observation {
         let found = self.scrapes.find(&entry.scrape_job, address, || declared().collect())?;
         // Another project or exporter may have the same address, and be the only one that is scraped so far.
         let names: &[&str] = if is_target { &["project"] } else { &["project", "exporter", "via"] };
-        let is_own = |name: &&str| found.labels.get(*name) == entry.labels.get(*name);
+        let is_own = |name: &&str| found.labels.get(*name) == entry.labels().get(*name);
         names.iter().all(is_own).then_some(found)
     }
 }

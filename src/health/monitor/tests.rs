@@ -46,7 +46,7 @@ impl Case<'_> {
             };
             let fails = self.failed_scrapes.iter().any(|name| is(entry, name));
             json!({"scrapePool": pool, "discoveredLabels": {"__address__": entry.monitor.address},
-                "labels": entry.labels, "health": if fails { "down" } else { "up" }})
+                "labels": entry.labels(), "health": if fails { "down" } else { "up" }})
         });
         let scrapes = json!({"data": {"activeTargets": scrapes.collect::<Vec<_>>()}}).to_string();
         let scrapes = [(watchkeep_model::NodeId(1), http::Response::new(scrapes.into()))];

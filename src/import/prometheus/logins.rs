@@ -198,10 +198,13 @@ impl Reader<'_> {
         for path in found {
             let field = path.split('/').next().unwrap_or_default();
             let line = places.at(&format!("spec/{field}")).map_or(0, |place| place.0);
-            let message = format!(
-                "job {job}: {path} is not imported: secrets and files of a machine cannot be part \
-                 of a job"
-            );
+            let why = match path.as_str() {
+                "tls_config/cert_file" | "tls_config/key_file" => {
+                    "import the certificate and its key together with this file"
+                }
+                _ => "secrets and files of a machine cannot be part of a job",
+            };
+            let message = format!("job {job}: {path} is not imported: {why}");
             self.file.problem(line, Code::NotSupported, message);
         }
     }

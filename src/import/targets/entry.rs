@@ -38,6 +38,7 @@ impl Entry {
     /// A host of an inventory, which knows its name and its address.
     pub(super) fn of_host(line: u32, name: Option<String>, address: String, by_name: bool) -> Self {
         let mut entry = Self { line, ..Self::default() };
+        let name = name.map(|name| name.trim().to_owned());
         choose(&mut entry, None, Some(address), name.filter(|name| !name.is_empty()), by_name);
         entry
     }

@@ -4,7 +4,7 @@
 use super::{
     address::{place_like, tidy},
     entry::several,
-    heads::{Column, column},
+    heads::Column,
     inventory::Section,
     secrets::without_values,
     table::{Row, Table},
@@ -44,9 +44,7 @@ impl LineKind {
         if let Some((key, value)) = keyed.filter(|(key, _)| !key.trim().contains([' ', '\t'])) {
             let is_indented = line.starts_with([' ', '\t']);
             let are_names = is_where(key) || is_list(value) || words.iter().all(|it| is_name(it));
-            return if column(key) == Column::Port {
-                Self::Prose
-            } else if !is_indented && are_names && !words.is_empty() {
+            return if !is_indented && are_names && !words.is_empty() {
                 Self::Hosts
             } else if value.trim().contains(' ') {
                 Self::Prose
@@ -98,7 +96,10 @@ pub(super) fn is_list_of_hosts(text: &str) -> bool {
 pub(super) fn is_table_of_hosts(table: &Table) -> bool {
     let rows = &table.rows[..table.rows.len().min(SAMPLE)];
     let width = table.heads.len();
-    let n_regular = rows.iter().filter(|row| width > 1 && row.cells.len() == width).count();
+    // Lines of `key: value` are regular too.
+    let is_regular =
+        |row: &&Row| width > 1 && row.cells.len() == width && !row.cells[0].ends_with(':');
+    let n_regular = rows.iter().filter(is_regular).count();
     let has_host = |row: &&Row| {
         row.cells.iter().enumerate().any(|(at, cell)| {
             let parts = several(cell);

@@ -11,6 +11,7 @@
 
 mod matchers;
 mod select;
+mod targets;
 #[cfg(test)]
 mod tests;
 
@@ -30,6 +31,7 @@ use std::{
     collections::{BTreeSet, HashMap},
     sync::Arc,
 };
+use targets::TargetMonitors;
 
 /// Scrape jobs whose targets are machines, even before they have been scraped.
 pub const MACHINE_JOBS: [&str; 2] = ["node", HOST_EXPORTER];
@@ -94,30 +96,27 @@ pub fn place(labels: &Labels) -> Option<&str> {
 /// All monitors: hosts, then targets, then exporters, each by name.
 #[must_use]
 pub fn all(state: &DeclaredState) -> Arc<Monitors> {
-    let compute = || read(state).into_iter().map(Arc::new).collect();
+    let compute = |outdated: Option<&Monitors>| {
+        let targets = TargetMonitors::of(state, outdated.map(|it| &it.targets));
+        let mut monitors: Monitors = read(state, &targets).into_iter().collect();
+        monitors.targets = targets;
+        monitors
+    };
     state.derived.monitors.get(state, &SOURCES, compute)
 }
 
-fn read(state: &DeclaredState) -> Vec<Monitor> {
-    let mut projects = HashMap::new();
-    let mut monitors: Vec<_> = state.of(Kind::Host).filter_map(|it| of_host(it, state)).collect();
-    for object in state.of(Kind::Target) {
-        let Ok(target) = object.spec_as::<Target>() else { continue };
-        let dimensions = projects
-            .entry(target.project.clone())
-            .or_insert_with(|| state.project_labels(&target.project));
-        let of = |address: &String| of_target(object, &target, address, dimensions);
-        monitors.extend(target.targets.iter().map(of));
-    }
+fn read(state: &DeclaredState, targets: &TargetMonitors) -> Vec<Arc<Monitor>> {
+    let hosts = state.of(Kind::Host).filter_map(|it| of_host(it, state)).map(Arc::new);
+    let mut monitors: Vec<_> = hosts.chain(targets.iter().cloned()).collect();
     for object in state.of(Kind::Exporter) {
         let Ok(exporter) = object.spec_as::<Exporter>() else { continue };
-        monitors.extend(of_exporter(object, &exporter, state));
+        monitors.extend(of_exporter(object, &exporter, state).into_iter().map(Arc::new));
     }
     distinguish(&mut monitors);
     monitors
 }
 
-fn distinguish(monitors: &mut [Monitor]) {
+fn distinguish(monitors: &mut [Arc<Monitor>]) {
     let mut groups: HashMap<[&str; 5], Vec<usize>> = HashMap::new();
     for (at, monitor) in monitors.iter().enumerate() {
         groups.entry(IDENTITY.map(|name| monitor.label(name))).or_default().push(at);
@@ -131,7 +130,9 @@ fn distinguish(monitors: &mut [Monitor]) {
                 && twins().any(|it| it.label(name) != monitors[group[0]].label(name))
         };
         let distinct: Vec<String> = names.into_iter().filter(differs).cloned().collect();
-        group.iter().for_each(|at| monitors[*at].distinct.clone_from(&distinct));
+        for at in group {
+            Arc::make_mut(&mut monitors[at]).distinct.clone_from(&distinct);
+        }
     }
 }
 

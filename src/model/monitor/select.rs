@@ -1,6 +1,6 @@
 //! Which monitors a threshold, maintenance, dependency or alert means.
 
-use super::Monitor;
+use super::{Monitor, targets::TargetMonitors};
 use crate::label::Labels;
 use std::{
     collections::{BTreeSet, HashMap},
@@ -17,6 +17,8 @@ pub struct Monitors {
     by_name: Index,
     by_place: Index,
     by_instance: Index,
+    /// Only in the list of all monitors.
+    pub(super) targets: TargetMonitors,
 }
 
 impl FromIterator<Arc<Monitor>> for Monitors {

@@ -2809,6 +2809,41 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/storage/import": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Prepare an import of an old Prometheus' blocks; nothing is changed. `watchkeep storage import` is the client. */
+        post: operations["plan_block_import"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/storage/import/{block}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Send one file of a block, of at most 5 GiB. Nothing reads it before the block is committed. */
+        put: operations["put_block_file"];
+        /** Commit a block whose files were sent. */
+        post: operations["commit_block"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/targets": {
         parameters: {
             query?: never;
@@ -4317,6 +4352,22 @@ export interface components {
         BTreeMap: {
             [key: string]: string;
         };
+        /** @description What a client needs to know before it sends blocks. */
+        BlockImportPlan: {
+            /** @description Retention, free room, and the project labels for old series. */
+            destination: Record<string, never>;
+            /** @description The blocks that the cluster has already. */
+            present: string[];
+        };
+        /** @description The blocks that a client has. */
+        BlockImportRequest: {
+            /** @description The id of each block, with the ids in `compaction.sources` of its `meta.json`. */
+            blocks: {
+                [key: string]: string[];
+            };
+            /** @description The project of series that no target or rule accounts for. */
+            project?: string | null;
+        };
         /** @description A dashboard that comes with the product. */
         BuiltInDashboard: {
             /** @description Unique among them. */
@@ -5016,6 +5067,26 @@ export interface components {
              *     read everything again.
              */
             topics: string[];
+        };
+        /** @description The blocks of one Prometheus that are not in long-term storage. The last two or three hours are in no block yet. */
+        LocalOnlyBlocks: {
+            /** @description How many there are. */
+            blocks: number;
+            /** @description Why they are not known; empty if they are. */
+            error: string;
+            /** @description The start of the oldest, RFC 3339. */
+            from?: string | null;
+            /** @description The node's name. */
+            node: string;
+            /** @description `prometheus`, or that of another shard. */
+            program: string;
+            /**
+             * Format: int64
+             * @description Their size in bytes.
+             */
+            size: number;
+            /** @description The end of the newest, RFC 3339. */
+            to?: string | null;
         };
         /** @description A text in the portal's languages. */
         LocalText: {
@@ -7123,13 +7194,15 @@ export interface components {
         StorageState: {
             blocks?: components["schemas"]["StorageBlocks"] | null;
             compact?: components["schemas"]["StorageCompact"] | null;
+            /** @description What each Prometheus has that is not in long-term storage; without that, all of its blocks. */
+            local_only: components["schemas"]["LocalOnlyBlocks"][];
             /** @description The nodes that keep it themselves; only for `site`. */
             nodes: components["schemas"]["StorageNode"][];
             /** @description Where it is, for people. */
             place: string;
             /** @description Who answers from there. */
             stores: components["schemas"]["StorageReader"][];
-            /** @description `s3`, `directory` or `site`; none = no place is declared, and there is nothing else to say. */
+            /** @description `s3`, `directory` or `site`; none = no place is declared, and only `local_only` has entries. */
             type?: string | null;
             /** @description What each Prometheus has brought there. */
             uploads: components["schemas"]["StorageUploads"][];
@@ -22132,6 +22205,168 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["StorageChecked"];
                 };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    plan_block_import: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["BlockImportRequest"];
+            };
+        };
+        responses: {
+            /** @description What the cluster takes */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BlockImportPlan"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_block_file: {
+        parameters: {
+            query: {
+                /** @description `index`, or `chunks/000001` and so on. */
+                file: string;
+            };
+            header?: never;
+            path: {
+                /** @description The id of the block */
+                block: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description It is stored */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    commit_block: {
+        parameters: {
+            query: {
+                /** @description Names a set of blocks that do not overlap in time: at most 32 letters, digits and hyphens. */
+                group: string;
+            };
+            header?: never;
+            path: {
+                /** @description The id of the block */
+                block: string;
+            };
+            cookie?: never;
+        };
+        /** @description Its `meta.json`; `thanos.files` lists the files */
+        requestBody: {
+            content: {
+                "application/json": unknown;
+            };
+        };
+        responses: {
+            /** @description The block is imported */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description The body did not come in time (WK-2013) */
             408: {

@@ -11,6 +11,7 @@ const well: StorageState = {
   stores: [store],
   compact,
   nodes: [],
+  local_only: [],
 };
 
 it("says how the worst program does", () => {

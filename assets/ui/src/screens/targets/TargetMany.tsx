@@ -25,7 +25,7 @@ const example =
   "address,port,job,project,rack\ndb01.example,9104,mysql,payments,a1\nweb[01-20].example,9100,node,web-shop,\n";
 
 /** What rows mean that do not say it. */
-type Given = Required<Omit<Usual, "project">> & Usual;
+type Given = Required<Omit<Usual, "project" | "old_host">> & Usual;
 
 export function TargetMany() {
   const { t } = useTranslation();

@@ -1,0 +1,102 @@
+//! The monitors of each target, kept from one state to the next: a change costs what it touches.
+
+use super::{Monitor, of_target};
+use crate::{Kind, Name, Resource, cluster::DeclaredState, label::Labels, spec::Target};
+use serde_json::Value;
+use std::{collections::HashMap, sync::Arc};
+
+/// In the order of the targets' names.
+#[derive(Debug, Default)]
+pub(super) struct TargetMonitors(Vec<Arc<Entry>>);
+
+#[derive(Debug)]
+struct Entry {
+    name: Name,
+    spec: Arc<Value>,
+    project: String,
+    project_spec: Option<Arc<Value>>,
+    monitors: Vec<Arc<Monitor>>,
+}
+
+impl TargetMonitors {
+    pub(super) fn of(state: &DeclaredState, outdated: Option<&Self>) -> Self {
+        let mut known = outdated.map_or(&[][..], |it| &it.0).iter().peekable();
+        let mut dimensions = HashMap::new();
+        let entry = |object: &Resource| {
+            while known.next_if(|it| it.name < object.name).is_some() {}
+            match known.next_if(|it| it.is_current(object, state)) {
+                Some(entry) => Some(Arc::clone(entry)),
+                None => Entry::of(object, state, &mut dimensions).map(Arc::new),
+            }
+        };
+        Self(state.of(Kind::Target).filter_map(entry).collect())
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Arc<Monitor>> {
+        self.0.iter().flat_map(|entry| &entry.monitors)
+    }
+}
+
+impl Entry {
+    fn of(
+        object: &Resource,
+        state: &DeclaredState,
+        dimensions: &mut HashMap<String, Labels>,
+    ) -> Option<Self> {
+        let target = object.spec_as::<Target>().ok()?;
+        let project = target.project.clone();
+        let dimensions =
+            dimensions.entry(project.clone()).or_insert_with(|| state.project_labels(&project));
+        let monitor = |address: &String| Arc::new(of_target(object, &target, address, dimensions));
+        Some(Self {
+            name: object.name.clone(),
+            spec: Arc::clone(&object.spec),
+            project_spec: state.get(Kind::Project, &project).map(|it| Arc::clone(&it.spec)),
+            monitors: target.targets.iter().map(monitor).collect(),
+            project,
+        })
+    }
+
+    fn is_current(&self, object: &Resource, state: &DeclaredState) -> bool {
+        let project_spec =
+            || state.get(Kind::Project, &self.project).map(|it| Arc::as_ptr(&it.spec));
+        self.name == object.name
+            && Arc::ptr_eq(&self.spec, &object.spec)
+            && self.project_spec.as_ref().map(Arc::as_ptr) == project_spec()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{
+        Kind,
+        derived::Derived,
+        fixture::{cluster, put},
+        monitor::all,
+    };
+    use serde_json::json;
+    use std::sync::Arc;
+
+    #[test]
+    fn a_change_renews_the_monitors_that_it_touches_and_no_others() {
+        let mut state = cluster(1);
+        let target = |project, rack| json!({"job": "node", "project": project, "targets": ["a:1"], "labels": {"rack": rack}});
+        for name in ["bank", "shop"] {
+            put(&mut state, Kind::Project, name, json!({}));
+            put(&mut state, Kind::Target, name, target(name, "1"));
+        }
+        let bank = Arc::clone(&all(&state).shared()[0]);
+        for (kind, name, spec) in [
+            (Kind::Project, "shop", json!({"environment": "live"})),
+            (Kind::Target, "twin", target("shop", "2")),
+            (Kind::Target, "twin", target("gone", "2")),
+            (Kind::Project, "gone", json!({})),
+        ] {
+            put(&mut state, kind, name, spec);
+            let mut fresh = state.clone();
+            fresh.derived = Derived::default();
+            assert_eq!(all(&state).shared(), all(&fresh).shared(), "{kind}/{name}");
+            assert!(Arc::ptr_eq(&all(&state).shared()[0], &bank));
+        }
+    }
+}
