@@ -23,8 +23,8 @@ export interface Ends {
 export interface Config {
   unit: string | undefined;
   write: Write;
-  /** The same with so many digits behind the point. */
-  writeWith: (decimals: number) => Write;
+  /** The same with so many digits behind the point; `undefined`: as many as the value needs. */
+  writeWith: (decimals: number | undefined) => Write;
   min: number | undefined;
   max: number | undefined;
   /** Of its scale, for colours and bars: `min` and `max`, else the unit's, else from zero to the largest value. */

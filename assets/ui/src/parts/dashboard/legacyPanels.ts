@@ -142,6 +142,10 @@ function ofGraph(panel: Fields): Fields {
         placement: legend.rightSide === true ? "right" : "bottom",
         calcs:
           legend.values === true ? calcs.flatMap(([old, calc]) => (legend[old] === true ? [calc] : [])) : [],
+        sortBy: { current: "Last *", avg: "Mean", min: "Min", max: "Max", total: "Total" }[
+          String(legend.sort)
+        ],
+        sortDesc: legend.sortDesc,
       },
     },
   };
@@ -215,6 +219,8 @@ function ofSinglestat(panel: Fields): Fields {
   const gauge = fields(panel.gauge);
   const isTable = items(panel.targets).some(({ format }) => format === "table");
   const coloured = panel.colorValue === true || panel.colorBackground === true || gauge.show === true;
+  // It made "hours" of Grafana's "hour", and would make "hs" of our "h".
+  const isPlural = panel.format === "s" && panel.postfix === "s";
   return {
     ...panel,
     type: gauge.show === true ? "gauge" : "stat",
@@ -241,7 +247,7 @@ function ofSinglestat(panel: Fields): Fields {
       colorMode: panel.colorBackground === true ? "background" : "value",
       graphMode: fields(panel.sparkline).show === true ? "area" : "none",
       textMode: panel.valueName === "name" ? "name" : "auto",
-      around: [panel.prefix, panel.postfix].map((part) => text(part) ?? ""),
+      around: [panel.prefix, isPlural ? "" : panel.postfix].map((part) => text(part) ?? ""),
     },
   };
 }

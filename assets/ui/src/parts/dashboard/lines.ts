@@ -128,7 +128,8 @@ function axisOf(config: Config, isRight: boolean): Axis {
   const shows = text(within(config.custom, "thresholdsStyle", "mode")) ?? "off";
   const steps = shows === "off" || config.relative ? [] : config.steps;
   return {
-    unit: unitOf(config),
+    // With the panel's decimals, the mark at 2.5 could read 3.
+    unit: unitOf({ ...config, write: config.writeWith(undefined) }),
     isRight,
     min: config.min,
     max: config.max,
@@ -144,7 +145,20 @@ export interface LegendLook {
   isRight: boolean;
   /** What stands behind each name. */
   calcs: readonly string[];
+  /** The calculation that orders the entries. */
+  sortBy: string | undefined;
+  isDescending: boolean;
 }
+
+/** Grafana saves the heading of the column. */
+const headings = new Map([
+  ["Last *", "lastNotNull"],
+  ["Last", "last"],
+  ["Mean", "mean"],
+  ["Min", "min"],
+  ["Max", "max"],
+  ["Total", "sum"],
+]);
 
 export function legendOf(options: Fields): LegendLook {
   const legend = fields(options.legend);
@@ -153,5 +167,21 @@ export function legendOf(options: Fields): LegendLook {
     isTable: legend.displayMode === "table",
     isRight: legend.placement === "right",
     calcs: list(legend.calcs).map(String),
+    sortBy: headings.get(String(legend.sortBy)),
+    isDescending: legend.sortDesc === true,
   };
+}
+
+/** The entries of the legend, in its order; those without a value come last. */
+export function listedOf(lines: readonly PanelLine[], { sortBy, isDescending }: LegendLook): PanelLine[] {
+  const listed = lines.filter(({ config }) => !isHiddenFrom("legend", config));
+  if (sortBy === undefined) return listed;
+  const ranked = listed.map((line) => {
+    const size = calculated(
+      line.values.map(([, value]) => value),
+      sortBy,
+    );
+    return { line, rank: typeof size === "number" ? (isDescending ? -size : size) : Number.MAX_VALUE };
+  });
+  return ranked.sort((a, b) => a.rank - b.rank).map(({ line }) => line);
 }

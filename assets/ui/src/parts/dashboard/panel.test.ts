@@ -6,7 +6,7 @@ import { drawnOf } from "./drawn";
 import { type Answered, framesOf } from "./frames";
 import { heatOf } from "./heat";
 import type { Fields } from "./json";
-import { graphOf, legendOf } from "./lines";
+import { graphOf, legendOf, listedOf } from "./lines";
 import { panelOf } from "./panel";
 import { pluginsOf } from "./source";
 import { meaningsOf, tracksOf } from "./timeline";
@@ -66,6 +66,7 @@ describe("a panel", () => {
       isTable: true,
       isRight: false,
       calcs: ["lastNotNull", "max"],
+      isDescending: false,
     });
 
     const old = {
@@ -81,6 +82,42 @@ describe("a panel", () => {
     const stat = drawn({ ...old, colors: ["green", "orange", "red"] }, answer([{ a: "one" }, [10, 60]]));
     expect(singlesOf(stat.drawn, stat.panel.options)).toMatchObject([
       { name: "one", text: "60 %", colour: colourOf("orange") },
+    ]);
+  });
+
+  it("sorts its legend by the column that it names", () => {
+    const three = answer([{ a: "none" }, [null]], [{ a: "low" }, [1, 2]], [{ a: "high" }, [9, 0]]);
+    const names = (raw: Fields) => {
+      const graph = drawn(raw, three);
+      return listedOf(graphOf(graph.drawn).lines, legendOf(graph.panel.options)).map(({ name }) => name);
+    };
+    expect(names({ type: "timeseries" })).toEqual(["none", "low", "high"]);
+    expect(names({ type: "timeseries", options: { legend: { sortBy: "Max" } } })).toEqual([
+      "low",
+      "high",
+      "none",
+    ]);
+    expect(names({ type: "graph", legend: { sort: "avg", sortDesc: true } })).toEqual([
+      "high",
+      "low",
+      "none",
+    ]);
+  });
+
+  it("rounds values to its decimals, but not the marks of its axis", () => {
+    const graph = drawn(
+      { type: "graph", decimals: 0, yaxes: [{ format: "short" }] },
+      answer([{ a: "x" }, [7]]),
+    );
+    const { axes, lines } = graphOf(graph.drawn);
+    expect([axes[0]?.unit.write(2.5), lines[0]?.config.write(2.5)]).toEqual(["2.5", "3"]);
+  });
+
+  it("of old puts no plural ending on a unit of time", () => {
+    const around = (format: string) => read({ type: "singlestat", format, postfix: "s" }).options.around;
+    expect([around("s"), around("none")]).toEqual([
+      ["", ""],
+      ["", "s"],
     ]);
   });
 

@@ -147,7 +147,10 @@ function inTime(seconds: number, decimals: number | undefined): string {
 }
 
 const short = (value: number, decimals: number | undefined) => {
-  const steps = Math.min(Math.max(Math.floor(Math.log10(Math.abs(value) || 1) / 3 + 1e-9), 0), 4);
+  const steps = Math.min(
+    Math.max(Math.floor(Math.log10(Math.abs(value) || 1) / 3 + 1e-9), 0),
+    letters.length - 1,
+  );
   const letter = letters[steps] ?? "";
   return `${digits(value / 1000 ** steps, decimals)}${letter === "k" ? "K" : letter}`;
 };
@@ -231,8 +234,9 @@ function writerOf(unit: string | undefined, decimals: number | undefined, langua
 
 /** Steps between the marks of an axis, where bare numbers would not be round. */
 export function marksOf(unit: string | undefined): number[] | undefined {
-  const sizes = scaled.get(unit ?? "");
-  if (sizes?.base === 1024) return Array.from({ length: 54 }, (_, power) => 2 ** power);
+  // Nothing lies between no and yes: their marks are whole numbers, too.
+  const isWhole = scaled.get(unit ?? "")?.base === 1024 || unit?.startsWith("bool");
+  if (isWhole) return Array.from({ length: 54 }, (_, power) => 2 ** power);
   const second = Object.hasOwn(times, unit ?? "") ? times[unit ?? ""] : undefined;
   if (second === undefined) return undefined;
   const round = [1, 2, 5, 10, 20, 50, 100, 200, 500];

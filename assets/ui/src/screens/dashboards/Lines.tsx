@@ -10,7 +10,7 @@ import { Plot } from "../../parts/chart/Plot";
 import { inUnit, type Unit } from "../../parts/chart/unit";
 import { calculated, namedCalc } from "../../parts/dashboard/calc";
 import { isHiddenFrom } from "../../parts/dashboard/config";
-import { graphOf, legendOf, type PanelLine } from "../../parts/dashboard/lines";
+import { graphOf, legendOf, listedOf, type PanelLine } from "../../parts/dashboard/lines";
 import { useBoard } from "./board";
 import { lookOf } from "./look";
 import { useHeight, useWidth } from "./useInViewport";
@@ -22,6 +22,8 @@ const MOST = 100;
 const none: readonly Span[] = [];
 /** Below this the axis alone fills it. */
 const LEAST = 60;
+/** Below this an axis has fewer than five marks. */
+const LOW = 200;
 /** A narrower place has no room for names beside the lines. */
 const BESIDE = 400;
 
@@ -48,16 +50,21 @@ export default function Lines({ title, data: { drawn: sheets, from, to }, option
     [lines, toggled],
   );
   const [said, setSaid] = useState("");
-  const look = useMemo(() => lookOf(graph.axes, lines), [graph, lines]);
+  const isLow = (height ?? LOW) < LOW;
+  const look = useMemo(() => lookOf(graph.axes, lines, isLow), [graph, lines, isLow]);
   const toggle = (name: string) => {
     const next = new Set(toggled);
     if (!next.delete(name)) next.add(name);
     setToggled(next);
   };
   const unit: Unit = graph.axes[0]?.unit ?? "number";
-  const isListed = (_: unknown, at: number) =>
-    lines[at] !== undefined && !isHiddenFrom("legend", lines[at].config);
-  const listed = { lines: lines.filter(isListed), colours: colours.filter(isListed), hidden, toggle };
+  const entries = useMemo(() => listedOf(lines, legend), [lines, legend]);
+  const listed = {
+    lines: entries,
+    colours: entries.map((line) => colours[lines.indexOf(line)] ?? ""),
+    hidden,
+    toggle,
+  };
   const summary = lines.slice(0, 4).flatMap((line) => {
     const found = extent(line);
     if (found === undefined) return [];

@@ -170,7 +170,7 @@ export function Bars(props: ViewProps) {
 
 const ROUND = 2 * Math.PI * 40;
 /** A narrower place has no room for names beside the pie. */
-const BESIDE = 260;
+const BESIDE = 400;
 
 export function Pie(props: ViewProps) {
   const { t } = useTranslation();

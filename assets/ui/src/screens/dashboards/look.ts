@@ -10,7 +10,8 @@ const DENSE = 0.5;
 
 const scaleOf = (axis: number) => (axis === 0 ? "y" : `y${axis}`);
 
-export function lookOf(axes: readonly Axis[], lines: readonly PanelLine[]): Look {
+/** `isLow`: there is room for about three marks on a vertical axis. */
+export function lookOf(axes: readonly Axis[], lines: readonly PanelLine[], isLow = false): Look {
   return {
     key: JSON.stringify([
       axes.map(({ unit, isRight }) => [unit.key, isRight]),
@@ -26,7 +27,7 @@ export function lookOf(axes: readonly Axis[], lines: readonly PanelLine[]): Look
     columns: (hidden) => heightsOf(lines, hidden),
     bands: (hidden) => bandsOf(lines, hidden),
     series: (at, colour) => seriesOf(lines[at], colour, lines.length),
-    axes: axes.map((axis, at) => valueAxisOf(axis, at, lines)),
+    axes: axes.map((axis, at) => valueAxisOf(axis, at, lines, isLow)),
     draw: (chart) => {
       for (const [at, { levels }] of axes.entries()) {
         for (const { value, colour } of levels) mark(chart, chart.valToPos(value, scaleOf(at), true), colour);
@@ -35,7 +36,12 @@ export function lookOf(axes: readonly Axis[], lines: readonly PanelLine[]): Look
   };
 }
 
-function valueAxisOf({ unit, isRight, min, max }: Axis, at: number, lines: readonly PanelLine[]): ValueAxis {
+function valueAxisOf(
+  { unit, isRight, min, max }: Axis,
+  at: number,
+  lines: readonly PanelLine[],
+  isLow: boolean,
+): ValueAxis {
   // Twice the height has to be twice as much.
   const isAmount = lines.some(
     ({ axis, stack, fill, shape }) => axis === at && (stack || fill >= DENSE || shape === "bars"),
@@ -44,7 +50,8 @@ function valueAxisOf({ unit, isRight, min, max }: Axis, at: number, lines: reado
     scale: scaleOf(at),
     unit,
     isRight,
-    range: ([low, high]) => {
+    range: (usual) => {
+      const [low, high] = isLow ? withSecondMark(usual, unit.marks) : usual;
       const [from, to] = [
         min ?? (isAmount ? Math.min(low, 0) : low),
         max ?? (isAmount ? Math.max(high, 0) : high),
@@ -52,6 +59,15 @@ function valueAxisOf({ unit, isRight, min, max }: Axis, at: number, lines: reado
       return isApart(from, to) ? [from, to] : [low, high];
     },
   };
+}
+
+/** A low axis around zero may have no other mark, and so no scale: its longer side is extended to one. */
+function withSecondMark([low, high]: [number, number], marks: number[] | undefined): [number, number] {
+  if (low >= 0 || high <= 0) return [low, high];
+  const size = Math.max(-low, high);
+  const power = 10 ** Math.floor(Math.log10(size));
+  const mark = (marks ?? [1, 2, 2.5, 5, 10].map((step) => step * power)).find((step) => step >= size) ?? size;
+  return high >= -low ? [low, mark] : [-mark, high];
 }
 
 function seriesOf(line: PanelLine | undefined, colour: string, count: number): uPlot.Series {
@@ -82,12 +98,11 @@ const faded = (colour: string, share: number) =>
 
 /** Where each line is drawn: on top of the earlier ones of its stack. What is hidden takes no room. */
 export function heightsOf(lines: readonly PanelLine[], hidden: ReadonlySet<string>): uPlot.AlignedData {
-  const [times, ...columns] = columnsOf(lines);
+  const [times] = columnsOf(lines);
   const sums = new Map<string, number[]>();
-  const heights = lines.map(({ name, stack, isMirrored }, at) => {
-    const column = Array.from(columns[at] ?? [], (value) =>
-      value == null ? null : isMirrored ? -value : value,
-    );
+  const heights = lines.map((line) => {
+    const { name, stack, isMirrored } = line;
+    const column = valuesAt(line, times).map((value) => (value !== null && isMirrored ? -value : value));
     if (stack === undefined || hidden.has(name)) return column;
     const sum = sums.get(stack.key) ?? [];
     sums.set(stack.key, sum);
@@ -104,6 +119,24 @@ export function heightsOf(lines: readonly PanelLine[], hidden: ReadonlySet<strin
     return sum ? column.map((height, time) => height && height / Math.abs(sum[time] || 1)) : column;
   });
   return [times, ...scaled];
+}
+
+/**
+ * Queries of one panel may have different steps. Between two of its own points a line has no gap: it
+ * would fall apart into dots, and what is stacked on it would drop to zero.
+ */
+function valuesAt({ values, shape }: PanelLine, times: ArrayLike<number>): (number | null)[] {
+  const points = values.toSorted(([a], [b]) => a - b);
+  const finite = (value: number | null) => (Number.isFinite(value) ? value : null);
+  let next = 0;
+  return Array.from(times, (time) => {
+    while ((points[next]?.[0] ?? Number.POSITIVE_INFINITY) <= time) next += 1;
+    const [from, before] = points[next - 1] ?? [time, null];
+    const [to, after] = points[next] ?? [time, null];
+    if (from === time) return finite(before);
+    if (before === null || after === null || shape === "bars" || shape === "points") return null;
+    return finite(shape === "steps" ? before : before + ((after - before) * (time - from)) / (to - from));
+  });
 }
 
 /** Each stacked line is filled to the one before it that is shown. */

@@ -84,7 +84,8 @@ export function usePanelData(panel: Panel, chosens: Chosens, isSeen: boolean): P
     return drawnOf(panel, frames, chosens, i18n.language);
   }, [overTime.answers, atOnce.answers, atOnce.at, panel, chosens, exprs, title, names, i18n.language]);
 
-  const last = overTime.answers.find((answer) => answer !== undefined);
+  // An answer ends at a multiple of its step: a coarse one would cut the newest points off the others.
+  const [last] = overTime.answers.filter((answer) => answer !== undefined).sort((a, b) => b.to - a.to);
   return {
     drawn,
     from: last?.from ?? span.from,
