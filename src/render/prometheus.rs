@@ -96,6 +96,7 @@ fn component(
     component.files.extend(heartbeat::rule_file(context, which.0.prometheus())?);
     let config = config::file(context, which, version, &component.files, &live_dir)?;
     component.files.insert(config::FILE.to_owned(), File::new(config, None));
+    component.files.extend(secrets::client_certificates(context.state));
     component.live_files = targets::files(context)?;
     component.live_dir = Some(live_dir);
     component.secrets_dir = Some(context.facts.secrets_dir.clone());

@@ -1,7 +1,9 @@
 //! Passwords and tokens that Prometheus shows to targets and to storage elsewhere. Objects name secrets, and
 //! Prometheus files: what is written into those is known to whoever can open secrets, never to rendering.
 
+use crate::File;
 use serde_json::{Map, Value, json};
+use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeSet, path::Path};
 use watchkeep_model::{Kind, cluster::DeclaredState, reference::references};
 
@@ -19,8 +21,30 @@ pub(super) fn used(state: &DeclaredState) -> BTreeSet<String> {
     used.filter(|reference| reference.kind == Kind::Secret).map(|secret| secret.name).collect()
 }
 
+/// The client certificates of all jobs, as files beside the configuration: promtool refuses a `key_file` without
+/// a `cert_file`.
+pub(super) fn client_certificates(state: &DeclaredState) -> impl Iterator<Item = (String, File)> {
+    state.of(Kind::ScrapeJob).filter_map(|job| {
+        let (path, pem) = client_certificate(job.spec["tls_config"].as_object()?)?;
+        Some((path, File::new(pem, Some(job.key()))))
+    })
+}
+
+/// The path of a job's client certificate, and its text.
+fn client_certificate(tls: &Map<String, Value>) -> Option<(String, &str)> {
+    let pem = tls.get("cert")?.as_str().filter(|_| tls.contains_key("key_secret"))?;
+    let hash = data_encoding::HEXLOWER.encode(&Sha256::digest(pem)[..8]);
+    Some((format!("certificates/{hash}.pem"), pem))
+}
+
 /// Lets a job or a storage name the files in `dir` where it is declared with secrets.
 pub(super) fn point(job: &mut Map<String, Value>, dir: &Path) {
+    if let Some(Value::Object(tls)) = job.get_mut("tls_config")
+        && let Some((path, _)) = client_certificate(tls)
+    {
+        tls.remove("cert");
+        tls.insert("cert_file".to_owned(), path.into());
+    }
     for (login, secret, file) in LOGINS {
         let Some(Value::Object(login)) = job.get_mut(login) else { continue };
         if let Some(Value::String(name)) = login.remove(secret) {

@@ -38,6 +38,7 @@ mod intake;
 mod join;
 mod machines;
 mod monitors;
+mod move_in;
 #[path = "move.rs"]
 mod moving;
 mod node_exporter;

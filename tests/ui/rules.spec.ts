@@ -235,6 +235,21 @@ test("rule files come in after a look, and go out again", LONG, async ({ page, a
   expect(text).toContain("alert: Imported");
 });
 
+test("a prometheus.yml is compared before and after, and asks for the old machine", async ({ page, api }) => {
+  await page.goto(`/rules/import?project=${await someProject(api)}`);
+  const panel = page.getByRole("dialog", { name: "Import files" });
+  const review = panel.getByRole("button", { name: "Review the import" });
+  const job = `{job_name: ${fresh("moved")}, static_configs: [{targets: ["localhost:9187"]}]}`;
+  await panel.getByLabel("Text").fill(`scrape_configs: [${job}]`);
+  await review.click();
+  await expect(panel.getByText("0 of 1 targets are the same.")).toBeVisible();
+  await panel.getByLabel("Address of the old machine").fill("192.0.2.9");
+  await review.click();
+  await expect(panel.getByText("1 of 1 targets are the same.")).toBeVisible();
+  await expectAccessible(page);
+  await picture(page, "import-comparison");
+});
+
 test("a test of a rule is run, kept, and refuses what breaks it", LONG, async ({ page, api, tolerated }) => {
   tolerated.push(/status of 4\d\d/);
   const group = fresh("tested");

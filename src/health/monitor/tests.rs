@@ -38,7 +38,7 @@ impl Case<'_> {
         let catalog = Arc::new(catalog());
         let is = |entry: &Entry, name: &str| entry.monitor.source.name.as_str() == name;
         let labels =
-            |name: &str| catalog.entries.iter().find(|it| is(it, name)).unwrap().labels.clone();
+            |name: &str| catalog.entries.iter().find(|it| is(it, name)).unwrap().labels().clone();
         let scrapes = catalog.entries.iter().map(|entry| {
             let pool = match entry.monitor.source.kind {
                 Kind::Target => entry.scrape_job.as_str(),

@@ -16,7 +16,7 @@ pub(super) fn host(address: &str) -> &str {
     &address[host_range(address)]
 }
 
-pub(super) fn is_local(address: &str) -> bool {
+pub(crate) fn is_local(address: &str) -> bool {
     let host = host(address);
     let ip = host.trim_matches(['[', ']']).parse::<IpAddr>();
     host.eq_ignore_ascii_case("localhost")
@@ -30,7 +30,8 @@ pub(super) fn is_old_self(address: &str) -> bool {
     is_local(address) && [":9090", ":9093"].iter().any(|port| address.ends_with(port))
 }
 
-/// The address as the nodes reach it; `None` if it is local and `old_host` is not known.
+/// The address as the nodes reach it; `None` if it is local and `old_host` is not known. A local `old_host`
+/// says that the nodes run on the old machine, so nothing changes.
 pub(crate) fn relocated(address: &str, old_host: Option<&str>) -> Option<String> {
     let mut address = address.to_owned();
     if is_local(&address) && !is_local(old_host?) {

@@ -8,7 +8,11 @@ use super::{
 use crate::{
     FileRead,
     form::get,
-    prometheus::{Globals, TargetGroup, is_secret_param, old_host::relocated, pairs},
+    prometheus::{
+        Globals, TargetGroup, is_secret_param,
+        old_host::{is_local, relocated},
+        pairs,
+    },
 };
 use futures_util::{StreamExt as _, stream};
 use serde_json::json;
@@ -268,7 +272,10 @@ pub(super) async fn compare(
             intended
                 .insert("the nodes' own prober takes the place of blackbox_exporter".to_owned());
         }
-        intended.extend(job.old_host.iter().map(|host| format!("localhost becomes {host}")));
+        intended.extend(job.old_host.iter().map(|host| match is_local(host) {
+            true => "local addresses stay as they are: each node scrapes itself there".to_owned(),
+            false => format!("localhost becomes {host}"),
+        }));
     }
     if !added.seen.is_empty() {
         let labels = added.seen.into_iter().collect::<Vec<_>>().join(", ");
