@@ -104,10 +104,10 @@ impl Child {
     }
 
     async fn start_and_attend(&mut self) -> RunOutcome {
-        if self.shared.state(&self.name).is_some() {
-            self.shared.update(&self.name, |status| status.restarts += 1);
-        }
+        let is_restart = self.shared.state(&self.name).is_some();
+        // One update: `BackOff` with a higher count would read as one more exit.
         self.shared.update(&self.name, |status| {
+            status.restarts += u64::from(is_restart);
             status.state = ProcessState::Starting;
             status.adopted = false;
             // Those of another program under this name are not its own.

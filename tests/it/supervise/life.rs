@@ -342,3 +342,27 @@ async fn protections_name_what_is_off() {
         "{protections:?}"
     );
 }
+
+/// The reconciler undoes a change when the program exits twice, and counts exits by these two fields.
+#[tokio::test]
+async fn a_restart_is_never_counted_while_the_process_still_backs_off() {
+    let place = Place::new();
+    let supervisor = place.open().await;
+    let statuses = supervisor.statuses();
+    // A thread that polls: a task of this runtime would never run between two updates.
+    let observer = tokio::task::spawn_blocking(move || {
+        loop {
+            let Some(status) = statuses.borrow().get("a").cloned() else { continue };
+            let n_exits = status.failing.map_or(0, |failing| u64::from(failing.times));
+            if status.state == ProcessState::BackOff {
+                assert_eq!(n_exits, status.restarts + 1);
+            }
+            if n_exits == 5 {
+                return;
+            }
+        }
+    });
+    supervisor.apply(vec![script("a", "exit 1")]).unwrap();
+    observer.await.unwrap();
+    supervisor.stop_all().await.unwrap();
+}
