@@ -2,7 +2,7 @@
 
 use futures_util::future::BoxFuture;
 use watchkeep_model::NodeId;
-use watchkeep_render::{Component, NodeFacts, Trial};
+use watchkeep_render::{Component, NodeFacts, ScratchCheck};
 
 /// Why a candidate tree was not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -38,7 +38,10 @@ pub trait Checker: Send + Sync + 'static {
 
     /// Writes the files of `trial` where nobody else looks, runs its check and gives what it
     /// said when it found them good.
-    fn try_out<'a>(&'a self, trial: &'a Trial) -> BoxFuture<'a, Result<String, CheckFailure>> {
+    fn try_out<'a>(
+        &'a self,
+        trial: &'a ScratchCheck,
+    ) -> BoxFuture<'a, Result<String, CheckFailure>> {
         let check = trial.check.name.clone();
         let reason = "this checker has no place to try it".to_owned();
         Box::pin(std::future::ready(Err(CheckFailure::NotRun { check, reason })))

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_bundle::{
     Accepted, BundleError, Item, catalog,
-    left::{self, BackError, Left, Way},
+    rollback::{self, BackError, Left, RollbackPlan},
 };
 use watchkeep_store::{
     Store, StoreError,
@@ -59,8 +59,8 @@ pub enum VersionError {
 /// # Errors
 /// The store cannot be read.
 pub fn left(store: &Store) -> Result<BTreeSet<String>, StoreError> {
-    let rows = store.rows(Space::Bundle, left::PREFIX.as_bytes(), ROWS)?.into_iter();
-    let ours = rows.take_while(|(key, ..)| key.starts_with(left::PREFIX.as_bytes()));
+    let rows = store.rows(Space::Bundle, rollback::PREFIX.as_bytes(), ROWS)?.into_iter();
+    let ours = rows.take_while(|(key, ..)| key.starts_with(rollback::PREFIX.as_bytes()));
     let lefts = ours.filter_map(|(_, _, row)| serde_json::from_slice::<Left>(&row).ok());
     Ok(lefts.map(|left| left.sha256).collect())
 }
@@ -76,7 +76,7 @@ fn items(store: &Store) -> Result<Vec<Item>, StoreError> {
 ///
 /// # Errors
 /// The store cannot be read.
-pub fn ways(store: &Store) -> Result<BTreeMap<String, Way>, StoreError> {
+pub fn ways(store: &Store) -> Result<BTreeMap<String, RollbackPlan>, StoreError> {
     let (items, left) = (items(store)?, left(store)?);
     let names: BTreeSet<&str> = items.iter().map(|item| item.name.as_str()).collect();
     let way = |name: &str| {
@@ -90,13 +90,18 @@ pub fn ways(store: &Store) -> Result<BTreeMap<String, Way>, StoreError> {
 ///
 /// # Errors
 /// [`VersionError`].
-pub fn go(store: &Store, component: &str, goal: &Goal) -> Result<(Way, Vec<Change>), VersionError> {
+pub fn go(
+    store: &Store,
+    component: &str,
+    goal: &Goal,
+) -> Result<(RollbackPlan, Vec<Change>), VersionError> {
     let way = way(&items(store)?, &left(store)?, component, goal)?;
     let leave = way.leave.iter().filter_map(|left| {
         let row = serde_json::to_vec(left).ok()?;
-        Some(Change::PutRow(Space::Bundle, left::key(&left.sha256).into(), row.into()))
+        Some(Change::PutRow(Space::Bundle, rollback::key(&left.sha256).into(), row.into()))
     });
-    let take = way.take.iter().map(|sum| Change::DeleteRow(Space::Bundle, left::key(sum).into()));
+    let take =
+        way.take.iter().map(|sum| Change::DeleteRow(Space::Bundle, rollback::key(sum).into()));
     let changes = leave.chain(take).collect();
     Ok((way, changes))
 }
@@ -107,15 +112,16 @@ fn way(
     left: &BTreeSet<String>,
     component: &str,
     goal: &Goal,
-) -> Result<Way, VersionError> {
+) -> Result<RollbackPlan, VersionError> {
     let to = match goal {
         Goal::Before => None,
-        Goal::Newest => left::newest(items, component).map(|item| item.version.as_str()),
+        Goal::Newest => rollback::newest(items, component).map(|item| item.version.as_str()),
         Goal::Version(version) => Some(version.as_str()),
     };
-    let way = left::way(items, left, component, to)?;
+    let way = rollback::way(items, left, component, to)?;
     // Whatever is newest may have run.
-    let newest = left::newest(items, component).map_or_else(String::new, |it| it.version.clone());
+    let newest =
+        rollback::newest(items, component).map_or_else(String::new, |it| it.version.clone());
     if let Some(read_from) = catalog::too_old_for_data(component, &newest, &way.to)? {
         let (name, to) = (component.to_owned(), way.to);
         return Err(VersionError::Data { name, to, newest, read_from });

@@ -1,6 +1,6 @@
 //! A machine becomes a host: with a token, once.
 
-use super::kept::Kept;
+use super::identity_file::IdentityFile;
 use anyhow::{anyhow, bail};
 use std::{net::IpAddr, path::Path, time::Duration};
 use tokio::time::{sleep, timeout};
@@ -25,7 +25,7 @@ pub struct Who {
 
 /// Asks one node after the other until one has decided.
 pub(super) async fn enrol(
-    kept: &mut Kept,
+    kept: &mut IdentityFile,
     who: &Who,
     nodes: &[Endpoint],
     token: NodeToken,
@@ -69,7 +69,7 @@ pub async fn ensure_enrolled(
     token: impl FnOnce() -> anyhow::Result<NodeToken>,
     patience: Duration,
 ) -> anyhow::Result<()> {
-    let mut kept = Kept::open(data_dir)?;
+    let mut kept = IdentityFile::open(data_dir)?;
     if kept.papers.as_ref().is_some_and(|papers| !papers.is_over()) {
         return Ok(());
     }

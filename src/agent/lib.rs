@@ -18,16 +18,16 @@
 mod enrolment;
 mod exporter;
 mod facts;
+mod identity_file;
 pub mod install;
-mod kept;
 mod listening;
 mod packages;
 mod plan;
 mod programs;
+mod redact;
 mod reporter;
 pub mod run;
 pub mod service;
-mod spoken;
 mod states;
 mod talk;
 

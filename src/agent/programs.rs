@@ -60,7 +60,7 @@ pub(super) struct Place {
 }
 
 /// All of them, by name: no object has that of [`HOST_EXPORTER`](watchkeep_model::spec::HOST_EXPORTER).
-pub(super) type Places = BTreeMap<String, Place>;
+pub(super) type ProgramPlaces = BTreeMap<String, Place>;
 
 impl Programs {
     /// What an earlier life has left running goes on until the first [`Programs::run`].
@@ -140,8 +140,8 @@ impl Programs {
         &mut self,
         plan: &Plan,
         ports: &BTreeMap<String, u16>,
-    ) -> anyhow::Result<Places> {
-        let (mut specs, mut places) = (Vec::new(), Places::new());
+    ) -> anyhow::Result<ProgramPlaces> {
+        let (mut specs, mut places) = (Vec::new(), ProgramPlaces::new());
         for (name, item) in &plan.exporters {
             let (Some(item), Some(port)) = (item, ports.get(name)) else { continue };
             let installed = self.installed(item).await?;
@@ -235,7 +235,7 @@ impl Programs {
         installed.await?
     }
 
-    fn files_of(&self, plan: &Plan, places: &Places) -> BTreeSet<PathBuf> {
+    fn files_of(&self, plan: &Plan, places: &ProgramPlaces) -> BTreeSet<PathBuf> {
         let orders = plan.declared.iter().flatten();
         let processes =
             orders.filter_map(|(name, order)| Some((&places.get(name)?.process, order)));

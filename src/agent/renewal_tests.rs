@@ -24,7 +24,7 @@ fn enrolled(data_dir: &Path, authority: &Authority, days: u32) -> String {
     let then = Duration::from_millis(now_unix_ms()) - days * DAY;
     let role = Role::Host { id: HOST, address: own_loopback() };
     let issued = authority.issue_at(&role, then).unwrap();
-    let mut kept = Kept::open(data_dir).unwrap();
+    let mut kept = IdentityFile::open(data_dir).unwrap();
     kept.key = HostKey::open(issued.key_pem).unwrap();
     let certificate = issued.cert_pem;
     kept.papers = Some(HostCertificates {
@@ -40,7 +40,7 @@ fn who(listen: IpAddr) -> Who {
 }
 
 async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
-    let kept = Kept::open(data_dir).unwrap();
+    let kept = IdentityFile::open(data_dir).unwrap();
     let secrets_dir = data_dir.join("secrets");
     let (owner, secrets) = (owner(&kept), secrets_dir.clone());
     let programs = Programs::open(&owner, data_dir.to_owned(), secrets, None).await.unwrap();
@@ -88,7 +88,7 @@ async fn a_host_renews_its_certificate_without_a_restart() {
     let der = |pem: &str| ca::parse_certificate(pem).unwrap();
     assert_eq!(shown(listen, &authority).await, der(&old));
     agent.sync(&mut session).await.unwrap();
-    let renewed = Kept::open(dir.path()).unwrap().papers.unwrap();
+    let renewed = IdentityFile::open(dir.path()).unwrap().papers.unwrap();
     assert!(!renewed.is_due());
     assert_eq!(shown(listen, &authority).await, der(&renewed.certificate));
     shutdown.cancel();
@@ -104,10 +104,10 @@ async fn a_host_that_was_off_for_months_comes_back_as_the_same() {
         Ok(NodeToken { ca_hash, id: "t".to_owned(), secret: Secret::new("s".to_owned()) })
     };
     let old = enrolled(dir.path(), &authority, 100);
-    let before = Kept::open(dir.path()).unwrap().key.id();
+    let before = IdentityFile::open(dir.path()).unwrap().key.id();
     let who = who(own_loopback());
     enrolment::ensure_enrolled(dir.path(), &who, &nodes, token, PATIENCE).await.unwrap();
-    let kept = Kept::open(dir.path()).unwrap();
+    let kept = IdentityFile::open(dir.path()).unwrap();
     let papers = kept.papers.unwrap();
     assert!(kept.key.id() == before && papers.certificate != old && !papers.is_due());
     shutdown.cancel();

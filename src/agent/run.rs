@@ -6,9 +6,9 @@ mod poll;
 
 use super::{
     enrolment::{self, Who},
-    kept::Kept,
+    identity_file::IdentityFile,
     plan::{CERTIFICATE, Plan},
-    programs::{self, Places, Programs},
+    programs::{self, ProgramPlaces, Programs},
     reporter::{Addresses, Reporter, Sources},
     talk,
 };
@@ -118,19 +118,19 @@ async fn listen(address: SocketAddr) -> anyhow::Result<TcpListener> {
     })
 }
 
-async fn kept(data_dir: &Path) -> anyhow::Result<Kept> {
+async fn kept(data_dir: &Path) -> anyhow::Result<IdentityFile> {
     let dir = data_dir.to_owned();
-    tokio::task::spawn_blocking(move || Kept::open(&dir)).await?
+    tokio::task::spawn_blocking(move || IdentityFile::open(&dir)).await?
 }
 
 /// Whose the programs are, for the supervisor.
-fn owner(kept: &Kept) -> String {
+fn owner(kept: &IdentityFile) -> String {
     format!("host-{}", kept.key.id())
 }
 
 struct Agent {
     options: Options,
-    kept: Kept,
+    kept: IdentityFile,
     programs: Programs,
     /// The way to the nodes, for whoever else speaks to them.
     nodes: watch::Sender<Option<Arc<HostClient>>>,
@@ -148,7 +148,7 @@ pub(super) struct PlanStatus {
     /// Why it could not be followed.
     pub(super) trouble: Option<String>,
     /// The exporters.
-    pub(super) places: Places,
+    pub(super) places: ProgramPlaces,
 }
 
 /// What lasts from one question for the plan to the next.

@@ -2,8 +2,8 @@
 
 use super::{
     exporter,
-    programs::{Place, Places},
-    spoken,
+    programs::{Place, ProgramPlaces},
+    redact,
 };
 use std::{collections::BTreeMap, path::Path};
 use watchkeep_base::{clock::now_unix_ms, selinux};
@@ -29,7 +29,7 @@ impl States {
     /// How they do, without their logs. Blocking where somebody else has a port.
     pub(super) fn look(
         &mut self,
-        places: &Places,
+        places: &ProgramPlaces,
         processes: &Processes,
     ) -> BTreeMap<String, ExporterReport> {
         let now = UnixMs(now_unix_ms());
@@ -51,7 +51,7 @@ impl States {
                 since,
                 port: place.port,
                 scraped: None,
-                error: error.map(|error| spoken::scrub(&error, &place.secrets)),
+                error: error.map(|error| redact::scrub(&error, &place.secrets)),
                 log: Vec::new(),
             };
             (name.clone(), report)
@@ -72,7 +72,7 @@ fn state(place: &Place, process: Option<&ProcessStatus>) -> ExporterState {
 }
 
 /// Those that cannot start since somebody else has their port.
-pub(super) fn displaced(places: &Places, processes: &Processes) -> Vec<String> {
+pub(super) fn displaced(places: &ProgramPlaces, processes: &Processes) -> Vec<String> {
     let is_lost = |place: &Place| {
         let (port, process) = (place.port?, processes.get(&place.process)?);
         let error = process.error.as_deref().filter(|error| error.contains(IN_USE))?;
@@ -110,13 +110,13 @@ pub(super) fn add_scrapes(
 }
 
 /// The ends of their logs. Blocking.
-pub(super) fn add_logs(reports: &mut BTreeMap<String, ExporterReport>, places: &Places) {
+pub(super) fn add_logs(reports: &mut BTreeMap<String, ExporterReport>, places: &ProgramPlaces) {
     for (name, report) in reports {
         let Some(place) = places.get(name).filter(|place| !place.process.is_empty()) else {
             continue;
         };
         let lines = supervise::tail(&place.log, LOG_LINES).unwrap_or_default();
-        report.log = lines.iter().map(|line| spoken::scrub(line, &place.secrets)).collect();
+        report.log = lines.iter().map(|line| redact::scrub(line, &place.secrets)).collect();
     }
 }
 
@@ -147,7 +147,7 @@ mod tests {
             secrets: vec!["hunter2".to_owned().into()],
             ..Place::default()
         };
-        let places: Places = [("mysql".to_owned(), place)].into();
+        let places: ProgramPlaces = [("mysql".to_owned(), place)].into();
         let mut states = States::default();
         let mut look = |processes| {
             let report = states.look(&places, &processes).remove("mysql").unwrap();
@@ -167,7 +167,7 @@ mod tests {
     #[test]
     fn one_that_cannot_be_started_says_why() {
         let place = Place { trouble: Some("no bundle has it".into()), ..Place::default() };
-        let places: Places = [("mysql".to_owned(), place)].into();
+        let places: ProgramPlaces = [("mysql".to_owned(), place)].into();
         let report = States::default().look(&places, &Processes::new()).remove("mysql").unwrap();
         assert_eq!(
             (report.state, report.error.as_deref()),
@@ -180,7 +180,7 @@ mod tests {
         let place =
             |port| Place { process: "exporter-mysql".into(), port: Some(port), ..Place::default() };
         let of = |port, state, error| {
-            let places: Places = [("mysql".to_owned(), place(port))].into();
+            let places: ProgramPlaces = [("mysql".to_owned(), place(port))].into();
             displaced(&places, &process(state, 1, Some(error))).len()
         };
         // Such ports the system gives to nobody by itself.

@@ -12,7 +12,7 @@ use watchkeep_channel::cause::Cause;
 use watchkeep_model::{label::Labels, spec::RoleName};
 use watchkeep_notify::{
     Inbound,
-    people::in_person::{InPerson, NotNotified},
+    people::recipients::{InPerson, NotNotified},
     receipt::{self, Filter, Named},
     sending::delivery::{Attempt, DeliveryId},
 };

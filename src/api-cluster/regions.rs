@@ -8,7 +8,7 @@ use watchkeep_access::Policy;
 use watchkeep_api_alerts::{alerts::Alert, receipts::Receipt};
 use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, cluster::DeclaredState, spec::Region};
-use watchkeep_region::{self as region, Handed, Lost, Seen};
+use watchkeep_region::{self as region, Handed, Lost, RegionObservation};
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
@@ -170,7 +170,7 @@ fn observed(
     deps: &Deps,
     state: &DeclaredState,
     name: &str,
-    seen: Option<&Seen>,
+    seen: Option<&RegionObservation>,
 ) -> Option<ObservedRegion> {
     let region: Region = state.get(Kind::Region, name)?.spec_as().ok()?;
     let lost = seen.and_then(|seen| seen.lost.as_ref());

@@ -21,7 +21,7 @@ use watchkeep_access::Policy;
 use watchkeep_health::replica;
 use watchkeep_model::spec::RoleName;
 use watchkeep_observe::metadata::{self, Metric};
-use watchkeep_render::{ALERTMANAGER, Known, PROMETHEUS, thresholds::link};
+use watchkeep_render::{ALERTMANAGER, ComponentKind, PROMETHEUS, thresholds::link};
 use watchkeep_scope::{
     paths::{self, Path, ResponseFilter},
     request::{Call, Form},
@@ -109,13 +109,13 @@ fn operation(component: &str, verb: &str) -> Operation {
 
 /// The entry of the list that a path below the component's prefix is, where it may pass with
 /// this method.
-fn entry(program: &Known, path: &str, method: &Method) -> Option<&'static Path> {
+fn entry(program: &ComponentKind, path: &str, method: &Method) -> Option<&'static Path> {
     let safe = matches!(*method, Method::GET | Method::HEAD);
     paths::find(program.api, path).filter(|entry| safe || (entry.form && method == Method::POST))
 }
 
 async fn pass(
-    program: &'static Known,
+    program: &'static ComponentKind,
     ScopedDeps(deps): ScopedDeps,
     OriginalUri(uri): OriginalUri,
     method: Method,
@@ -141,7 +141,7 @@ pub(crate) struct ProxyRequest<'u> {
 
 /// What a program says to a query, as far as it may be seen.
 pub(crate) async fn answer(
-    program: &'static Known,
+    program: &'static ComponentKind,
     deps: &Deps,
     asked: ProxyRequest<'_>,
 ) -> Result<Response, Problem> {
@@ -222,7 +222,7 @@ fn copy_headers(names: &[HeaderName], from: &HeaderMap, into: &mut HeaderMap) {
 mod tests {
     use super::*;
 
-    fn allowed(program: &Known, path: &str, method: &Method) -> bool {
+    fn allowed(program: &ComponentKind, path: &str, method: &Method) -> bool {
         entry(program, path, method).is_some()
     }
 

@@ -57,8 +57,8 @@ use watchkeep_reconcile::virtual_ip;
 use watchkeep_render::ALERTMANAGER;
 use watchkeep_store::{self as store, Store};
 use watchkeep_supervise as supervise;
-use watchkeep_telemetry::kept;
-use watchkeep_upgrade::trial;
+use watchkeep_telemetry::log_file;
+use watchkeep_upgrade::probation;
 use watchkeep_web::{self as web, AppState, brand::Brand};
 
 /// The signals that end a node, in the order of its stop.
@@ -175,7 +175,7 @@ fn show(
 pub(super) async fn end_for_good(asked: StopSignal, data_dir: PathBuf) {
     asked.to_end.cancelled().await;
     if asked.programs_end() {
-        trial::call_off(&data_dir);
+        probation::call_off(&data_dir);
     }
 }
 
@@ -183,7 +183,7 @@ pub(super) async fn end_for_good(asked: StopSignal, data_dir: PathBuf) {
 fn keep_log(data_dir: &Path) -> anyhow::Result<()> {
     let path = supervise::log_path(&data_dir.join("logs"), "watchkeep");
     let file = File::options().append(true).create(true).mode(0o640).open(&path);
-    kept::keep(file.with_context(|| format!("cannot write {}", path.display()))?);
+    log_file::keep(file.with_context(|| format!("cannot write {}", path.display()))?);
     Ok(())
 }
 

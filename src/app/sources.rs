@@ -16,7 +16,7 @@ const REFUSED: &str = "WK-3020";
 /// The places, and what was there when we last looked.
 #[derive(Debug, Clone)]
 pub struct Sources {
-    places: lookup::Places,
+    places: lookup::Locations,
     /// Keys of flags and conf file, and the release keys.
     own: Trust,
     seen: Option<ObservedFile>,
@@ -37,7 +37,7 @@ impl Sources {
     pub fn new(data_dir: &Path, conf: &BundleConf) -> Result<Self, ComponentsError> {
         let beside_binary =
             std::env::current_exe().ok().and_then(|exe| exe.parent().map(Path::to_owned));
-        let places = lookup::Places {
+        let places = lookup::Locations {
             binary: None,
             named: conf.file.clone().into_iter().collect(),
             folders: beside_binary.into_iter().chain([data_dir.to_owned()]).collect(),

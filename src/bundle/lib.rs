@@ -14,19 +14,19 @@
 //! anything. The app opens the [`Library`]; the command line builds and looks at bundles.
 //! Archives are unpacked in this folder only.
 
-pub mod beside;
 pub mod blobs;
 pub mod build;
 pub mod catalog;
+pub mod detached_signature;
 pub mod embed;
 pub mod error;
 pub mod install;
-pub mod left;
 pub mod library;
 pub mod lookup;
 pub mod manifest;
 pub mod pack;
 mod profile;
+pub mod rollback;
 pub mod section;
 pub mod sign;
 pub mod sum;

@@ -16,7 +16,7 @@ use std::{
 
 /// Where to look.
 #[derive(Debug, Clone, Default)]
-pub struct Places {
+pub struct Locations {
     /// The binary that may carry a bundle; `None` = the one that runs now.
     pub binary: Option<PathBuf>,
     /// `--bundle`: one that cannot be used is an error.
@@ -27,7 +27,7 @@ pub struct Places {
 
 /// What one bundle brought, or why it was passed over.
 #[derive(Debug)]
-pub struct Found {
+pub struct BundleOutcome {
     /// Path, for people.
     pub bundle: String,
     /// What came of it.
@@ -40,7 +40,11 @@ pub struct Found {
 /// # Errors
 /// Those of a bundle that was named, or that is inside the binary; but one signed by nobody who
 /// is trusted is only reported, since that key may become trusted.
-pub fn import_all(library: &Library, places: &Places, trust: &Trust) -> Result<Vec<Found>> {
+pub fn import_all(
+    library: &Library,
+    places: &Locations,
+    trust: &Trust,
+) -> Result<Vec<BundleOutcome>> {
     let library = library.with_trust(trust.clone());
     let mut found = Vec::new();
     let binary = places.binary.clone().unwrap_or_else(|| PathBuf::from("/proc/self/exe"));
@@ -48,15 +52,15 @@ pub fn import_all(library: &Library, places: &Places, trust: &Trust) -> Result<V
         .and_then(|bundle| bundle.map(|mut b| library.import_bundle(&mut b, false)).transpose());
     if let Some(outcome) = embedded.transpose() {
         let outcome = trusted_or_error(outcome)?;
-        found.push(Found { bundle: "inside the binary".to_owned(), outcome });
+        found.push(BundleOutcome { bundle: "inside the binary".to_owned(), outcome });
     }
     for path in &places.named {
         let outcome = trusted_or_error(library.import(path, false))?;
-        found.push(Found { bundle: path.display().to_string(), outcome });
+        found.push(BundleOutcome { bundle: path.display().to_string(), outcome });
     }
     for path in places.folders.iter().flat_map(|folder| bundles_in(folder)) {
         let outcome = library.import(&path, false);
-        found.push(Found { bundle: path.display().to_string(), outcome });
+        found.push(BundleOutcome { bundle: path.display().to_string(), outcome });
     }
     Ok(found)
 }
@@ -71,7 +75,7 @@ fn trusted_or_error(outcome: Result<ImportReport>) -> Result<Result<ImportReport
 /// The files that [`import_all`] would read besides the binary, with size and time: equal ones
 /// need no second look.
 #[must_use]
-pub fn files(places: &Places) -> Vec<(PathBuf, u64, SystemTime)> {
+pub fn files(places: &Locations) -> Vec<(PathBuf, u64, SystemTime)> {
     let named = places.named.iter().cloned();
     let paths = named.chain(places.folders.iter().flat_map(|folder| bundles_in(folder)));
     paths
@@ -91,7 +95,7 @@ fn bundles_in(folder: &Path) -> Vec<PathBuf> {
     paths
 }
 
-impl Found {
+impl BundleOutcome {
     /// The file's name, or where else it was.
     #[must_use]
     pub fn name(&self) -> &str {

@@ -8,7 +8,7 @@ use super::{
 };
 use clap::{Args, Parser as _};
 use std::{ffi::OsString, iter};
-use watchkeep_upgrade::probe::Said;
+use watchkeep_upgrade::probe::ProbeReport;
 
 /// Flags of `self-check`.
 #[derive(Debug, Args)]
@@ -32,7 +32,7 @@ pub(super) fn run(args: SelfCheckArgs, programs: &Programs) -> Outcome {
             }
         }
     }
-    output::line(&serde_json::to_string(&Said::own())?)?;
+    output::line(&serde_json::to_string(&ProbeReport::own())?)?;
     Ok(Exit::Done)
 }
 

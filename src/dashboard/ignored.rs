@@ -31,7 +31,7 @@ pub(crate) fn is_data_panel(kind: &str) -> bool {
 pub(crate) fn settings(panel: &Value) -> Vec<String> {
     let kind = panel["type"].as_str().unwrap_or_default();
     let Some(rule) = rule_for(&SUPPORTED["panels"], kind) else { return Vec::new() };
-    let mut found = Found::default();
+    let mut found = IgnoredOptions::default();
     found.check(&SUPPORTED["common"], panel, "");
     found.check(rule, panel, "");
     found.check(&SUPPORTED["field"], &panel["fieldConfig"]["defaults"], "");
@@ -58,9 +58,9 @@ fn nested(property: &Value) -> Value {
 }
 
 #[derive(Default)]
-struct Found(BTreeSet<String>);
+struct IgnoredOptions(BTreeSet<String>);
 
-impl Found {
+impl IgnoredOptions {
     /// An unknown id counts even if it has no options.
     fn check_by_id(&mut self, rules: &Value, item: &Value, kind: &str) {
         let id = item["id"].as_str().unwrap_or_default();

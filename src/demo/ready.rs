@@ -3,9 +3,9 @@
 use super::{
     api::{Api, ApiError},
     error::DemoError,
+    output::{self, Credentials},
     plan::{self, DemoNode},
     run::Demo,
-    told::{self, Credentials},
 };
 use serde_json::Value;
 use std::{fs, time::Duration};
@@ -51,7 +51,7 @@ impl Demo {
             .await?
             .trim()
             .to_owned();
-        let api = Api::new(told::url_of(ready.first()))?;
+        let api = Api::new(output::url_of(ready.first()))?;
         let token = self
             .wait("the admin to be able to sign in", || async {
                 match api.make_token("admin", &user_password, "demo").await {

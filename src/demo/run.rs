@@ -6,9 +6,9 @@ use super::{
     error::DemoError,
     footprint::Footprint,
     inbox::Inbox,
+    output::{Programs, say},
     plan::{self, DemoNode},
     processes, shop,
-    told::{Programs, say},
 };
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};

@@ -246,11 +246,11 @@ impl Garage<'_> {
 fn refusal(node: NodeId, path: String, said: &[u8]) -> Trouble {
     #[derive(Default, Deserialize)]
     #[serde(default)]
-    struct Said {
+    struct ErrorResponse {
         code: String,
         message: String,
     }
-    let Said { code, message } = serde_json::from_slice(said).unwrap_or_default();
+    let ErrorResponse { code, message } = serde_json::from_slice(said).unwrap_or_default();
     Trouble::Refused { node, path, code, message }
 }
 

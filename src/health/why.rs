@@ -30,7 +30,7 @@ use watchkeep_notify::{
     receipt::{Receipt, State as Sent},
 };
 use watchkeep_observe::rules::{State, Transition};
-use watchkeep_render::routing::{self, Told};
+use watchkeep_render::routing::{self, MatchedRoute};
 
 /// Receipts are kept so long, and so are changes of alert states.
 pub const KEPT_MS: u64 = 30 * 86_400_000;
@@ -206,7 +206,7 @@ fn inhibited(known: &Evidence<'_>) -> Result<Vec<Step>, MatcherError> {
     Ok(steps)
 }
 
-fn way(known: &Evidence<'_>, told: &Told<'_>) -> Step {
+fn way(known: &Evidence<'_>, told: &MatchedRoute<'_>) -> Step {
     let Some(receiver) = told.branch().receiver.as_deref() else {
         return Step::new("nobody", Verdict::Stopped);
     };

@@ -4,7 +4,7 @@ use super::*;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use watchkeep_model::{NodeId, fixture};
-use watchkeep_notify::people::in_person::InPerson;
+use watchkeep_notify::people::recipients::InPerson;
 
 const AT: UnixMs = UnixMs(1_800_000_000_000);
 

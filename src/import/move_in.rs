@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use std::path::Path;
 use watchkeep_admission::{CheckFailure, Checker, Request, plan};
 use watchkeep_model::{Kind, NodeId, cluster::DeclaredState};
-use watchkeep_render::{Component, NodeFacts, Trial, checkers, fixture};
+use watchkeep_render::{Component, NodeFacts, ScratchCheck, checkers, fixture};
 
 /// Runs the bundle's tools.
 pub(super) struct RealTools;
@@ -27,7 +27,10 @@ impl Checker for RealTools {
         unreachable!("a comparison checks no component")
     }
 
-    fn try_out<'a>(&'a self, trial: &'a Trial) -> BoxFuture<'a, Result<String, CheckFailure>> {
+    fn try_out<'a>(
+        &'a self,
+        trial: &'a ScratchCheck,
+    ) -> BoxFuture<'a, Result<String, CheckFailure>> {
         let dir = tempfile::tempdir().unwrap();
         checkers::write(dir.path(), &trial.files);
         let run = trial.check.run_once(dir.path());

@@ -11,7 +11,7 @@ use watchkeep_store::{Membership, VoterChange};
 const MAX_VOTERS: usize = 7;
 
 /// What the leader sees.
-pub struct Look<'a> {
+pub struct LeaderView<'a> {
     /// The leader itself.
     pub me: NodeId,
     /// Raft's membership.
@@ -51,28 +51,28 @@ pub enum Step {
 
 /// The next step; `None` = all is as it should be, or must be waited for.
 #[must_use]
-pub fn decide(look: &Look<'_>) -> Option<Step> {
+pub fn decide(look: &LeaderView<'_>) -> Option<Step> {
     if look.raft.joint {
         return Some(Step::Finish);
     }
     settle(look).or_else(|| leave(look)).or_else(|| begin(look)).or_else(|| promote(look))
 }
 
-fn joining<'a>(look: &Look<'a>) -> impl Iterator<Item = (NodeId, Option<NodeId>)> + use<'a> {
+fn joining<'a>(look: &LeaderView<'a>) -> impl Iterator<Item = (NodeId, Option<NodeId>)> + use<'a> {
     look.standings.iter().filter_map(|(node, standing)| match standing {
         Standing::Joining { replaces, .. } => Some((*node, *replaces)),
         Standing::Leaving { .. } | Standing::Removed { .. } => None,
     })
 }
 
-fn settle(look: &Look<'_>) -> Option<Step> {
+fn settle(look: &LeaderView<'_>) -> Option<Step> {
     let mut voting = joining(look).filter(|(node, _)| look.raft.voters.contains(node));
     // Who was to be replaced but still votes came back to life meanwhile: it stays.
     let out = |old: &NodeId| !look.raft.voters.contains(old) && look.members.contains_key(old);
     voting.next().map(|(node, old)| Step::Settle(node, old.filter(out)))
 }
 
-fn leave(look: &Look<'_>) -> Option<Step> {
+fn leave(look: &LeaderView<'_>) -> Option<Step> {
     look.standings.iter().find_map(|(node, standing)| {
         let Standing::Leaving { by, .. } = standing else { return None };
         if look.raft.learners.contains(node) {
@@ -90,12 +90,12 @@ fn leave(look: &Look<'_>) -> Option<Step> {
 }
 
 /// Whether those who stay are enough, now, to agree on anything.
-fn can_go_on_without(look: &Look<'_>, leaving: &BTreeSet<NodeId>) -> bool {
+fn can_go_on_without(look: &LeaderView<'_>, leaving: &BTreeSet<NodeId>) -> bool {
     let staying: BTreeSet<_> = look.raft.voters.difference(leaving).copied().collect();
     staying.intersection(look.answering).count() > staying.len() / 2
 }
 
-fn begin(look: &Look<'_>) -> Option<Step> {
+fn begin(look: &LeaderView<'_>) -> Option<Step> {
     let unknown = |node: &NodeId| {
         !look.raft.learners.contains(node)
             && !look.raft.voters.contains(node)
@@ -104,7 +104,7 @@ fn begin(look: &Look<'_>) -> Option<Step> {
     joining(look).map(|(node, _)| node).find(unknown).map(Step::AddLearner)
 }
 
-fn promote(look: &Look<'_>) -> Option<Step> {
+fn promote(look: &LeaderView<'_>) -> Option<Step> {
     let mut change = VoterChange::default();
     let mut coming = 0_usize;
     for (node, replaces) in joining(look) {

@@ -74,7 +74,7 @@ impl Story {
             true => Duration::ZERO,
             false => self.silent,
         };
-        decide(&Look {
+        decide(&LeaderView {
             me: ME,
             raft: &self.raft,
             members: &self.members,

@@ -31,7 +31,7 @@ const DEADLINE: Duration = Duration::from_secs(5);
 const TEXT_MAX: usize = 300;
 
 /// For how long a node has not been heard; `None` = it was never heard of.
-pub type Heard = Arc<dyn Fn(NodeId) -> Option<Duration> + Send + Sync>;
+pub type SilenceOf = Arc<dyn Fn(NodeId) -> Option<Duration> + Send + Sync>;
 
 /// Hears of every machine that was refused, for the audit.
 pub type Refused = Arc<dyn Fn(Note) + Send + Sync>;
@@ -43,7 +43,7 @@ pub type ReachedAt = Arc<dyn Fn(IpAddr) -> Option<Member> + Send + Sync>;
 /// Decides for this member.
 pub struct Gate {
     store: Store,
-    heard: Heard,
+    heard: SilenceOf,
     record: Record,
     data_key: DataKey,
     patience: Patience,
@@ -57,7 +57,7 @@ impl Gate {
     #[must_use]
     pub fn new(
         store: Store,
-        heard: Heard,
+        heard: SilenceOf,
         record: Record,
         data_key: DataKey,
         patience: Patience,

@@ -2,7 +2,7 @@
 
 use super::{
     Patience, command,
-    decide::{Look, Step, decide},
+    decide::{LeaderView, Step, decide},
     rows,
 };
 use std::{
@@ -87,7 +87,7 @@ impl Keeper {
         let answering = progress.iter().filter_map(fresh).chain([self.me]).collect();
         let stable = |(_, since): &(&NodeId, &Instant)| since.elapsed() >= self.patience.stable;
         let fit = self.healthy.iter().filter(stable).map(|(node, _)| *node).collect();
-        let step = decide(&Look {
+        let step = decide(&LeaderView {
             me: self.me,
             raft: &raft,
             members: &state.members,

@@ -3,7 +3,7 @@
 //! moment later.
 
 use super::{
-    passed_alone::{Only, PassedAlone},
+    check_cache::{Only, PassedAlone},
     secret_files, tree,
 };
 use futures_util::future::BoxFuture;
@@ -15,7 +15,7 @@ use std::{
 use tokio::sync::watch;
 use watchkeep_admission::{CheckFailure, Checker};
 use watchkeep_model::NodeId;
-use watchkeep_render::{Component, NodeFacts, Trial};
+use watchkeep_render::{Component, NodeFacts, ScratchCheck};
 use watchkeep_supervise::Runner;
 
 /// How many passed trees are remembered.
@@ -41,7 +41,10 @@ impl Checker for Checkers {
         Box::pin(Self::check(self, component))
     }
 
-    fn try_out<'a>(&'a self, trial: &'a Trial) -> BoxFuture<'a, Result<String, CheckFailure>> {
+    fn try_out<'a>(
+        &'a self,
+        trial: &'a ScratchCheck,
+    ) -> BoxFuture<'a, Result<String, CheckFailure>> {
         Box::pin(Self::try_out(self, trial))
     }
 }
@@ -80,7 +83,7 @@ impl Checkers {
                 Only::Fresh(file, hash) => (file, vec![hash]),
                 Only::All => self.alone.stand_in(check, &component.files),
             };
-            self.try_out(&Trial { files, check: check.clone() }).await?;
+            self.try_out(&ScratchCheck { files, check: check.clone() }).await?;
             self.alone.passed(fresh);
         }
         let mut passed = self.passed.lock().unwrap_or_else(PoisonError::into_inner);

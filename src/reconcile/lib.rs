@@ -14,25 +14,25 @@
 //! Invariants: a tree that its checker or its program refused is never left active; nothing on
 //! disk is read back as intent; a pass over an unchanged state does nothing.
 
-pub mod aside;
 pub mod caught_up;
+mod check_cache;
 pub mod checker;
 pub mod component;
 pub mod dashboards;
 pub mod database;
+pub mod lease;
 pub mod ledger;
-pub mod others;
-mod passed_alone;
+pub mod other_replicas;
 pub mod plan;
+pub mod quarantine;
 pub mod reload;
 pub mod safety;
+pub mod scratch_check;
 pub mod secret_files;
 pub mod singleton;
 pub mod spread;
 pub mod status;
 pub mod tree;
-pub mod trial;
-pub mod turn;
 pub mod uploads;
 pub mod virtual_ip;
 pub mod worker;

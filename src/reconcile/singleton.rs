@@ -11,33 +11,37 @@
 //! hears that another one does. Where two would do harm the program has a
 //! [lease](watchkeep_model::process::LEASE) that ends it in time, whoever else is dead.
 
-use super::turn::Turns;
+use super::lease::Leases;
 use std::{collections::BTreeSet, sync::Arc};
 use tokio::{sync::watch, time::timeout};
 use watchkeep_base::shutdown::Shutdown;
-use watchkeep_render::{Known, NodeFacts, known};
+use watchkeep_render::{ComponentKind, NodeFacts, known};
 
 /// Those components.
-fn all() -> impl Iterator<Item = &'static Known> {
+fn all() -> impl Iterator<Item = &'static ComponentKind> {
     known::ALL.into_iter().filter(|known| known.is_singleton)
 }
 
 /// What this node led last, as far as it knows.
 #[must_use]
-pub fn led(turns: &Turns) -> BTreeSet<String> {
-    all().map(Known::name).filter(|name| turns.led(name)).map(str::to_owned).collect()
+pub fn led(leases: &Leases) -> BTreeSet<String> {
+    all().map(ComponentKind::name).filter(|name| leases.led(name)).map(str::to_owned).collect()
 }
 
 /// Takes and keeps the leases of all of them, each where its build is, until shutdown.
-pub async fn run(turns: Turns, facts: watch::Sender<Option<Arc<NodeFacts>>>, shutdown: Shutdown) {
-    let keep = all().map(|known| keep(known, turns.clone(), facts.clone()));
+pub async fn run(leases: Leases, facts: watch::Sender<Option<Arc<NodeFacts>>>, shutdown: Shutdown) {
+    let keep = all().map(|known| keep(known, leases.clone(), facts.clone()));
     tokio::select! {
         _ = futures_util::future::join_all(keep) => {}
         () = shutdown.cancelled() => {}
     }
 }
 
-async fn keep(known: &'static Known, turns: Turns, facts: watch::Sender<Option<Arc<NodeFacts>>>) {
+async fn keep(
+    known: &'static ComponentKind,
+    leases: Leases,
+    facts: watch::Sender<Option<Arc<NodeFacts>>>,
+) {
     let component = known.name();
     let is_here = |facts: &Option<Arc<NodeFacts>>| {
         facts.as_ref().is_some_and(|facts| facts.builds.contains_key(known.build))
@@ -47,10 +51,10 @@ async fn keep(known: &'static Known, turns: Turns, facts: watch::Sender<Option<A
         Ok(facts) => facts.as_ref().map(|facts| facts.lease_of(component)).unwrap_or_default(),
         Err(_) => return,
     };
-    turns.until(|state| known::is_wanted(component, state)).await;
+    leases.until(|state| known::is_wanted(component, state)).await;
     loop {
-        let mut taking = Box::pin(turns.lead(component));
-        let turn = match timeout(turns.moment(), &mut taking).await {
+        let mut taking = Box::pin(leases.lead(component));
+        let turn = match timeout(leases.moment(), &mut taking).await {
             Ok(turn) => turn,
             Err(_) => {
                 tell(&facts, component, false);
@@ -107,8 +111,8 @@ mod tests {
 
     fn start(store: &Store, node: NodeId, facts: &Facts) -> Shutdown {
         let shutdown = Shutdown::new();
-        let turns = Turns::lapsing(store.clone(), node, LAPSE);
-        tokio::spawn(run(turns, facts.clone(), shutdown.clone()));
+        let leases = Leases::lapsing(store.clone(), node, LAPSE);
+        tokio::spawn(run(leases, facts.clone(), shutdown.clone()));
         shutdown
     }
 
@@ -140,10 +144,10 @@ mod tests {
         assert!(tokio::time::timeout(LAPSE * 3 / 2, leads).await.is_err(), "two at a time");
 
         // As a restart finds it; then nobody renews it.
-        assert!(Turns::lapsing(stores[0].clone(), IDS[0], LAPSE).led("grafana"));
+        assert!(Leases::lapsing(stores[0].clone(), IDS[0], LAPSE).led("grafana"));
         first.cancel();
         until(&machines[1], true).await;
-        assert!(led(&Turns::new(stores[1].clone(), IDS[1])).contains("grafana"));
+        assert!(led(&Leases::new(stores[1].clone(), IDS[1])).contains("grafana"));
 
         let _third = start(&stores[2], IDS[2], &machines[2]);
         network.isolate(IDS[1], &[IDS[0], IDS[2]]);

@@ -5,7 +5,7 @@
 //! overlap without a break, as this leader saw it. So rendering reads no clock, and a new leader waits
 //! longer, never shorter.
 
-use super::safety::{Fleet, HEARD_MS, Seen};
+use super::safety::{Fleet, HEARD_MS, NodeObservation};
 use bytes::Bytes;
 use std::{
     sync::Arc,
@@ -159,10 +159,10 @@ fn overlap(state: &DeclaredState) -> Duration {
 
 /// Whether every Prometheus that is placed has caught up after its start, with what was declared at
 /// `index`.
-fn have_all(state: &DeclaredState, nodes: &[Seen], index: u64) -> bool {
+fn have_all(state: &DeclaredState, nodes: &[NodeObservation], index: u64) -> bool {
     Placement::of(state).prometheus.into_iter().all(|((shard, _), node)| {
         let seen = nodes.iter().find(|seen| seen.status.id == node && seen.age_ms < HEARD_MS);
-        let find = |seen: &Seen| {
+        let find = |seen: &NodeObservation| {
             let (name, status) = (shard.prometheus(), &seen.status);
             let program = status.components.iter().find(|it| it.name == name)?;
             let config = status.configs.iter().find(|it| it.component == name)?;

@@ -3,8 +3,8 @@
 //! reads all intent.
 
 use super::{
-    aside::{Aside, Look},
-    component::{ComponentTask, Parts, Wanted},
+    component::{ComponentTask, DesiredComponent, Parts},
+    quarantine::{CheckInput, Quarantine},
     secret_files,
     status::{ComponentReport, NO_BUILD},
 };
@@ -46,11 +46,11 @@ type From = (Arc<DeclaredState>, Arc<NodeFacts>);
 struct Rendering<'a> {
     rendered: Rendered,
     index: u64,
-    aside: &'a Aside,
+    aside: &'a Quarantine,
 }
 
 struct Running {
-    wanted: watch::Sender<Wanted>,
+    wanted: watch::Sender<DesiredComponent>,
     process: String,
     has_state: bool,
 }
@@ -68,7 +68,7 @@ impl Worker {
         let mut missing = BTreeSet::new();
         let mut tasks = JoinSet::new();
         let mut rendered_from = None;
-        let mut aside = Aside::default();
+        let mut aside = Quarantine::default();
         let mut reports = self.parts.reports.watch();
         loop {
             changes.mark_unchanged();
@@ -129,12 +129,12 @@ impl Worker {
 
     /// Leaves out what turned bad, takes back what is good again. Says whether there is something
     /// new to render.
-    async fn look_aside(&self, aside: &mut Aside) -> bool {
+    async fn look_aside(&self, aside: &mut Quarantine) -> bool {
         let state = self.store.state();
         let Some(facts) = self.facts.borrow().clone().filter(|_| !state.members.is_empty()) else {
             return false;
         };
-        let look = Look {
+        let look = CheckInput {
             node: self.node,
             store: &self.store,
             state: &state,
@@ -159,7 +159,7 @@ impl Worker {
     }
 
     /// `None`: it is too early, the cluster or the machine is not known yet.
-    async fn rendered(&self, aside: &Aside) -> Result<Option<(From, Rendered)>, String> {
+    async fn rendered(&self, aside: &Quarantine) -> Result<Option<(From, Rendered)>, String> {
         let state = self.store.state();
         let Some(facts) = self.facts.borrow().clone().filter(|_| !state.members.is_empty()) else {
             return Ok(None);
@@ -191,7 +191,7 @@ impl Worker {
         for (name, component) in rendered.components {
             let (process, has_state) = (component.process.name.clone(), component.state.is_some());
             let aside = aside.faults(&name);
-            let wanted = Wanted { index, component: Arc::new(component), aside };
+            let wanted = DesiredComponent { index, component: Arc::new(component), aside };
             if let Some(task) = running.get(&name) {
                 task.wanted.send_replace(wanted);
                 continue;

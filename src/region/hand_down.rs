@@ -116,7 +116,7 @@ fn again(n_failed: u32) -> Duration {
 
 /// What came of sending a list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum End {
+enum SendOutcome {
     /// It was taken, or will not be before somebody changes something.
     Settled,
     /// The region could not take it now.
@@ -149,8 +149,8 @@ impl Regions {
             let at = Instant::now();
             for (Due { region, list, line }, end) in due.into_iter().zip(ends) {
                 let n_failed = match end {
-                    End::Settled => 0,
-                    End::Failed => sent.get(&region).map_or(0, |it| it.n_failed) + 1,
+                    SendOutcome::Settled => 0,
+                    SendOutcome::Failed => sent.get(&region).map_or(0, |it| it.n_failed) + 1,
                 };
                 sent.insert(region, Sent { sum: list.sum(), line, at, n_failed });
             }
@@ -192,13 +192,13 @@ impl Regions {
         }
     }
 
-    async fn hand(&self, region: &str, list: &List, line: &Line) -> End {
+    async fn hand(&self, region: &str, list: &List, line: &Line) -> SendOutcome {
         let (stays, trouble, end) = match self.send(list, line).await {
-            Ok(stays) => (stays, String::new(), End::Settled),
+            Ok(stays) => (stays, String::new(), SendOutcome::Settled),
             Err(Trouble { meaning: Meaning::Role, .. }) => {
-                (Vec::new(), TOO_LOW.to_owned(), End::Settled)
+                (Vec::new(), TOO_LOW.to_owned(), SendOutcome::Settled)
             }
-            Err(trouble) => (Vec::new(), trouble.to_string(), End::Failed),
+            Err(trouble) => (Vec::new(), trouble.to_string(), SendOutcome::Failed),
         };
         let before = self.handed(region);
         let now = UnixMs(now_unix_ms());

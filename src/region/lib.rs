@@ -15,7 +15,7 @@ mod federate;
 mod figures;
 mod hand_down;
 mod line;
-mod seen;
+mod state;
 #[cfg(test)]
 mod tests;
 mod trouble;
@@ -24,6 +24,6 @@ mod watch;
 pub use federate::router;
 pub use figures::{Alerts, Figures, Node};
 pub use hand_down::Handed;
-pub use seen::{Lost, Seen};
+pub use state::{Lost, RegionObservation};
 pub use trouble::{CODE, Meaning, Trouble};
 pub use watch::Regions;

@@ -32,13 +32,13 @@ const MOST: usize = 4 << 20;
 
 /// What a line is made of: when any of it changes, another one is needed.
 #[derive(PartialEq, Eq)]
-pub(super) struct Made {
+pub(super) struct LineSettings {
     servers: Vec<String>,
     token: [u8; 32],
     guard: Guard,
 }
 
-impl Made {
+impl LineSettings {
     pub(super) fn of(region: &Region, token: &Secret<String>, guard: Guard) -> Self {
         let token = Sha256::digest(token.expose().as_bytes()).into();
         Self { servers: region.servers.clone(), token, guard }
@@ -47,7 +47,7 @@ impl Made {
 
 /// The way to one region, with its connections.
 pub(super) struct Line {
-    pub(super) made: Made,
+    pub(super) made: LineSettings,
     servers: Vec<Server>,
     token: HeaderValue,
     /// Which of them answered last: it is asked first.
@@ -62,7 +62,7 @@ struct Server {
 
 impl Line {
     pub(super) fn new(
-        made: Made,
+        made: LineSettings,
         token: &Secret<String>,
         lookup: &Lookup,
     ) -> Result<Self, Trouble> {

@@ -2,7 +2,7 @@
 
 use super::{
     figures::ask as ask_all,
-    line::{Line, Made},
+    line::{Line, LineSettings},
     trouble::Meaning,
 };
 use axum::{
@@ -45,7 +45,7 @@ fn line(servers: &[SocketAddr], token: &str, allow: &[SocketAddr]) -> Line {
     let region: Region = serde_json::from_value(region).unwrap();
     let token = Secret::new(token.to_owned());
     let lookup: Lookup = Arc::new(|name| Box::pin(async move { Err(name) }));
-    Line::new(Made::of(&region, &token, Guard::of(&state)), &token, &lookup).unwrap()
+    Line::new(LineSettings::of(&region, &token, Guard::of(&state)), &token, &lookup).unwrap()
 }
 
 async fn ask(line: &Line) -> Result<Value, (Meaning, String)> {

@@ -3,8 +3,8 @@
 
 use super::{
     figures,
-    line::{Line, Made},
-    seen::Seen,
+    line::{Line, LineSettings},
+    state::RegionObservation,
     trouble::{Meaning, Trouble},
 };
 use futures_util::future::join_all;
@@ -34,7 +34,7 @@ pub struct Regions {
     secret: SecretValue,
     lookup: Lookup,
     lines: Mutex<BTreeMap<String, Arc<Line>>>,
-    seen: Mutex<BTreeMap<String, Seen>>,
+    seen: Mutex<BTreeMap<String, RegionObservation>>,
 }
 
 impl Regions {
@@ -106,7 +106,7 @@ impl Regions {
         let region = region.ok_or_else(|| Trouble::new(Meaning::Broken, "it is not declared"))?;
         let token = (self.secret)(&region.token_secret);
         let token = token.map_err(|why| Trouble::new(Meaning::Secret, why))?;
-        let made = Made::of(&region, &token, Guard::of(state));
+        let made = LineSettings::of(&region, &token, Guard::of(state));
         let mut lines = lock(&self.lines);
         if let Some(line) = lines.get(name).filter(|line| line.made == made) {
             return Ok((region, Arc::clone(line)));
@@ -127,7 +127,7 @@ impl Regions {
 
     /// Regions by name, as they were when this node looked last.
     #[must_use]
-    pub fn seen(&self) -> BTreeMap<String, Seen> {
+    pub fn seen(&self) -> BTreeMap<String, RegionObservation> {
         lock(&self.seen).clone()
     }
 }

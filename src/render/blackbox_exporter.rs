@@ -10,7 +10,7 @@
 
 use super::{
     CheckArgument, Component, Context, File, Reload, RenderError, Rendered,
-    known::{Known, Port},
+    known::{ComponentKind, Port},
     process::{Frame, MIB, Process, socket},
     web_config, website_checks, yaml,
 };
@@ -32,7 +32,7 @@ pub const ENCODED_ADDRESS: &str = "__encoded_address__";
 const TARGET: &str = "__param_target";
 
 /// One on every node where a bundle brought it.
-pub(super) static BLACKBOX_EXPORTER: Known = Known {
+pub(super) static BLACKBOX_EXPORTER: ComponentKind = ComponentKind {
     names: &[NAME],
     build: NAME,
     is_needed: true,

@@ -1,7 +1,7 @@
 //! Expressions as what promtool needs to say whether this node's Prometheus reads them.
 
 use super::{
-    CheckArgument, Context, File, NodeFacts, Placement, RenderError, Trial, process::Frame,
+    CheckArgument, Context, File, NodeFacts, Placement, RenderError, ScratchCheck, process::Frame,
     settings, yaml,
 };
 use serde_json::{Value, json};
@@ -19,7 +19,7 @@ pub fn expressions<'e>(
     node: NodeId,
     facts: &NodeFacts,
     expressions: impl Iterator<Item = &'e String>,
-) -> Result<Option<Trial>, RenderError> {
+) -> Result<Option<ScratchCheck>, RenderError> {
     let member = state.members.get(&node).ok_or(RenderError::UnknownNode { node })?;
     let settings = settings(state)?;
     let context = Context { state, member, facts, settings, placement: Placement::of(state) };
@@ -35,5 +35,5 @@ pub fn expressions<'e>(
     ];
     let check = frame.check("promtool check rules", "promtool", arguments);
     let files = BTreeMap::from([(RULES.to_owned(), File::new(file, None))]);
-    Ok(Some(Trial { files, check }))
+    Ok(Some(ScratchCheck { files, check }))
 }

@@ -9,7 +9,7 @@
 
 use super::{
     Component, Context, File, RenderError, Rendered,
-    known::{Known, Port, Told},
+    known::{ComponentKind, ControlRequest, Port},
     process::{Frame, MIB, Process, socket},
 };
 use serde_json::json;
@@ -38,7 +38,7 @@ pub const KEY_FILE: &str = "garage.s3";
 const CONFIG: &str = "garage.toml";
 
 /// What nodes ask of it, to bring it into shape and to say how it does.
-const ADMINISTRATION: &[Told] = &[
+const ADMINISTRATION: &[ControlRequest] = &[
     by_nodes("GET", "/metrics"),
     by_nodes("GET", "/v2/GetNodeInfo"),
     by_nodes("GET", "/v2/GetClusterStatus"),
@@ -59,12 +59,12 @@ const ADMINISTRATION: &[Told] = &[
     by_nodes("POST", "/v2/AllowBucketKey"),
 ];
 
-const fn by_nodes(method: &'static str, path: &'static str) -> Told {
-    Told { method, path, by_nodes_alone: true }
+const fn by_nodes(method: &'static str, path: &'static str) -> ControlRequest {
+    ControlRequest { method, path, by_nodes_alone: true }
 }
 
 /// On every node, where the settings keep series there and a bundle brought it.
-pub(super) static GARAGE: Known = Known {
+pub(super) static GARAGE: ComponentKind = ComponentKind {
     names: &[NAME],
     build: NAME,
     is_needed: false,

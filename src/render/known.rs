@@ -24,7 +24,7 @@ use watchkeep_model::{
 use watchkeep_scope::paths::{self, Path};
 
 /// A component, whether it runs anywhere or not.
-pub struct Known {
+pub struct ComponentKind {
     /// What a node calls it: one name, or one for each shard, that of the first one first.
     pub names: &'static [&'static str],
     /// The build that it is made of, as bundles name it.
@@ -42,7 +42,7 @@ pub struct Known {
     /// What people may ask of it through us, and so may nodes and their programs.
     pub api: &'static [Path],
     /// What it is told by nodes and their programs.
-    pub told: &'static [Told],
+    pub told: &'static [ControlRequest],
     /// Kinds of objects that its files are made of, each of which can be left out when it turns bad.
     pub made_of: &'static [Kind],
     /// Whether a node has the one of a shard. It is scraped there, also while the node is gone: what is
@@ -65,7 +65,7 @@ pub struct Port {
 }
 
 /// Something that a component is told.
-pub struct Told {
+pub struct ControlRequest {
     /// `POST`, …
     pub method: &'static str,
     /// As in [`Path`].
@@ -75,7 +75,7 @@ pub struct Told {
 }
 
 /// All components, those first that are worth having first. What is made of one build stands together.
-pub static ALL: [&Known; 11] = [
+pub static ALL: [&ComponentKind; 11] = [
     &PROMETHEUS,
     &PROMETHEUS_QUERY,
     &ALERTMANAGER,
@@ -91,7 +91,7 @@ pub static ALL: [&Known; 11] = [
 
 /// The component that a node calls so.
 #[must_use]
-pub fn known(name: &str) -> Option<&'static Known> {
+pub fn known(name: &str) -> Option<&'static ComponentKind> {
     ALL.into_iter().find(|known| known.names.contains(&name))
 }
 
@@ -124,7 +124,7 @@ pub fn is_open_to_nodes(component: &str, method: &Method, path: &str) -> bool {
     known(component).is_some_and(|known| known.is_told(method, path, |_| true))
 }
 
-impl Known {
+impl ComponentKind {
     /// What a node calls it, or the first one of several.
     #[must_use]
     pub fn name(&self) -> &'static str {
@@ -164,8 +164,8 @@ impl Known {
             .is_some_and(|entry| method == Method::GET || (entry.form && method == Method::POST))
     }
 
-    fn is_told(&self, method: &Method, path: &str, by: impl Fn(&Told) -> bool) -> bool {
-        let is_it = |told: &Told| {
+    fn is_told(&self, method: &Method, path: &str, by: impl Fn(&ControlRequest) -> bool) -> bool {
+        let is_it = |told: &ControlRequest| {
             method.as_str() == told.method && by(told) && paths::is_one_of(told.path, path)
         };
         self.told.iter().any(is_it)
@@ -197,7 +197,7 @@ mod tests {
         for known in ALL {
             for (shard, name) in known.each() {
                 assert!(names.insert(name) && listening.insert((known.port)(&standard, shard)));
-                assert_eq!(super::known(name).map(Known::name), Some(known.name()));
+                assert_eq!(super::known(name).map(ComponentKind::name), Some(known.name()));
             }
             for port in known.ports {
                 let first = *(port.of)(&mut Ports::default());

@@ -52,14 +52,14 @@ pub use blackbox_exporter::{ENCODED_ADDRESS, has_module};
 pub use claims::job_of_pool;
 pub use expression_check::expressions;
 pub use facts::{Build, CertificatePaths, Login, NodeFacts};
-pub use known::Known;
+pub use known::ComponentKind;
 pub use placement::{Placement, Replica};
 pub use prometheus::{PROMETHEUS, entry};
 pub use region_rules::TOTALS as REGION_TOTALS;
 pub use rendered::{
     Alone, Around, Check, CheckArgument, Component, File, Missing, ProgramState, Reload, Rendered,
 };
-pub use rule_tests::{Trial, rule_test};
+pub use rule_tests::{ScratchCheck, rule_test};
 pub use share::is_moving;
 pub use web_config::PROBER;
 
@@ -195,7 +195,7 @@ struct Context<'a> {
 
 impl Context<'_> {
     /// Whether the site has its own.
-    fn is_off(&self, known: &Known) -> bool {
+    fn is_off(&self, known: &ComponentKind) -> bool {
         self.facts.off.contains(known.build)
     }
 

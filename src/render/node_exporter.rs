@@ -5,7 +5,7 @@
 
 use super::{
     Component, Context, RenderError, Rendered,
-    known::{Known, Port},
+    known::{ComponentKind, Port},
     process::{Frame, MIB, Process, socket},
     web_config,
 };
@@ -52,7 +52,7 @@ pub fn arguments(listen: &str, sources: Sources) -> Vec<String> {
 }
 
 /// One on every node where a bundle brought it.
-pub(super) static NODE_EXPORTER: Known = Known {
+pub(super) static NODE_EXPORTER: ComponentKind = ComponentKind {
     names: &[NAME],
     build: NAME,
     is_needed: true,

@@ -13,7 +13,7 @@ pub(super) mod scraping;
 use super::{
     Alone, Check, CheckArgument, Component, Context, File, ProgramState, Reload, RenderError,
     Rendered, Replica, dependencies, heartbeat,
-    known::{Known, Port, Told},
+    known::{ComponentKind, ControlRequest, Port},
     placement::most_on_one,
     process::{Frame, MIB, Process, socket},
     region_rules, rules, secrets, targets, thanos, web_config,
@@ -25,7 +25,7 @@ use watchkeep_model::{
 };
 
 /// One for each shard.
-pub static PROMETHEUS: Known = Known {
+pub static PROMETHEUS: ComponentKind = ComponentKind {
     names: &shard::PROMETHEUS,
     build: "prometheus",
     is_needed: true,
@@ -39,11 +39,11 @@ pub static PROMETHEUS: Known = Known {
     api: api::ALL,
     told: &[
         // What has most series is for nodes, which say it of all projects together.
-        Told { method: "GET", path: "/api/v1/status/tsdb", by_nodes_alone: true },
+        ControlRequest { method: "GET", path: "/api/v1/status/tsdb", by_nodes_alone: true },
         // The retention that is in effect, and the start of the head, for an import of blocks.
-        Told { method: "GET", path: "/metrics", by_nodes_alone: true },
+        ControlRequest { method: "GET", path: "/metrics", by_nodes_alone: true },
         // The way of `entry` to series of other nodes: they choose who answers.
-        Told { method: "POST", path: "/api/v1/read", by_nodes_alone: true },
+        ControlRequest { method: "POST", path: "/api/v1/read", by_nodes_alone: true },
     ],
     made_of: &[
         Kind::RuleGroup,

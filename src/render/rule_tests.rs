@@ -10,12 +10,12 @@ use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, spec::RuleTest};
 
-/// Name of the test file in the tree of a [`Trial`].
+/// Name of the test file in the tree of a [`ScratchCheck`].
 pub const TEST_FILE: &str = "test.yml";
 
 /// Files that are only there to be judged: written, checked, and gone.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Trial {
+pub struct ScratchCheck {
     /// Relative path → content.
     pub files: BTreeMap<String, File>,
     /// Judges them.
@@ -40,7 +40,7 @@ pub fn rule_test(
     node: NodeId,
     facts: &NodeFacts,
     test: &RuleTest,
-) -> Result<Option<Trial>, RenderError> {
+) -> Result<Option<ScratchCheck>, RenderError> {
     let member = state.members.get(&node).ok_or(RenderError::UnknownNode { node })?;
     let settings = settings(state)?;
     let context = Context { state, member, facts, settings, placement: Placement::of(state) };
@@ -66,5 +66,5 @@ pub fn rule_test(
         CheckArgument::File { prefix: String::new(), path: TEST_FILE.to_owned() },
     ];
     let check = frame.check("promtool test rules", "promtool", arguments);
-    Ok(Some(Trial { files, check }))
+    Ok(Some(ScratchCheck { files, check }))
 }

@@ -1,6 +1,6 @@
 //! Log set-up: `tracing` to standard error and the node's own copy, once per process.
 
-use super::{kept::Log, names::Named};
+use super::{log_file::Log, names::Named};
 use tracing_subscriber::{EnvFilter, fmt, layer::SubscriberExt as _, util::SubscriberInitExt as _};
 
 /// Raft's own talk is for those who ask for it. It warns of every single heartbeat that does not

@@ -1,8 +1,8 @@
 //! Goes on with the plan while this node leads: look, decide, write down, again.
 
 use super::{
-    decide::{Look, Step, decide},
-    rows::{self, End, Plan},
+    decide::{Step, UpgradeView, decide},
+    rows::{self, Plan, PlanOutcome},
 };
 use std::{sync::Arc, time::Duration};
 use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
@@ -27,7 +27,7 @@ const WHY_MAX: usize = 1_000;
 pub fn next(store: &Store, cluster: &dyn Cluster, plan: &Plan) -> Result<Step, StoreError> {
     let (state, raft) = (store.state(), store.raft().borrow().clone());
     let (reports, seen) = (rows::reports(store, &plan.id)?, cluster.nodes());
-    Ok(decide(&Look {
+    Ok(decide(&UpgradeView {
         plan,
         reports: &reports,
         members: &state.members,
@@ -81,7 +81,7 @@ impl Conductor {
                     (false, _) => format!("stopped: {why}"),
                 };
                 said = Some(Note { why: words, ..note });
-                plan.end = Some(End { at, done, why });
+                plan.end = Some(PlanOutcome { at, done, why });
             }
         }
         tracing::info!(version, turn = ?plan.turn, end = ?plan.end, "upgrade");

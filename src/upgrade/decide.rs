@@ -15,7 +15,7 @@ const FRESH_MS: u64 = 10_000;
 const DOWN_MS: u64 = 3 * 60 * 1000;
 
 /// What is known.
-pub struct Look<'a> {
+pub struct UpgradeView<'a> {
     /// Not ended.
     pub plan: &'a Plan,
     /// Of this plan.
@@ -67,7 +67,7 @@ pub enum WaitsOn {
 
 /// The next step.
 #[must_use]
-pub fn decide(look: &Look<'_>) -> Step {
+pub fn decide(look: &UpgradeView<'_>) -> Step {
     if let Some(why) = failure(look) {
         return Step::End(Err(why));
     }
@@ -107,7 +107,7 @@ fn wait(node: NodeId, on: WaitsOn) -> Step {
 }
 
 /// What stops it. A rehearsal goes on until every node has said what it has to say.
-fn failure(look: &Look<'_>) -> Option<String> {
+fn failure(look: &UpgradeView<'_>) -> Option<String> {
     let all_said = || look.members.keys().all(|node| look.state(*node).is_some());
     if look.plan.rehearsal && !all_said() {
         return None;
@@ -121,7 +121,7 @@ fn failure(look: &Look<'_>) -> Option<String> {
     (!failed.is_empty()).then(|| failed.join("; "))
 }
 
-impl Look<'_> {
+impl UpgradeView<'_> {
     fn state(&self, node: NodeId) -> Option<State> {
         self.reports.get(&node).map(|report| report.state)
     }

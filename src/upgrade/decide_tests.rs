@@ -99,7 +99,7 @@ impl Story {
     }
 
     fn next(&self) -> Step {
-        decide(&Look {
+        decide(&UpgradeView {
             plan: &self.plan,
             reports: &self.reports,
             members: &self.members,

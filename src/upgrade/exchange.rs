@@ -2,10 +2,10 @@
 
 use super::{
     files::{self, OWN, Staged},
+    probation::{Probation, Runs},
     probe,
     rows::{self, Plan, State},
-    taker::{DEADLINE, Taker},
-    trial::{Runs, Trial},
+    staging::{DEADLINE, Taker},
 };
 use anyhow::Context as _;
 use std::{collections::BTreeMap, env, ffi::OsString, path::Path, time::Duration};
@@ -21,7 +21,7 @@ const PATIENCE: Duration = Duration::from_secs(20);
 const LOOK: Duration = Duration::from_millis(200);
 
 /// Notes a try, and has somebody watch over this process before it goes on as the new binary.
-pub(super) async fn begin(mut trial: Trial, data_dir: &Path) -> anyhow::Result<()> {
+pub(super) async fn begin(mut trial: Probation, data_dir: &Path) -> anyhow::Result<()> {
     trial.write(data_dir)?;
     let watch = Watch {
         mark: trial.mark.clone(),
@@ -37,15 +37,15 @@ pub(super) async fn begin(mut trial: Trial, data_dir: &Path) -> anyhow::Result<(
 }
 
 /// The try that is under way here, and which binary this process is.
-pub(super) async fn under_way(data_dir: &Path) -> anyhow::Result<Option<(Trial, Runs)>> {
-    let Some(trial) = Trial::read(data_dir) else { return Ok(None) };
+pub(super) async fn under_way(data_dir: &Path) -> anyhow::Result<Option<(Probation, Runs)>> {
+    let Some(trial) = Probation::read(data_dir) else { return Ok(None) };
     let looked = trial.clone();
     let runs = spawn_blocking(move || looked.runs()).await??;
     Ok(Some((trial, runs)))
 }
 
 /// Nothing of it is left to do.
-pub(super) async fn end(trial: &Trial, data_dir: &Path) -> anyhow::Result<()> {
+pub(super) async fn end(trial: &Probation, data_dir: &Path) -> anyhow::Result<()> {
     trial.end(data_dir)?;
     if let Some(watch) = trial.watch {
         successor::reap(watch).await;
@@ -61,7 +61,7 @@ impl Taker {
         if rows::plan(&self.store)?.1.as_ref() != Some(plan) {
             return Ok(());
         }
-        let before = Trial::read(&self.data_dir).filter(|trial| trial.plan == plan.id);
+        let before = Probation::read(&self.data_dir).filter(|trial| trial.plan == plan.id);
         if let Some(before) = &before {
             if let Some(why) = before.failed() {
                 self.report(plan, State::Returned, why).await?;
@@ -86,13 +86,13 @@ impl Taker {
         // The way back of this very node.
         spawn_blocking(move || files.keep_own()).await?.context("cannot keep the old binary")?;
         let tries = before.map_or(0, |before| before.tries) + 1;
-        let trial = Trial {
+        let trial = Probation {
             plan: plan.id.clone(),
             tries,
             sha256: plan.to.sha256.clone(),
             staged: staged.clone(),
             installed: files::installed()?,
-            mark: Trial::mark(&self.data_dir, &plan.id, tries),
+            mark: Probation::mark(&self.data_dir, &plan.id, tries),
             watch: None,
             programs: self.programs(),
         };
@@ -119,7 +119,7 @@ impl Taker {
 
     /// Returns once the programs of before are there and the cluster takes writes of this node. If
     /// that never happens, the watch ends this process.
-    async fn get_healthy(&self, trial: &Trial) {
+    async fn get_healthy(&self, trial: &Probation) {
         let mut missing = trial.programs.clone();
         loop {
             let there = self.components();
@@ -143,7 +143,7 @@ impl Taker {
 
     /// Nothing is under way here any more.
     pub(super) fn forget_exchange(&self) -> anyhow::Result<()> {
-        Ok(Trial::read(&self.data_dir).map_or(Ok(()), |trial| trial.end(&self.data_dir))?)
+        Ok(Probation::read(&self.data_dir).map_or(Ok(()), |trial| trial.end(&self.data_dir))?)
     }
 }
 

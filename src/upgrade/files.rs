@@ -51,7 +51,7 @@ pub struct Files {
 
 /// A binary that is kept.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Known {
+pub struct StoredBinary {
     /// What it is.
     pub build: Build,
     /// Id of the key that has signed the bundle it came in.
@@ -127,7 +127,7 @@ impl Files {
     ///
     /// # Errors
     /// It cannot be written.
-    pub fn note(&self, known: &Known) -> io::Result<()> {
+    pub fn note(&self, known: &StoredBinary) -> io::Result<()> {
         let note = serde_json::to_vec(known).map_err(io::Error::other)?;
         let path = self.place(&format!("{}.json", known.build.sha256))?;
         atomic_file::write_if_changed(&path, &note, 0o600).map(|_| ())
@@ -135,12 +135,12 @@ impl Files {
 
     /// A binary that was noted and is here.
     #[must_use]
-    pub fn known(&self, sha256: &str) -> Option<Known> {
+    pub fn known(&self, sha256: &str) -> Option<StoredBinary> {
         if !sum::is_sum(sha256) {
             return None;
         }
         let note = fs::read(self.dir.join(format!("{sha256}.json"))).ok()?;
-        let known = serde_json::from_slice::<Known>(&note).ok()?;
+        let known = serde_json::from_slice::<StoredBinary>(&note).ok()?;
         self.has(&known.build).then_some(known)
     }
 

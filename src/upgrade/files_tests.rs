@@ -17,7 +17,7 @@ fn a_binary_is_found_by_its_sum_and_goes_when_nobody_wants_it() {
     let files = Files::new(dir.path(), NodeId(1));
     files.retain(&[], Duration::ZERO).unwrap();
     let (one, two) = (kept(&files, "one"), kept(&files, "two"));
-    let known = Known { build: one.clone(), signer: Some("k".into()) };
+    let known = StoredBinary { build: one.clone(), signer: Some("k".into()) };
     files.note(&known).unwrap();
     assert_eq!(files.known(&one.sha256), Some(known));
     assert_eq!((files.known(&two.sha256), files.known("../one")), (None, None));

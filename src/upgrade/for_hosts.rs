@@ -2,8 +2,8 @@
 
 use super::{
     files::OWN,
-    host_waves::Told,
-    probe::Said,
+    host_waves::Audience,
+    probe::ProbeReport,
     rows::{self, Build, Plan},
 };
 use axum::{
@@ -50,19 +50,19 @@ struct ForHosts {
     own: OnceCell<Own>,
     turns: Arc<Semaphore>,
     /// Held during a look, so that all hosts that ask meanwhile wait for that one.
-    look: Mutex<Option<Look>>,
+    look: Mutex<Option<CachedAudience>>,
 }
 
 /// Who may have the program of a plan, as it was a moment ago.
-struct Look {
+struct CachedAudience {
     plan: String,
-    told: Told,
+    told: Audience,
     at: Instant,
 }
 
-impl Look {
+impl CachedAudience {
     fn holds_for(&self, plan: &Plan) -> bool {
-        self.plan == plan.id && (self.told == Told::All || self.at.elapsed() < LOOK)
+        self.plan == plan.id && (self.told == Audience::All || self.at.elapsed() < LOOK)
     }
 }
 
@@ -143,7 +143,7 @@ impl ForHosts {
         let (store, id) = (self.store.clone(), plan.id.clone());
         let told = spawn_blocking(move || told(&store, &plan, UnixMs(now_unix_ms()))).await??;
         let is_told = told.has(host);
-        *look = Some(Look { plan: id, told, at: Instant::now() });
+        *look = Some(CachedAudience { plan: id, told, at: Instant::now() });
         Ok(is_told.then_some(build))
     }
 
@@ -158,10 +158,10 @@ impl ForHosts {
 }
 
 /// Who may have the program of `plan` at `now`. Blocking.
-fn told(store: &Store, plan: &Plan, now: UnixMs) -> Result<Told, StoreError> {
+fn told(store: &Store, plan: &Plan, now: UnixMs) -> Result<Audience, StoreError> {
     // Hosts say their version: of two builds of the same one nobody can see which runs.
     if plan.back.as_ref().is_some_and(|back| back.version == plan.to.version) {
-        return Ok(Told::All);
+        return Ok(Audience::All);
     }
     let host = |(key, _, row): (Bytes, Revision, Bytes)| {
         let host: HostId = str::from_utf8(&key).ok()?.parse().ok()?;
@@ -170,7 +170,7 @@ fn told(store: &Store, plan: &Plan, now: UnixMs) -> Result<Told, StoreError> {
     };
     let hosts = store.rows(Space::Host, b"", ROWS)?.into_iter().filter_map(host).collect();
     let age = plan.end.as_ref().map_or(0, |end| now.since(end.at));
-    Ok(Told::of(&hosts, Duration::from_millis(age)))
+    Ok(Audience::of(&hosts, Duration::from_millis(age)))
 }
 
 fn is_everywhere(plan: &Plan) -> bool {
@@ -182,7 +182,7 @@ impl Own {
     fn look() -> io::Result<Self> {
         let (whole, _) = sum::of_reader(&mut File::open(OWN)?)?;
         let (size, sha256) = embed::own_program()?;
-        let Said { version, level, arch, .. } = Said::own();
+        let ProbeReport { version, level, arch, .. } = ProbeReport::own();
         Ok(Self { whole, build: Build { sha256, size, version, level, arch } })
     }
 }
@@ -191,7 +191,7 @@ impl Own {
 mod tests {
     use super::*;
     use crate::rows::{
-        End,
+        PlanOutcome,
         tests::{a_plan, build},
     };
     use watchkeep_membership::command;
@@ -215,7 +215,7 @@ mod tests {
             (&other, Some(true), None),
             (&whole, Some(true), Some(alone)),
         ] {
-            let end = end.map(|done| End { at: UnixMs(1), done, why: String::new() });
+            let end = end.map(|done| PlanOutcome { at: UnixMs(1), done, why: String::new() });
             let plan = Plan { to: to.clone(), end, ..a_plan("a") };
             let put = vec![rows::put_plan(&plan).unwrap()];
             let write = command("test".into(), String::new(), Vec::new(), put).unwrap();

@@ -5,10 +5,10 @@ use super::{
     exchange,
     files::{self, Files, Staged},
     for_hosts::{FILE, PROGRAM},
-    probe::{self, Said},
+    probation::{Probation, Runs},
+    probe::{self, ProbeReport},
     rows::Build,
-    taker::GoOnAs,
-    trial::{Runs, Trial},
+    staging::GoOnAs,
 };
 use anyhow::{Context as _, bail};
 use axum::body::{Body, to_bytes};
@@ -64,7 +64,7 @@ impl Follower {
 
     /// Until the next look.
     fn pause(&self) -> Duration {
-        let trial = Trial::read(&self.data_dir);
+        let trial = Probation::read(&self.data_dir);
         if trial.is_some_and(|trial| files::is_own(&trial.staged)) {
             return SOON;
         }
@@ -102,7 +102,7 @@ impl Follower {
         &mut self,
         nodes: &HostClient,
         build: &Build,
-    ) -> anyhow::Result<Option<(PathBuf, Said)>> {
+    ) -> anyhow::Result<Option<(PathBuf, ProbeReport)>> {
         if !self.files.has(build) {
             self.fetch(nodes, build).await?;
         }
@@ -139,15 +139,20 @@ impl Follower {
     }
 
     /// Ends this agent for the new program. Returns only with an error.
-    async fn exchange(&self, build: &Build, staged: PathBuf, said: &Said) -> anyhow::Result<()> {
+    async fn exchange(
+        &self,
+        build: &Build,
+        staged: PathBuf,
+        said: &ProbeReport,
+    ) -> anyhow::Result<()> {
         let plan: String = build.sha256.chars().take(16).collect();
-        let before = Trial::read(&self.data_dir).filter(|trial| trial.plan == plan);
+        let before = Probation::read(&self.data_dir).filter(|trial| trial.plan == plan);
         if let Some(before) = &before {
             successor::call_off(&before.mark)?;
         }
         let tries = before.map_or(0, |before| before.tries) + 1;
-        let trial = Trial {
-            mark: Trial::mark(&self.data_dir, &plan, tries),
+        let trial = Probation {
+            mark: Probation::mark(&self.data_dir, &plan, tries),
             plan,
             tries,
             sha256: build.sha256.clone(),
@@ -221,13 +226,13 @@ mod tests {
         assert!(follower.pause() >= LOOK);
         std::fs::create_dir(data_dir.join("run")).unwrap();
         let own = files::installed().unwrap();
-        let trial = Trial {
+        let trial = Probation {
             plan: "a".into(),
             tries: 1,
             sha256: String::new(),
             staged: own.clone(),
             installed: own,
-            mark: Trial::mark(&data_dir, "a", 1),
+            mark: Probation::mark(&data_dir, "a", 1),
             watch: None,
             programs: BTreeMap::new(),
         };

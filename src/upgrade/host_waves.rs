@@ -21,14 +21,14 @@ const PATIENCE: Duration = Duration::from_mins(10);
 
 /// Who may have the program.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Told {
+pub(super) enum Audience {
     /// Every host, also one that comes later.
     All,
     /// Nobody else for now.
     These(BTreeSet<HostId>),
 }
 
-impl Told {
+impl Audience {
     /// `hosts` are those that are on, each with whether it runs the program; `age` is how long there is something
     /// to tell.
     pub(super) fn of(hosts: &BTreeMap<HostId, bool>, age: Duration) -> Self {
@@ -57,9 +57,9 @@ mod tests {
     /// How many of so many hosts may have it when the first `n_running` run it.
     fn reached(n_hosts: u128, n_running: u128, minutes: u64) -> usize {
         let hosts = (0..n_hosts).map(|n| (HostId(n), n < n_running)).collect();
-        match Told::of(&hosts, Duration::from_mins(minutes)) {
-            Told::All => hosts.len(),
-            Told::These(told) => {
+        match Audience::of(&hosts, Duration::from_mins(minutes)) {
+            Audience::All => hosts.len(),
+            Audience::These(told) => {
                 assert!(told.contains(&HostId(0)) && !told.contains(&HostId(n_hosts - 1)));
                 told.len()
             }
@@ -70,7 +70,7 @@ mod tests {
     fn those_that_run_it_bring_the_others() {
         assert_eq!([0, 1, 10, 50].map(|n| reached(200, n, 0)), [10, 14, 50, 200]);
         assert_eq!([1, 2, 3].map(|n| reached(n, 0, 0)), [1, 2, 2]);
-        assert_eq!(Told::of(&BTreeMap::new(), Duration::ZERO), Told::All);
+        assert_eq!(Audience::of(&BTreeMap::new(), Duration::ZERO), Audience::All);
     }
 
     #[test]

@@ -2,8 +2,8 @@
 //! A binary is asked what it is before it is kept; a bundle is believed by its signature, like any other.
 
 use super::{
-    files::{self, Files, Incoming, Kind, Known, Staged},
-    probe::{self, ProbeError, Said},
+    files::{self, Files, Incoming, Kind, Staged, StoredBinary},
+    probe::{self, ProbeError, ProbeReport},
     rows::Build,
 };
 use std::{
@@ -36,7 +36,7 @@ pub struct Intake {
 
 /// How a file is to be taken.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Wish {
+pub struct IntakeOptions {
     /// Only check it: programs are not taken, a binary is.
     pub rehearsal: bool,
     /// Also what is older than what runs.
@@ -47,7 +47,7 @@ pub struct Wish {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Taken {
     /// A binary, ready to be planned with.
-    pub binary: Option<Known>,
+    pub binary: Option<StoredBinary>,
     /// Programs of a bundle, and what becomes of them.
     pub programs: Option<ImportReport>,
 }
@@ -96,7 +96,7 @@ impl IntakeError {
 }
 
 /// A bundle that is believed, with what it holds for `upgrade`.
-struct Opened {
+struct VerifiedBundle {
     bundle: Bundle,
     library: Library,
     binary: Option<Item>,
@@ -120,7 +120,7 @@ impl Intake {
 
     /// A binary that was taken here.
     #[must_use]
-    pub fn known(&self, sha256: &str) -> Option<Known> {
+    pub fn known(&self, sha256: &str) -> Option<StoredBinary> {
         self.files.known(sha256)
     }
 
@@ -135,8 +135,8 @@ impl Intake {
             if let Some(known) = files.known(&sha256) {
                 return Ok(known.build);
             }
-            let build = build(sha256, size, Said::own());
-            files.note(&Known { build: build.clone(), signer: None }).map(|()| build)
+            let build = build(sha256, size, ProbeReport::own());
+            files.note(&StoredBinary { build: build.clone(), signer: None }).map(|()| build)
         });
         kept.await.map_err(io::Error::other)?
     }
@@ -149,7 +149,7 @@ impl Intake {
         &self,
         file: Incoming,
         (sha256, size): (String, u64),
-        wish: Wish,
+        wish: IntakeOptions,
     ) -> Result<Taken, IntakeError> {
         let _one = self.one.lock().await;
         match files::kind(file.path())? {
@@ -169,30 +169,30 @@ impl Intake {
         &self,
         (sha256, size): (String, u64),
         signer: Option<String>,
-        wish: Wish,
-    ) -> Result<Known, IntakeError> {
+        wish: IntakeOptions,
+    ) -> Result<StoredBinary, IntakeError> {
         let looked = self.look(&sha256, wish).await;
         let said = looked.inspect_err(|_| {
             let _ = std::fs::remove_file(self.files.path(&sha256));
         })?;
-        let known = Known { build: build(sha256, size, said), signer };
+        let known = StoredBinary { build: build(sha256, size, said), signer };
         self.files.note(&known)?;
         Ok(known)
     }
 
-    async fn look(&self, sha256: &str, wish: Wish) -> Result<Said, IntakeError> {
+    async fn look(&self, sha256: &str, wish: IntakeOptions) -> Result<ProbeReport, IntakeError> {
         let (files, sum) = (self.files.clone(), sha256.to_owned());
         let staged = spawn_blocking(move || files.stage(&sum, Staged::Look)).await;
         let said = probe::ask(&staged.map_err(io::Error::other)??, &probe::own_line()).await;
         self.files.unstage(Staged::Look);
-        let (said, runs) = (said?, Said::own().version);
+        let (said, runs) = (said?, ProbeReport::own().version);
         if version::compare(&said.version, &runs).is_lt() && !wish.allow_older {
             return Err(IntakeError::Older { version: said.version, runs });
         }
         Ok(said)
     }
 
-    async fn bundle(&self, file: Incoming, wish: Wish) -> Result<Taken, IntakeError> {
+    async fn bundle(&self, file: Incoming, wish: IntakeOptions) -> Result<Taken, IntakeError> {
         let (intake, trust) = (self.clone(), (self.believes)());
         let opened = spawn_blocking(move || {
             let opened = intake.open(file.path(), trust);
@@ -200,7 +200,8 @@ impl Intake {
             drop(file);
             opened
         });
-        let Opened { mut bundle, library, binary } = opened.await.map_err(io::Error::other)??;
+        let VerifiedBundle { mut bundle, library, binary } =
+            opened.await.map_err(io::Error::other)??;
         let binary = match binary {
             Some(item) => {
                 let signer = bundle.signer().map(str::to_owned);
@@ -223,7 +224,7 @@ impl Intake {
     }
 
     /// Opens a bundle and keeps the binary in it that is for this machine. Blocking.
-    fn open(&self, path: &Path, trust: Trust) -> Result<Opened, IntakeError> {
+    fn open(&self, path: &Path, trust: Trust) -> Result<VerifiedBundle, IntakeError> {
         let mut bundle = Bundle::open(path, &trust)?;
         let is_ours = |item: &&Item| item.kind == ItemKind::Binary && item.arch.runs_here();
         let binary = bundle.manifest().items.iter().find(is_ours).cloned();
@@ -234,11 +235,11 @@ impl Intake {
             file.sync_all()?;
             self.files.keep(&incoming, &item.sha256)?;
         }
-        Ok(Opened { bundle, library: Library::open(&self.data_dir, trust)?, binary })
+        Ok(VerifiedBundle { bundle, library: Library::open(&self.data_dir, trust)?, binary })
     }
 }
 
-fn build(sha256: String, size: u64, said: Said) -> Build {
+fn build(sha256: String, size: u64, said: ProbeReport) -> Build {
     Build { sha256, size, version: said.version, level: said.level, arch: said.arch }
 }
 
@@ -253,7 +254,7 @@ mod tests {
         let file = intake.incoming().unwrap();
         atomic_file::write(file.path(), bytes, 0o600).unwrap();
         let found = (sum::of_bytes(bytes), bytes.len() as u64);
-        intake.take(file, found, Wish::default()).await
+        intake.take(file, found, IntakeOptions::default()).await
     }
 
     #[tokio::test]
@@ -279,7 +280,10 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let intake = intake(dir.path());
         let own = intake.own().await.unwrap();
-        assert_eq!((own.version.clone(), own.level), (Said::own().version, Said::own().level));
+        assert_eq!(
+            (own.version.clone(), own.level),
+            (ProbeReport::own().version, ProbeReport::own().level)
+        );
         let known = intake.known(&own.sha256).unwrap();
         assert_eq!((known.build, known.signer), (own.clone(), None));
         assert_eq!(intake.own().await.unwrap(), own);

@@ -12,7 +12,7 @@
 //! ```
 //!
 //! Invariants: one node at a time, and only while the others can do without it; whatever dies at
-//! whatever step, rows and the files of [`trial`] say how to go on; the installed file is replaced
+//! whatever step, rows and the files of [`probation`] say how to go on; the installed file is replaced
 //! last, so that any start before finds the old binary. `DESIGN.md` has the reasons.
 //!
 //! Hosts follow once all nodes are done, a few first: `for_hosts` and `host_waves` on nodes, `host` in agents.
@@ -28,12 +28,12 @@ pub mod for_hosts;
 pub mod host;
 mod host_waves;
 pub mod intake;
+pub mod probation;
 pub mod probe;
 pub mod rows;
-pub mod taker;
+pub mod staging;
 #[cfg(any(test, feature = "test-util"))]
 pub mod testing;
-pub mod trial;
 
 pub use intake::Intake;
 pub use rows::{Build, Plan, Report, State};

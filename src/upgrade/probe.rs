@@ -23,7 +23,7 @@ const WORDS_MAX: usize = 400;
 
 /// What a binary says of itself. Versions read each other's answers: fields are only added.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Said {
+pub struct ProbeReport {
     /// Its version.
     pub version: String,
     /// Highest feature level that it can apply.
@@ -49,7 +49,7 @@ pub enum ProbeError {
     Foreign,
 }
 
-impl Said {
+impl ProbeReport {
     /// What this binary says.
     #[must_use]
     pub fn own() -> Self {
@@ -95,7 +95,7 @@ fn look(program: &Path) -> io::Result<bool> {
 ///
 /// # Errors
 /// [`ProbeError`].
-pub async fn ask(program: &Path, line: &[String]) -> Result<Said, ProbeError> {
+pub async fn ask(program: &Path, line: &[String]) -> Result<ProbeReport, ProbeError> {
     let mut args = vec![SUBCOMMAND.to_owned()];
     if !line.is_empty() {
         args.push("--".to_owned());
@@ -137,7 +137,7 @@ mod tests {
     use watchkeep_base::atomic_file;
 
     /// What a program of these lines answers to the command line `up`.
-    async fn answer(lines: &str) -> Result<Said, ProbeError> {
+    async fn answer(lines: &str) -> Result<ProbeReport, ProbeError> {
         let dir = tempfile::tempdir().unwrap();
         let program = dir.path().join("program");
         atomic_file::write(&program, lines.as_bytes(), 0o755).unwrap();
@@ -146,9 +146,9 @@ mod tests {
 
     #[tokio::test]
     async fn a_binary_is_what_it_says_when_it_is_asked_in_the_right_words() {
-        let text = serde_json::to_string(&Said::own()).unwrap();
+        let text = serde_json::to_string(&ProbeReport::own()).unwrap();
         let script = format!("#!/bin/sh\n[ \"$*\" = 'self-check -- up' ] && echo '{text}'\n");
-        assert_eq!(answer(&script).await.unwrap(), Said::own());
+        assert_eq!(answer(&script).await.unwrap(), ProbeReport::own());
     }
 
     #[tokio::test]
@@ -175,7 +175,7 @@ mod tests {
     #[test]
     fn versions_understand_each_other() {
         let text = r#"{"version": "9.1.0", "level": 7, "arch": "arm64", "of_tomorrow": 1}"#;
-        let said: Said = serde_json::from_str(text).unwrap();
+        let said: ProbeReport = serde_json::from_str(text).unwrap();
         assert_eq!((said.level, said.arch), (7, Arch::Arm64));
         assert!(!said.takes_ports, "one of before knows nothing of them");
     }

@@ -56,12 +56,12 @@ pub struct Plan {
     pub turn: Option<NodeId>,
     /// Present once nothing more happens.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub end: Option<End>,
+    pub end: Option<PlanOutcome>,
 }
 
 /// How a plan ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct End {
+pub struct PlanOutcome {
     /// When.
     pub at: UnixMs,
     /// Whether every node did its part.

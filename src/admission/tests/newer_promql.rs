@@ -5,7 +5,7 @@ use crate::{Admission, CheckFailure, Checker, Request};
 use futures_util::future::BoxFuture;
 use std::sync::Arc;
 use watchkeep_model::{Kind, NodeId};
-use watchkeep_render::{Component, NodeFacts, Trial, fixture};
+use watchkeep_render::{Component, NodeFacts, ScratchCheck, fixture};
 use watchkeep_store::testing::PATIENCE;
 
 /// A promtool that calculates with times, and still wants brackets to be closed.
@@ -20,7 +20,10 @@ impl Checker for Newer {
         Box::pin(std::future::ready(Ok(())))
     }
 
-    fn try_out<'a>(&'a self, trial: &'a Trial) -> BoxFuture<'a, Result<String, CheckFailure>> {
+    fn try_out<'a>(
+        &'a self,
+        trial: &'a ScratchCheck,
+    ) -> BoxFuture<'a, Result<String, CheckFailure>> {
         let text = String::from_utf8_lossy(&trial.files["expressions.yml"].bytes).into_owned();
         let is_good = text.matches('[').count() == text.matches(']').count();
         let refused = || CheckFailure::Refused { check: String::new(), words: String::new() };

@@ -5,7 +5,7 @@ use crate::{Admission, CheckFailure, Checker, Request};
 use futures_util::future::BoxFuture;
 use std::{path::PathBuf, sync::Arc, time::Duration};
 use watchkeep_model::{Kind, NodeId};
-use watchkeep_render::{Component, NodeFacts, Trial, checkers, fixture};
+use watchkeep_render::{Component, NodeFacts, ScratchCheck, checkers, fixture};
 
 const DEADLINE: Duration = Duration::from_secs(60);
 
@@ -25,7 +25,10 @@ impl Checker for Trying {
         Box::pin(std::future::ready(Ok(())))
     }
 
-    fn try_out<'a>(&'a self, trial: &'a Trial) -> BoxFuture<'a, Result<String, CheckFailure>> {
+    fn try_out<'a>(
+        &'a self,
+        trial: &'a ScratchCheck,
+    ) -> BoxFuture<'a, Result<String, CheckFailure>> {
         let dir = tempfile::tempdir().unwrap();
         checkers::write(dir.path(), &trial.files);
         let output = checkers::run(&trial.check.run_once(dir.path()));

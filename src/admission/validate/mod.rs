@@ -3,6 +3,7 @@
 mod accounts;
 mod address;
 mod alerting;
+mod contacts;
 mod dashboard;
 mod dimensions;
 pub mod duration;
@@ -13,7 +14,6 @@ mod labels;
 mod matcher;
 mod monitor_sets;
 pub mod notification;
-mod people;
 mod regexp;
 mod region;
 mod remote_storage;
@@ -60,7 +60,7 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
         Kind::Department => with(value, found, of_right_shape::<spec::Department>),
         Kind::Team => with(value, found, of_right_shape::<spec::Team>),
         Kind::Contact => with(value, found, |contact: &spec::Contact, found| {
-            people::contact(contact, state, found);
+            contacts::contact(contact, state, found);
         }),
         Kind::Project => with(value, found, dimensions::project),
         Kind::Host => with(value, found, |it: &spec::Host, found| {
@@ -89,7 +89,7 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
         Kind::Channel => with(value, found, |it: &spec::Channel, found| {
             notification::channel(it, state, found);
         }),
-        Kind::Rotation => with(value, found, people::rotation),
+        Kind::Rotation => with(value, found, contacts::rotation),
         Kind::Receiver => with(value, found, notification::receiver),
         Kind::Route => with(value, found, |route: &spec::Route, found| {
             routing::route(declared.name.as_str(), route, found);

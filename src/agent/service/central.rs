@@ -5,12 +5,12 @@
 
 use super::{
     orders::{self, OpenSecret},
-    roll::concerns_us,
+    roster::concerns_us,
 };
 use crate::{
     exporter,
     plan::{Order, Plan},
-    programs::{self, Places, Programs},
+    programs::{self, ProgramPlaces, Programs},
     states::{self, Processes, States},
 };
 use anyhow::Context as _;
@@ -104,7 +104,7 @@ async fn news(events: &mut mpsc::Receiver<Event>) -> anyhow::Result<()> {
 }
 
 /// What is declared, and the programs for it.
-type Wanted = (BTreeMap<String, Arc<Order>>, Vec<Item>);
+type CentralPlan = (BTreeMap<String, Arc<Order>>, Vec<Item>);
 
 /// Waits before the next try, but not once something else is wanted than what was tried: that may go well.
 async fn pause<T: PartialEq>(wait: &mut Backoff, tried: &T, wanted: impl Fn() -> T) {
@@ -129,7 +129,7 @@ struct Running {
     states: States,
     plan: Option<Plan>,
     ports: BTreeMap<String, u16>,
-    places: Places,
+    places: ProgramPlaces,
 }
 
 impl Central {
@@ -156,12 +156,12 @@ impl Central {
     }
 
     /// What plans are made of.
-    fn wanted(&self) -> Wanted {
+    fn wanted(&self) -> CentralPlan {
         (self.orders(), self.programs.borrow().clone())
     }
 
     /// Keeps in `tried` of what the latest plan was made.
-    async fn work(&self, tried: &mut Wanted) -> anyhow::Result<Infallible> {
+    async fn work(&self, tried: &mut CentralPlan) -> anyhow::Result<Infallible> {
         let mut events = self.store.subscribe(self.store.state().index);
         let (place, mut items) = (self.data_dir.join(FOLDER), self.programs.clone());
         while self.orders().is_empty() && !place.exists() {
@@ -185,7 +185,7 @@ impl Central {
             states: States::default(),
             plan: None,
             ports: serde_json::from_slice(&ports).unwrap_or_default(),
-            places: Places::new(),
+            places: ProgramPlaces::new(),
         };
         loop {
             items.mark_unchanged();
@@ -217,7 +217,7 @@ impl Central {
         if is_here { orders } else { BTreeMap::new() }
     }
 
-    fn plan((orders, items): &Wanted, before: Option<&Plan>) -> Plan {
+    fn plan((orders, items): &CentralPlan, before: Option<&Plan>) -> Plan {
         let plan = Plan::of(items, Arch::current(), &BTreeMap::new(), Some(orders));
         let known = before.and_then(|plan| plan.declared.as_ref());
         let declared = plan.declared.into_iter().flatten().map(|(name, order)| {

@@ -8,7 +8,7 @@ mod orders;
 mod plans;
 pub mod renew;
 mod reports;
-mod roll;
+mod roster;
 
 pub use central::{Central, end_central};
 pub use deploy::deploy;
@@ -16,4 +16,4 @@ pub use enrol::Registry;
 pub use orders::OpenSecret;
 pub use plans::{HostService, routes};
 pub use renew::{Broken, TakeBack, renew};
-pub use roll::{Entry, Roll, follow};
+pub use roster::{Entry, Roll, follow};

@@ -1,6 +1,6 @@
 //! The routes for hosts that have enrolled.
 
-use super::{Registry, Roll, reports, roll};
+use super::{Registry, Roll, reports, roster};
 use crate::plan::{CERTIFICATE, CLOCK, PLAN, Plan, REPORT};
 use axum::{
     Extension, Json, Router,
@@ -77,7 +77,7 @@ impl HostService {
         if self.store.barrier(SURE).await.is_err() {
             return Some(StatusCode::SERVICE_UNAVAILABLE);
         }
-        let known = roll::hosts(&self.store.state()).contains(&host);
+        let known = roster::hosts(&self.store.state()).contains(&host);
         (!known).then_some(StatusCode::GONE)
     }
 }

@@ -3,11 +3,11 @@
 //!
 //! Invariant: a step is one write, which holds only if nobody has taken another one since.
 
-use super::roll::Renewals;
+use super::roster::Renewals;
 use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
 use tokio::sync::watch;
 use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
-use watchkeep_bundle::{Arch, Item, left};
+use watchkeep_bundle::{Arch, Item, rollback};
 use watchkeep_membership as membership;
 use watchkeep_model::{
     Kind, Name, Resource, UnixMs,
@@ -152,7 +152,7 @@ impl Program<'_> {
         let (mut versions, mut machines) = (Vec::new(), Vec::new());
         for item in items.iter().filter(|item| item.name.as_str() == self.name) {
             // What was taken back a moment ago may still be on offer.
-            if self.store.row(Space::Bundle, left::key(&item.sha256).as_bytes())?.is_none() {
+            if self.store.row(Space::Bundle, rollback::key(&item.sha256).as_bytes())?.is_none() {
                 versions.push(item.version.as_str());
                 machines.extend((versions[0] == item.version).then_some(item.arch));
             }

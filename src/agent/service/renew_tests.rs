@@ -104,7 +104,7 @@ async fn a_version_that_fails_on_the_first_host_is_left_by_all() {
     let take_back: TakeBack = Arc::new(|broken| {
         assert_eq!(broken.to_string(), "x 2 does not work on h1: all hosts run 1 again");
         let row = b"{}".to_vec().into();
-        Ok(vec![Change::PutRow(Space::Bundle, left::key(&"2".repeat(4)).into(), row)])
+        Ok(vec![Change::PutRow(Space::Bundle, rollback::key(&"2".repeat(4)).into(), row)])
     });
     let after = async |versions: &[&str], minutes: u64| {
         let items = versions.iter().map(|version| item(version)).collect();

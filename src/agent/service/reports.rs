@@ -1,6 +1,6 @@
 //! What hosts say of themselves, kept as one row each. Any node takes it.
 
-use super::{HostService, roll};
+use super::{HostService, roster};
 use axum::{Extension, Json, extract::State, http::StatusCode};
 use bytes::Bytes;
 use std::{sync::Arc, time::Duration};
@@ -79,7 +79,7 @@ pub(super) async fn sweep(store: &Store) -> anyhow::Result<()> {
     // Whoever had a row by then was declared before.
     store.barrier(DEADLINE).await?;
     let state = store.state();
-    let declared = roll::hosts(&state);
+    let declared = roster::hosts(&state);
     let nodes: Vec<String> = state.members.keys().map(|node| node_row(*node)).collect();
     let is_gone = |key: &Bytes| {
         if nodes.iter().any(|node| node.as_bytes() == key) {

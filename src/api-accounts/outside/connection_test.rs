@@ -71,10 +71,10 @@ impl Step {
 pub(crate) async fn attempt(deps: &Deps, settings: &SignInSettings) -> Vec<Step> {
     let mut steps = Vec::new();
     if let Some(settings) = &settings.oidc {
-        steps.extend(oidc::trial::attempt(deps, settings).await);
+        steps.extend(oidc::connection_test::attempt(deps, settings).await);
     }
     if let Some(settings) = &settings.ldap {
-        steps.extend(ldap::trial::attempt(deps, settings).await);
+        steps.extend(ldap::connection_test::attempt(deps, settings).await);
     }
     steps
 }

@@ -2,8 +2,8 @@
 //! groups. Only over TLS. Sources: RFC 4511, 4513 (5.1.2: a bind with a name and no password
 //! succeeds without proving anything, so it is never made), 4515 (escaping in filters).
 
+pub(super) mod connection_test;
 mod session;
-pub(super) mod trial;
 
 use session::LdapSession;
 use std::{

@@ -11,7 +11,7 @@ use watchkeep_access::Identity;
 use watchkeep_admission::{self as admission, FieldError, Request};
 use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, label::Labels, spec};
-use watchkeep_render::routing::{self, Explanation, Told};
+use watchkeep_render::routing::{self, Explanation, MatchedRoute};
 use watchkeep_scope::access::DIMENSIONS;
 use watchkeep_web::{
     apply, change,
@@ -237,7 +237,7 @@ fn explained(
     }
 }
 
-fn way(state: &DeclaredState, told: &Told<'_>, at: UnixMs) -> ToldWay {
+fn way(state: &DeclaredState, told: &MatchedRoute<'_>, at: UnixMs) -> ToldWay {
     let branch = told.branch();
     let reach = Reach::of(state, branch.receiver.as_deref().unwrap_or_default(), at);
     let step = |step: &spec::PolicyStep| {

@@ -2,9 +2,9 @@
 //! seen by whose it is.
 
 use super::{
-    StorageStep,
+    StepLog, StorageStep,
     StorageTried::{Delete, List, Read, Write},
-    TEXT, Trial, ensure, name,
+    TEXT, ensure, name,
 };
 use std::{
     fs::{self, Metadata},
@@ -18,7 +18,7 @@ use watchkeep_model::process::RunAs;
 
 /// Blocking. `user` runs the programs; `None` = we do.
 pub(super) fn attempt(folder: &Path, user: Option<RunAs>) -> Vec<StorageStep> {
-    let (mut trial, name) = (Trial::default(), name());
+    let (mut trial, name) = (StepLog::default(), name());
     let file = folder.join(&name);
     let why = |error: io::Error| format!("{}: {error}", folder.display());
     let began = Instant::now();

@@ -61,9 +61,9 @@ pub(crate) struct StorageStep {
 
 /// The steps so far.
 #[derive(Default)]
-struct Trial(Vec<StorageStep>);
+struct StepLog(Vec<StorageStep>);
 
-impl Trial {
+impl StepLog {
     /// Adds a step that began then; says whether it worked.
     fn note(&mut self, step: StorageTried, began: Instant, outcome: Result<(), String>) -> bool {
         let took = began.elapsed();

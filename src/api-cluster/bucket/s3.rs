@@ -2,9 +2,9 @@
 //! inside addresses but those that `settings.outgoing.allow` lists.
 
 use super::{
-    StorageStep,
+    StepLog, StorageStep,
     StorageTried::{self, Delete, List, Read, Secret, Write},
-    TEXT, Trial, ensure, name, sign, words,
+    TEXT, ensure, name, sign, words,
 };
 use reqwest::{
     Body, Client, ClientBuilder, Method, RequestBuilder, Response, StatusCode, Url,
@@ -42,7 +42,7 @@ impl Access {
 }
 
 pub(super) async fn attempt(deps: &Deps, place: &S3Place) -> Vec<StorageStep> {
-    let (mut trial, began) = (Trial::default(), Instant::now());
+    let (mut trial, began) = (StepLog::default(), Instant::now());
     let access = Access::of(deps, place);
     trial.note(Secret, began, access.as_ref().map(drop).map_err(String::clone));
     match access {
@@ -55,7 +55,7 @@ pub(super) async fn attempt(deps: &Deps, place: &S3Place) -> Vec<StorageStep> {
 pub(super) async fn attempt_with(
     deps: &Deps,
     access: Access,
-    mut trial: Trial,
+    mut trial: StepLog,
 ) -> Vec<StorageStep> {
     let began = Instant::now();
     let bucket = match Bucket::new(deps, access) {

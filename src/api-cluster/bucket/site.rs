@@ -1,6 +1,6 @@
 //! The site's own S3 as a place for blocks: the Garage of this node, asked with Thanos' own key.
 
-use super::{StorageStep, StorageTried::Secret, Trial, s3};
+use super::{StepLog, StorageStep, StorageTried::Secret, s3};
 use std::time::Instant;
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_garage::keys::{AccessKey, access_key};
@@ -9,7 +9,7 @@ use watchkeep_render::garage::{BUCKET, REGION, s3_of};
 use watchkeep_web::deps::Deps;
 
 pub(super) async fn attempt(deps: &Deps) -> Vec<StorageStep> {
-    let mut trial = Trial::default();
+    let mut trial = StepLog::default();
     match access(deps) {
         Ok(access) => s3::attempt_with(deps, access, trial).await,
         Err(why) => {

@@ -176,7 +176,7 @@ async fn nothing_inside_is_asked_unless_it_is_listed() {
 
 #[test]
 fn what_takes_long_works_and_is_called_slow() {
-    let mut trial = Trial::default();
+    let mut trial = StepLog::default();
     let began = Instant::now().checked_sub(SLOW).unwrap();
     assert!(trial.note(StorageTried::Read, began, Ok(())));
     assert_eq!(trial.0[0].went, StorageWent::Slow);

@@ -19,9 +19,9 @@ use watchkeep_store::{
 };
 use watchkeep_upgrade::{
     Plan,
-    files::Known,
-    intake::{IntakeError, Wish},
-    rows::{self, End},
+    files::StoredBinary,
+    intake::{IntakeError, IntakeOptions},
+    rows::{self, PlanOutcome},
 };
 use watchkeep_web::{
     deps::Deps,
@@ -107,7 +107,7 @@ async fn take_upgrade_file(
     Query(query): Query<TakeQuery>,
     body: Body,
 ) -> Result<axum::Json<UpgradeFile>, Problem> {
-    let wish = Wish {
+    let wish = IntakeOptions {
         rehearsal: flag("rehearsal", query.rehearsal.as_deref())?,
         allow_older: flag("allow_older", query.allow_older.as_deref())?,
     };
@@ -150,7 +150,7 @@ async fn begin_upgrade(
     Json(wish): Json<UpgradeWish>,
 ) -> Result<(StatusCode, axum::Json<Upgrade>), Problem> {
     let (same, last) = rows::plan(&deps.store)?;
-    let Known { build: to, signer } = wanted(&deps, &wish, last.as_ref())?;
+    let StoredBinary { build: to, signer } = wanted(&deps, &wish, last.as_ref())?;
     if let Some(plan) = last.as_ref().filter(|plan| plan.end.is_none()) {
         if plan.to == to && plan.rehearsal == wish.rehearsal {
             return Ok((StatusCode::ACCEPTED, answer(&deps)?));
@@ -210,7 +210,7 @@ async fn stop_upgrade(
         Some(false) => rows::forget(&deps.store)?,
         None => {
             let why = format!("by {}", identity.actor);
-            plan.end = Some(End { at: now(), done: false, why });
+            plan.end = Some(PlanOutcome { at: now(), done: false, why });
             vec![rows::put_plan(&plan).map_err(|error| Problem::internal(error.to_string()))?]
         }
     };
@@ -221,7 +221,7 @@ async fn stop_upgrade(
 }
 
 /// The binary that is meant.
-fn wanted(deps: &Deps, wish: &UpgradeWish, last: Option<&Plan>) -> Result<Known, Problem> {
+fn wanted(deps: &Deps, wish: &UpgradeWish, last: Option<&Plan>) -> Result<StoredBinary, Problem> {
     match (&wish.sha256, wish.back) {
         (Some(sha256), false) => deps
             .upgrades
@@ -231,7 +231,7 @@ fn wanted(deps: &Deps, wish: &UpgradeWish, last: Option<&Plan>) -> Result<Known,
             let back = last.and_then(|last| last.back.clone());
             let back =
                 back.ok_or_else(|| conflict("nothing is known that ran before".to_owned()))?;
-            Ok(Known { build: back, signer: None })
+            Ok(StoredBinary { build: back, signer: None })
         }
         _ => Err(Problem::malformed("say either `sha256` or `back`")),
     }

@@ -6,13 +6,13 @@ use futures_util::future::BoxFuture;
 use http::{Request, StatusCode};
 use tokio::sync::watch;
 use watchkeep_model::{NodeId, shard::Shard};
-use watchkeep_reconcile::safety::{Fleet, Seen};
+use watchkeep_reconcile::safety::{Fleet, NodeObservation};
 use watchkeep_web::deps::Cluster as _;
 
 impl Fleet for ClusterView {
-    fn nodes(&self) -> Vec<Seen> {
+    fn nodes(&self) -> Vec<NodeObservation> {
         let seen = self.board.all().into_iter();
-        seen.map(|node| Seen { status: node.status, age_ms: node.age_ms }).collect()
+        seen.map(|node| NodeObservation { status: node.status, age_ms: node.age_ms }).collect()
     }
 
     fn changed(&self) -> watch::Receiver<u64> {

@@ -15,7 +15,7 @@ use watchkeep_reconcile::secret_files;
 const HAND_OVER: Duration = Duration::from_secs(2);
 
 /// Why a node ends.
-pub(super) enum End {
+pub(super) enum EndReason {
     Asked,
     /// This member says that the cluster has removed us.
     Removed(NodeId),
@@ -25,18 +25,18 @@ pub(super) enum End {
 
 impl Node {
     /// Why this node ends, once it must.
-    pub(super) async fn end(&self) -> End {
+    pub(super) async fn end(&self) -> EndReason {
         let mut failed = self.store.failed();
         let mut removed = self.client.removed();
         tokio::select! {
-            () = self.signals.asked.to_end.cancelled() => End::Asked,
-            () = self.shutdown.cancelled() => End::Asked,
+            () = self.signals.asked.to_end.cancelled() => EndReason::Asked,
+            () = self.shutdown.cancelled() => EndReason::Asked,
             reason = failed.wait_for(Option::is_some) => {
-                End::Failed(reason.ok().and_then(|reason| reason.clone()).unwrap_or_default())
+                EndReason::Failed(reason.ok().and_then(|reason| reason.clone()).unwrap_or_default())
             }
             by = removed.wait_for(Option::is_some) => match by.ok().and_then(|by| *by) {
-                Some(by) => End::Removed(by),
-                None => End::Asked,
+                Some(by) => EndReason::Removed(by),
+                None => EndReason::Asked,
             },
         }
     }
@@ -44,7 +44,7 @@ impl Node {
     /// Stops in order, whatever the reason.
     pub(super) async fn stop(
         self,
-        end: End,
+        end: EndReason,
         reconciling: Reconciling,
         mut tasks: JoinSet<()>,
     ) -> anyhow::Result<()> {
@@ -53,7 +53,7 @@ impl Node {
         self.notify.stopped().await;
         self.part_from_programs(&end).await;
         self.store.close().await?;
-        if let End::Removed(by) = end {
+        if let EndReason::Removed(by) = end {
             return removed::stay(&removed::text(&by.to_string()), &self.say, &self.signals, tasks)
                 .await;
         }
@@ -62,11 +62,15 @@ impl Node {
     }
 
     /// As [`Self::stop`], of a node that never came to work.
-    pub(super) async fn end_early(self, end: End, mut tasks: JoinSet<()>) -> anyhow::Result<()> {
+    pub(super) async fn end_early(
+        self,
+        end: EndReason,
+        mut tasks: JoinSet<()>,
+    ) -> anyhow::Result<()> {
         self.leave(&end).await?;
         self.part_from_programs(&end).await;
         self.store.close().await?;
-        if let End::Removed(by) = end {
+        if let EndReason::Removed(by) = end {
             return removed::stay(&removed::text(&by.to_string()), &self.say, &self.signals, tasks)
                 .await;
         }
@@ -76,8 +80,8 @@ impl Node {
 
     /// Ends the programs, or leaves them to the next start: a restart, or a node that cannot go on
     /// for a reason of its own, is no reason to stop monitoring.
-    async fn part_from_programs(&self, end: &End) {
-        if !matches!(end, End::Removed(_)) && !self.signals.asked.programs_end() {
+    async fn part_from_programs(&self, end: &EndReason) {
+        if !matches!(end, EndReason::Removed(_)) && !self.signals.asked.programs_end() {
             tracing::info!("the programs go on; the next start adopts them");
             return self.supervisor.release().await;
         }
@@ -90,9 +94,9 @@ impl Node {
 
     /// The first step of every stop. Leadership goes before any port closes, so that whoever
     /// leads next is there when this node stops answering.
-    pub(super) async fn leave(&self, end: &End) -> anyhow::Result<()> {
+    pub(super) async fn leave(&self, end: &EndReason) -> anyhow::Result<()> {
         match end {
-            End::Asked => {
+            EndReason::Asked => {
                 tracing::info!("stopping");
                 let led = self.store.raft().borrow().is_leader;
                 match self.store.hand_over(HAND_OVER).await {
@@ -103,14 +107,14 @@ impl Node {
                 self.shutdown.cancel();
                 self.signals.public.cancel();
             }
-            End::Removed(by) => {
+            EndReason::Removed(by) => {
                 let reason = removed::text(&by.to_string());
                 // Written first: whatever happens now, this id never comes back.
                 NodeDir::open(&self.data.path)?.mark_removed(&reason)?;
                 self.front.close(&reason);
                 self.shutdown.cancel();
             }
-            End::Failed(reason) => {
+            EndReason::Failed(reason) => {
                 // What was acknowledged is on disk; going on could only acknowledge what is not.
                 // The programs are left running, the next start adopts them.
                 let dir = self.data.path.display();

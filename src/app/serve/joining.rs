@@ -1,7 +1,7 @@
 //! A node that joins a running cluster: from its record to its own row in the state. Called by
 //! [`Node::serve`] before anything works here.
 
-use super::{Node, ending::End};
+use super::{Node, ending::EndReason};
 use std::time::Duration;
 use watchkeep_model::rpc::{CallError, Lane};
 
@@ -26,7 +26,7 @@ impl Node {
 
     /// Waits until the cluster that this node joins has given it its state. `Some` = it ends
     /// before.
-    pub(super) async fn until_let_in(&self) -> Option<End> {
+    pub(super) async fn until_let_in(&self) -> Option<EndReason> {
         let (name, me) = (&self.formed.record.cluster_name, self.me.id);
         let known = || self.store.state().members.contains_key(&me);
         let waiting = async {

@@ -5,7 +5,7 @@ use super::Node;
 use crate::cluster::{board::Board, logs};
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use watchkeep_membership::{
-    gate::{Gate, Heard, ReachedAt, Refused},
+    gate::{Gate, ReachedAt, Refused, SilenceOf},
     level::{Binary, Levels},
     rows,
 };
@@ -113,7 +113,7 @@ async fn look_also_at(client: PeerClient, cluster: Vec<String>) {
 }
 
 /// For how long a node has said nothing.
-fn heard(board: Board) -> Heard {
+fn heard(board: Board) -> SilenceOf {
     Arc::new(move |node| {
         let seen = board.all().into_iter().find(|seen| seen.status.id == node)?;
         Some(Duration::from_millis(seen.age_ms))

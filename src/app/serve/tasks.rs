@@ -19,12 +19,11 @@ use watchkeep_reconcile::{
     checker::Checkers,
     component::{Parts, Specs},
     dashboards,
+    lease::Leases,
     ledger::Ledger,
-    others::Others,
+    other_replicas::OtherReplicas,
     secret_files::SecretFiles,
-    singleton,
-    turn::Turns,
-    uploads,
+    singleton, uploads,
     worker::Worker,
 };
 use watchkeep_render::NodeFacts;
@@ -69,8 +68,8 @@ impl Node {
             reports: self.reports.clone(),
             specs: Specs::default(),
             ledger: Ledger::open(&self.data.join("run/live.json")),
-            turns: Turns::new(self.store.clone(), self.me.id),
-            others: Others::new(Arc::new(self.view()), self.store.clone(), self.me.id),
+            leases: Leases::new(self.store.clone(), self.me.id),
+            others: OtherReplicas::new(Arc::new(self.view()), self.store.clone(), self.me.id),
             caught_up: self.caught_up.clone(),
             secret_files: SecretFiles::new(self.store.clone(), self.notify.secrets.source()),
         };
@@ -109,14 +108,14 @@ async fn unpacked(
             let as_wanted =
                 tokio::task::spawn_blocking(move || found.under(&keys, left, &said)).await?;
             let Unpacked { library, sources, builds } = as_wanted;
-            let turns = Turns::new(store.clone(), me);
-            let leads = singleton::led(&turns);
+            let leases = Leases::new(store.clone(), me);
+            let leads = singleton::led(&leases);
             let uploaded = uploads::seen(&store.state(), &facts.components_dir);
             let mut facts = NodeFacts { leads, uploaded, ..facts };
             facts.take(builds);
             sender.send_replace(Some(Arc::new(facts)));
             let uploading = uploads::run(store.clone(), sender.clone(), shutdown.clone());
-            let leading = singleton::run(turns, sender.clone(), shutdown.clone());
+            let leading = singleton::run(leases, sender.clone(), shutdown.clone());
             let drawing = dashboards::run(store.clone(), sender.subscribe(), shutdown.clone());
             let upstream = match online {
                 true => Some(Upstream::of_catalogue(&incoming, notes.clone())?),

@@ -5,7 +5,7 @@ use crate::sources;
 use std::sync::Arc;
 use tokio::task::JoinSet;
 use watchkeep_supervise::inherited_sockets::PersistentListeners;
-use watchkeep_upgrade::{Intake, taker::Taker};
+use watchkeep_upgrade::{Intake, staging::Taker};
 
 impl Node {
     /// Takes binaries and bundles that somebody brings to this node.

@@ -11,13 +11,13 @@ mod debian;
 mod download;
 mod gpg;
 mod index;
-mod own;
 mod path;
 mod release;
 #[cfg(test)]
 mod tests;
 mod tools;
 mod upstream;
+mod watchkeep_binary;
 mod work;
 
 pub use debian::DebianOptions;
@@ -97,7 +97,8 @@ pub async fn build(request: Request, say: Say<'_>) -> Result<Manifest> {
         Origin::Debian(options) => debian::build(&bench, &entries, options).await?,
         Origin::Upstream(versions) => upstream::build(&bench, &entries, versions).await?,
         Origin::Path(dir, versions) => {
-            let own = own::is_asked(&request).then(|| own::build(&request, dir, versions));
+            let own = watchkeep_binary::is_asked(&request)
+                .then(|| watchkeep_binary::build(&request, dir, versions));
             path::build(&bench, &entries, dir, versions, own.transpose()?)?
         }
     };
@@ -155,7 +156,8 @@ pub async fn fetch_upstream(
 fn chosen(entries: Vec<Entry>, request: &Request) -> Result<Vec<Entry>> {
     let is_path = matches!(request.origin, Origin::Path(..));
     let known = |name: &String| {
-        entries.iter().any(|entry| entry.name.as_str() == name) || is_path && name == own::NAME
+        entries.iter().any(|entry| entry.name.as_str() == name)
+            || is_path && name == watchkeep_binary::NAME
     };
     if let Some(unknown) = request.only.iter().find(|name| !known(name)) {
         let names: Vec<_> = entries.iter().map(|entry| entry.name.as_str()).collect();

@@ -9,7 +9,7 @@
 
 #[cfg(test)]
 mod corpus;
-mod seen;
+mod path_set;
 mod tar;
 
 use super::error::{BundleError, Result};

@@ -2,7 +2,7 @@
 
 use super::{
     Limits, Unpacked,
-    seen::{EntryKind, Seen},
+    path_set::{EntryKind, PathSet},
     tree_path,
 };
 use cap_std::fs::{Dir, OpenOptions, OpenOptionsExt as _, Permissions, PermissionsExt as _};
@@ -23,7 +23,7 @@ pub(super) fn unpack<R: Read>(
     let mut walk = Walk {
         strip,
         into,
-        seen: Seen::default(),
+        seen: PathSet::default(),
         long_name: None,
         done: Unpacked { files: 0, bytes: 0 },
     };
@@ -46,7 +46,7 @@ pub(super) fn unpack<R: Read>(
 struct Walk<'a> {
     strip: u32,
     into: Option<&'a Dir>,
-    seen: Seen,
+    seen: PathSet,
     /// For the next member, from an extension header.
     long_name: Option<Vec<u8>>,
     done: Unpacked,

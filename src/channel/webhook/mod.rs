@@ -4,7 +4,7 @@
 //! template makes.
 
 mod alertmanager;
-mod own;
+mod custom_body;
 mod sign;
 mod success;
 mod wording;
@@ -126,7 +126,7 @@ impl Webhook {
         let channel::Webhook { template, content_type, language, format, .. } = &self.settings;
         let content_type = content_type.as_deref().unwrap_or(USUAL);
         let own = template.as_deref();
-        let fault = match own.map(|own| own::fill(own, content_type, message, *language)) {
+        let fault = match own.map(|own| custom_body::fill(own, content_type, message, *language)) {
             Some(Ok(bytes)) => return Ok(Body { bytes, content_type, fault: None }),
             Some(Err(fault)) => Some(fault),
             None => None,

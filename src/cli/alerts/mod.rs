@@ -1,6 +1,6 @@
 //! `watchkeep alert`, `receipts`: the on-call's terminal.
 
-mod care;
+mod handling;
 mod receipts;
 mod silence;
 mod who;
@@ -31,13 +31,13 @@ enum AlertCommand {
     /// Show one alert with its receipts
     Show(ShowArgs),
     /// Acknowledge an alert: nobody is notified again while you handle it
-    Ack(care::AckArgs),
+    Ack(handling::AckArgs),
     /// Assign an alert to somebody
-    Assign(care::AssignArgs),
+    Assign(handling::AssignArgs),
     /// Comment on an alert
-    Comment(care::CommentArgs),
+    Comment(handling::CommentArgs),
     /// Unacknowledge an alert
-    Release(care::ReleaseArgs),
+    Release(handling::ReleaseArgs),
     /// Show who would be notified of an alert, and why
     Who(who::WhoArgs),
     /// Show why somebody was notified of an alert, or nobody
@@ -89,10 +89,10 @@ pub(super) fn alert(common: &Common, args: AlertArgs) -> Outcome {
             }
             Ok(Exit::Done)
         }
-        AlertCommand::Ack(args) => care::ack(common, &args),
-        AlertCommand::Assign(args) => care::assign(common, &args),
-        AlertCommand::Comment(args) => care::comment(common, &args),
-        AlertCommand::Release(args) => care::release(common, &args),
+        AlertCommand::Ack(args) => handling::ack(common, &args),
+        AlertCommand::Assign(args) => handling::assign(common, &args),
+        AlertCommand::Comment(args) => handling::comment(common, &args),
+        AlertCommand::Release(args) => handling::release(common, &args),
         AlertCommand::Who(args) => who::who(common, &args),
         AlertCommand::Why(args) => why::why(common, &args),
         AlertCommand::Silence(args) => silence::run(common, args),

@@ -16,7 +16,7 @@ use std::{
     path::{Path, PathBuf},
 };
 use watchkeep_base::{atomic_file, redact::Secret, text_file};
-use watchkeep_bundle::{Bundle, PublicKey, SecretKey, beside};
+use watchkeep_bundle::{Bundle, PublicKey, SecretKey, detached_signature};
 
 /// Flags of `bundle keygen`.
 #[derive(Debug, Args)]
@@ -86,13 +86,13 @@ pub(super) fn keygen(common: &Common, args: &KeygenArgs) -> Outcome {
 
 pub(super) fn sign(args: &SignArgs) -> Outcome {
     let key = read_secret_key(&args.key)?;
-    if !beside::is_bundle(&args.bundle)? {
+    if !detached_signature::is_bundle(&args.bundle)? {
         if args.out.is_some() {
             return Err(Stop::Usage(
                 "--out is for bundles: other files are signed in FILE.sig".into(),
             ));
         }
-        let signed = beside::sign(&args.bundle, &key)?;
+        let signed = detached_signature::sign(&args.bundle, &key)?;
         output::talk(&format!("{} is signed by {}", signed.display(), key.public().id()));
         return Ok(Exit::Done);
     }

@@ -14,7 +14,7 @@ use std::{
     path::{Path, PathBuf},
 };
 use watchkeep_base::error_chain::ErrorChain;
-use watchkeep_bundle::{Bundle, BundleError, Item, beside};
+use watchkeep_bundle::{Bundle, BundleError, Item, detached_signature};
 
 /// Flags of `bundle verify`.
 #[derive(Debug, Args)]
@@ -50,9 +50,9 @@ pub(super) struct DiffArgs {
 
 pub(super) fn verify(common: &Common, args: &VerifyArgs) -> Outcome {
     let trust = args.trust.trust()?;
-    let checked = beside::is_bundle(&args.bundle).and_then(|is_bundle| {
-        if !is_bundle && beside::is_signed(&args.bundle) {
-            return beside::verify(&args.bundle, &trust);
+    let checked = detached_signature::is_bundle(&args.bundle).and_then(|is_bundle| {
+        if !is_bundle && detached_signature::is_signed(&args.bundle) {
+            return detached_signature::verify(&args.bundle, &trust);
         }
         let mut bundle = Bundle::open(&args.bundle, &trust)?;
         bundle.check_blobs()?;

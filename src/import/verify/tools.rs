@@ -3,7 +3,7 @@
 use std::fmt;
 use watchkeep_admission::{CheckFailure, Checker};
 use watchkeep_model::NodeId;
-use watchkeep_render::{Check, CheckArgument, File, NodeFacts, Trial};
+use watchkeep_render::{Check, CheckArgument, File, NodeFacts, ScratchCheck};
 
 /// Runs at the same time.
 pub(super) const CONCURRENCY: usize = 4;
@@ -66,7 +66,7 @@ impl<'a> Tools<'a> {
         program: Program,
         args: &[&str],
         files: &[(&str, &str)],
-    ) -> Result<Trial, ToolError> {
+    ) -> Result<ScratchCheck, ToolError> {
         let (build, name) = match program {
             Program::Promtool => ("prometheus", "promtool"),
             Program::Amtool => ("alertmanager", "amtool"),
@@ -88,6 +88,6 @@ impl<'a> Tools<'a> {
             alone: None,
         };
         let files = files.iter().map(|(name, text)| ((*name).to_owned(), File::new(*text, None)));
-        Ok(Trial { files: files.collect(), check })
+        Ok(ScratchCheck { files: files.collect(), check })
     }
 }

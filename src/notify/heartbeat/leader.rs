@@ -5,7 +5,7 @@ use super::{
     HeartbeatRequest, METHOD, PATIENCE, Watch,
     arrivals::{Report, millis},
     evaluate::{Pipeline, Verdict},
-    late, outside,
+    external_ping, overdue,
     probe::{self, ProbeFailures},
     state::{News, WarningRow, WarningState},
     trouble::Trouble,
@@ -53,7 +53,7 @@ pub(super) struct Memory {
     known_ends: BTreeSet<String>,
     /// When those were tried to be told of that nobody took.
     tried: BTreeMap<String, Instant>,
-    pub(super) outside: outside::Memory,
+    pub(super) outside: external_ping::Memory,
 }
 
 impl Default for Memory {
@@ -66,7 +66,7 @@ impl Default for Memory {
             ends: Verdict::default(),
             known_ends: BTreeSet::new(),
             tried: BTreeMap::new(),
-            outside: outside::Memory::default(),
+            outside: external_ping::Memory::default(),
         }
     }
 }
@@ -114,7 +114,7 @@ impl Watch {
         let heard: BTreeSet<String> = way.heard().into_iter().map(str::to_owned).collect();
         let mut now = if is_muted(&state) { Verdict::default() } else { way.judge() };
         now.add(self.queue());
-        now.add(late::look(&*self.cluster, &state, UnixMs(now_unix_ms()))?);
+        now.add(overdue::look(&*self.cluster, &state, UnixMs(now_unix_ms()))?);
         self.look_at_ends(&state, memory).await;
         now.add(memory.ends.clone());
 

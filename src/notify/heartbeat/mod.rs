@@ -23,9 +23,9 @@
 mod arrivals;
 mod audience;
 mod evaluate;
-mod late;
+mod external_ping;
 mod leader;
-mod outside;
+mod overdue;
 mod probe;
 mod reserve;
 mod state;

@@ -3,6 +3,6 @@
 pub(crate) mod admins;
 pub(crate) mod escalate;
 pub mod handling;
-pub mod in_person;
 pub mod on_call;
+pub mod recipients;
 pub mod updates;

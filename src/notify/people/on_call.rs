@@ -8,7 +8,7 @@
 //! delivery: later attempts, other leaders and restarts find it there. Only where a way has failed for good is
 //! the next one chosen, in the same write.
 
-use super::in_person::{InPerson, NotNotified, Quiet, WhyNot};
+use super::recipients::{InPerson, NotNotified, Quiet, WhyNot};
 use crate::{
     episodes::table::Episode,
     sending::{

@@ -6,7 +6,7 @@ pub mod tally;
 use crate::{
     cluster::{Cluster, Rows},
     episodes::table::{Episode, decode},
-    people::in_person::InPerson,
+    people::recipients::InPerson,
     receipt::tally::{Tally, tally},
     sending::delivery::{Attempt, Delivery, DeliveryId},
 };

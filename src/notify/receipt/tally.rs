@@ -181,9 +181,9 @@ mod tests {
     use watchkeep_model::Revision;
 
     /// Receipts in the order of their keys.
-    struct Kept(BTreeMap<Bytes, Bytes>);
+    struct ReceiptRows(BTreeMap<Bytes, Bytes>);
 
-    impl Kept {
+    impl ReceiptRows {
         fn of(receipts: &[serde_json::Value]) -> Self {
             let rows = receipts.iter().map(|receipt| {
                 let id: DeliveryId = serde_json::from_value(receipt["id"].clone()).unwrap();
@@ -193,7 +193,7 @@ mod tests {
         }
     }
 
-    impl Rows for Kept {
+    impl Rows for ReceiptRows {
         fn row(&self, _: Space, _: &[u8]) -> Result<Option<(Revision, Bytes)>, StoreError> {
             unreachable!("receipts are read in order")
         }
@@ -230,7 +230,7 @@ mod tests {
 
     #[test]
     fn a_message_counts_once_for_each_project_and_the_best_that_became_of_an_alert_is_kept() {
-        let rows = Kept::of(&[
+        let rows = ReceiptRows::of(&[
             receipt(2_000, "failed", &[(A, "shop"), (A, "shop"), (B, "bank")]),
             receipt(3_000, "accepted", &[(A, "shop")]),
             receipt(4_000, "merged", &[(B, "bank")]),
@@ -249,7 +249,7 @@ mod tests {
         over["about"] = "resolved".into();
         let mut test = receipt(3_100, "delivered", &[(B, "shop")]);
         test["test"] = true.into();
-        let rows = Kept::of(&[receipt(999, "delivered", &[(A, "shop")]), over, test]);
+        let rows = ReceiptRows::of(&[receipt(999, "delivered", &[(A, "shop")]), over, test]);
         let tally = tally(&rows, Vec::new(), UnixMs(1_000)).unwrap();
         assert_eq!(tally.by_project["shop"].delivered, 1);
         assert_eq!((fate(&tally, A), fate(&tally, B)), (None, None));
@@ -261,7 +261,7 @@ mod tests {
         let many: Vec<_> = (0..COUNTED as u64 + 10)
             .map(|n| receipt(10_000 + n, "delivered", &[(A, "shop")]))
             .collect();
-        let tally = tally(&Kept::of(&many), Vec::new(), UnixMs(1_000)).unwrap();
+        let tally = tally(&ReceiptRows::of(&many), Vec::new(), UnixMs(1_000)).unwrap();
         assert_eq!(tally.by_project["shop"].delivered, COUNTED as u64);
         assert_eq!(tally.since, UnixMs(10_009));
     }

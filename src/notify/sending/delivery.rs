@@ -11,7 +11,7 @@ mod id;
 
 pub use id::DeliveryId;
 
-use crate::people::in_person::InPerson;
+use crate::people::recipients::InPerson;
 use serde::{Deserialize, Serialize};
 use watchkeep_channel::{
     alert::Status,

@@ -6,7 +6,7 @@ use crate::{
         plan::expiry,
         table::{Episode, EpisodeTable},
     },
-    people::in_person::{InPerson, Quiet},
+    people::recipients::{InPerson, Quiet},
 };
 use watchkeep_channel::{
     alert::Severity,

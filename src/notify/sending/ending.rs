@@ -3,7 +3,7 @@
 use super::{
     delivery::{Attempt, Delivery, DeliveryId},
     fallback,
-    others::FailoverGuard,
+    related_deliveries::FailoverGuard,
     term::SendingTerm,
     undelivered,
 };

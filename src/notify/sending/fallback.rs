@@ -6,8 +6,8 @@
 use super::{
     delivery::{Delivery, DeliveryId},
     destination::{Destination, OnCallChoice},
-    others::Others,
     recipients::channel_ways,
+    related_deliveries::Others,
 };
 use crate::{
     episodes::{

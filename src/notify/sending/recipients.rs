@@ -3,8 +3,8 @@
 use super::{destination::Destination, fallback};
 use crate::people::{
     admins::{self, ADMINS},
-    in_person::InPerson,
     on_call,
+    recipients::InPerson,
 };
 use std::collections::BTreeSet;
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec};

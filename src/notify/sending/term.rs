@@ -4,8 +4,8 @@ use super::{
     daily_limit::DailyCounts,
     delivery::{Attempt, Delivery, DeliveryId},
     group_commit::GroupCommit,
-    others::PassingOn,
     queue::Queue,
+    related_deliveries::PassingOn,
     schedule::Tuning,
     sender::Sender,
 };

@@ -6,7 +6,7 @@ use super::{
     destination::Destination,
     ending::Write,
     notice::{self, Notice},
-    others::Others,
+    related_deliveries::Others,
 };
 use crate::{
     cluster::Cluster,

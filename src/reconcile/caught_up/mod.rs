@@ -13,7 +13,7 @@ mod prometheus;
 
 pub(super) use alertmanager::{Alerts, give_back, keep};
 
-use super::component::{Parts, Wanted};
+use super::component::{DesiredComponent, Parts};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, PoisonError},
@@ -84,7 +84,7 @@ impl CaughtUp {
 }
 
 /// Watches the processes of one component, one after the other, until it is dropped.
-pub(super) async fn watch_over(parts: Parts, wanted: watch::Receiver<Wanted>) {
+pub(super) async fn watch_over(parts: Parts, wanted: watch::Receiver<DesiredComponent>) {
     let mut statuses = parts.supervisor.statuses();
     loop {
         let (name, state) = {

@@ -17,7 +17,7 @@ const PENDING_AGAIN: &str = "ALERTS{alertstate=\"pending\"} and ignoring (alerts
      last_over_time(ALERTS{alertstate=\"firing\"}[10m])";
 
 #[derive(Deserialize)]
-struct Answer<T> {
+struct QueryResponse<T> {
     data: T,
 }
 
@@ -67,7 +67,9 @@ fn all_discovered(metrics: &str) -> bool {
 
 /// A shard may have no targets, so an empty list counts once discovery has run.
 fn all_scraped(response: &str, discovered: bool) -> bool {
-    let Ok(response) = serde_json::from_str::<Answer<Targets>>(response) else { return false };
+    let Ok(response) = serde_json::from_str::<QueryResponse<Targets>>(response) else {
+        return false;
+    };
     let targets = response.data.active_targets;
     // Go's zero time stands for never.
     let scraped = |target: &Target| !target.last_scrape.starts_with("0001-");
@@ -82,7 +84,7 @@ fn all_evaluated(metrics: &str, since: f64) -> bool {
 }
 
 fn is_empty(answer: &str) -> bool {
-    serde_json::from_str::<Answer<Vector>>(answer).is_ok_and(|it| it.data.result.is_empty())
+    serde_json::from_str::<QueryResponse<Vector>>(answer).is_ok_and(|it| it.data.result.is_empty())
 }
 
 #[cfg(test)]

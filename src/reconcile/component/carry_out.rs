@@ -4,21 +4,21 @@ use super::{
     ComponentTask,
     files::{complaints, make_data_dir, swap},
     refusal::Refusal,
-    restart::{Before, Restart, Trial},
+    restart::{Before, Probation, Restart},
 };
 use crate::{
+    lease::Lease,
     ledger::Entry,
     plan::{Step, Version, plan},
     reload::{self, ReloadFailure},
     tree::{self, TreeError},
-    turn::Turn,
 };
 use watchkeep_model::observed::RefusedBy;
 use watchkeep_render::Component;
 
 /// How much of the wanted version is live.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Done {
+pub(super) enum Progress {
     All,
     /// In the process that runs, which is not the wanted one (yet).
     Files,
@@ -32,11 +32,11 @@ impl ComponentTask {
         component: &Component,
         version: &Version,
         index: u64,
-    ) -> Result<Done, Refusal> {
+    ) -> Result<Progress, Refusal> {
         self.present.running = self.is_ready(&component.process.name);
         let steps = plan(version, &self.present, component.reload.is_some());
         if steps.is_empty() && self.present.live.as_ref() != Some(version) {
-            return Ok(Done::Nothing);
+            return Ok(Progress::Nothing);
         }
         if steps.is_empty() {
             self.restart.call_off();
@@ -45,7 +45,7 @@ impl ComponentTask {
                 self.parts.specs.put(&self.parts.supervisor, component.process.clone());
                 self.note_live(component, version, index).await;
             }
-            return Ok(Done::All);
+            return Ok(Progress::All);
         }
         tracing::debug!(component = component.name, ?steps, "reconciling");
         if self.failing(version).is_some() && self.present.live.is_some() {
@@ -55,7 +55,7 @@ impl ComponentTask {
         if !self.interrupts(component, &steps) {
             self.take(&steps, component, version, None).await?;
             self.note_live(component, version, index).await;
-            return Ok(Done::All);
+            return Ok(Progress::All);
         }
         let Some(turn) = self.restart.take_turn() else {
             self.restart.wait(&self.parts, component);
@@ -68,10 +68,10 @@ impl ComponentTask {
         let restarts = self.restarts(&component.process.name);
         let live = live.filter(|_| done.is_ok());
         let before = live.map(|(version, spec)| Before { version, spec, live_index });
-        self.restart = Restart::Trial(Box::new(Trial { turn, restarts, before }));
+        self.restart = Restart::Trial(Box::new(Probation { turn, restarts, before }));
         done?;
         self.note_live(component, version, index).await;
-        Ok(Done::All)
+        Ok(Progress::All)
     }
 
     /// Brings changed files into force without the restart that is due or was refused.
@@ -80,16 +80,16 @@ impl ComponentTask {
         component: &Component,
         version: &Version,
         index: u64,
-    ) -> Result<Done, Refusal> {
+    ) -> Result<Progress, Refusal> {
         let (Some(live), Some(spec)) = (self.present.live.clone(), self.live_spec.clone()) else {
-            return Ok(Done::Nothing);
+            return Ok(Progress::Nothing);
         };
         if live.files == version.files {
-            return Ok(Done::Files);
+            return Ok(Progress::Files);
         }
         let known = self.for_later.as_ref() == Some(&version.files);
         if known || !self.present.running || component.reload.is_none() {
-            return Ok(Done::Nothing);
+            return Ok(Progress::Nothing);
         }
         let steps = [Step::Check, Step::Swap, Step::Reload];
         let other_build = self.is_other_build(component);
@@ -99,11 +99,11 @@ impl ComponentTask {
                 let running = Component { process: spec, ..component.clone() };
                 let index = if other_build { index } else { self.live_index };
                 self.note_live(&running, &version, index).await;
-                Ok(Done::Files)
+                Ok(Progress::Files)
             }
             Err(refusal) if other_build && refusal.by_program() => {
                 self.for_later = Some(version.files.clone());
-                Ok(Done::Nothing)
+                Ok(Progress::Nothing)
             }
             Err(refusal) => Err(refusal),
         }
@@ -123,7 +123,7 @@ impl ComponentTask {
         steps: &[Step],
         component: &Component,
         version: &Version,
-        turn: Option<&Turn>,
+        turn: Option<&Lease>,
     ) -> Result<(), Refusal> {
         let before = self.present.live.clone();
         for step in steps {

@@ -12,15 +12,15 @@ pub use specs::Specs;
 use super::{
     caught_up::{self, CaughtUp},
     checker::Checkers,
+    lease::Leases,
     ledger::{FailedProcess, Ledger},
-    others::Others,
+    other_replicas::OtherReplicas,
     plan::{Present, Version},
     secret_files::{self, SecretFiles},
     status::{ComponentReport, Reports},
     tree,
-    turn::Turns,
 };
-use carry_out::Done;
+use carry_out::Progress;
 use files::process_hash;
 use refusal::Refusal;
 use restart::{Moved, Restart};
@@ -41,7 +41,7 @@ const LOOK_AGAIN: Duration = Duration::from_secs(15);
 
 /// What one render wants of a component.
 #[derive(Debug, Clone)]
-pub struct Wanted {
+pub struct DesiredComponent {
     /// Store index that was rendered.
     pub index: u64,
     /// The component.
@@ -66,9 +66,9 @@ pub struct Parts {
     /// What was last good.
     pub ledger: Ledger,
     /// Whose turn it is to restart a program that runs.
-    pub turns: Turns,
+    pub leases: Leases,
     /// Who stands in for it meanwhile.
-    pub others: Others,
+    pub others: OtherReplicas,
     /// Which programs have their state again.
     pub caught_up: CaughtUp,
     /// Values of secrets for those that need them.
@@ -78,7 +78,7 @@ pub struct Parts {
 /// The task's own state.
 pub struct ComponentTask {
     parts: Parts,
-    wanted: watch::Receiver<Wanted>,
+    wanted: watch::Receiver<DesiredComponent>,
     present: Present,
     /// Spec of `present.live`, for going back.
     live_spec: Option<ProcessSpec>,
@@ -98,7 +98,7 @@ pub struct ComponentTask {
 impl ComponentTask {
     /// A task for the component in `wanted`.
     #[must_use]
-    pub fn new(parts: Parts, wanted: watch::Receiver<Wanted>) -> Self {
+    pub fn new(parts: Parts, wanted: watch::Receiver<DesiredComponent>) -> Self {
         let component = Arc::clone(&wanted.borrow().component);
         let known = parts.ledger.get(&component.name);
         // A crash between putting files in place and noting it: take them over once more.
@@ -150,7 +150,7 @@ impl ComponentTask {
         }
     }
 
-    async fn move_on(&mut self, wanted: &Wanted, moved: Option<Moved>) {
+    async fn move_on(&mut self, wanted: &DesiredComponent, moved: Option<Moved>) {
         match (moved, std::mem::take(&mut self.restart)) {
             (Some(Moved::CaughtUp), Restart::Trial(trial)) => trial.turn.give_back().await,
             (Some(Moved::Failed(words)), Restart::Trial(trial)) => {
@@ -160,7 +160,7 @@ impl ComponentTask {
         }
     }
 
-    async fn pass(&mut self, wanted: &Wanted) {
+    async fn pass(&mut self, wanted: &DesiredComponent) {
         let component = &*wanted.component;
         let version = Version {
             files: tree::hash(&component.files),
@@ -176,7 +176,7 @@ impl ComponentTask {
             Err(error) => Err(Refusal::passing(&error)),
         };
         match outcome {
-            Ok(Done::All) => {
+            Ok(Progress::All) => {
                 self.present.refused = None;
                 self.refusal = None;
                 self.live_index = wanted.index;
@@ -189,7 +189,7 @@ impl ComponentTask {
                     self.note_live(component, &version, wanted.index).await;
                 }
             }
-            Ok(Done::Files) => {
+            Ok(Progress::Files) => {
                 self.refusal = None;
                 // A changed flag is not live before its process is: who looks for a change to undo
                 // begins here. No change is to blame for a build.
@@ -200,7 +200,7 @@ impl ComponentTask {
                     self.note_refused(&component.name, None).await;
                 }
             }
-            Ok(Done::Nothing) => {}
+            Ok(Progress::Nothing) => {}
             Err(refusal) => {
                 tracing::warn!(
                     component = component.name,
@@ -234,7 +234,7 @@ impl ComponentTask {
         }
     }
 
-    fn publish(&self, wanted: &Wanted, version: &Version) {
+    fn publish(&self, wanted: &DesiredComponent, version: &Version) {
         let component = &*wanted.component;
         let failing = self.failing(version);
         let refusal = self.refusal.clone().or_else(|| failing.map(Refusal::of_failed));

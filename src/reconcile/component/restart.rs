@@ -9,7 +9,7 @@
 //! then. Changed files are taken up in each of these states: nobody's change waits for a restart.
 
 use super::Parts;
-use crate::{plan::Version, turn::Turn};
+use crate::{lease::Lease, plan::Version};
 use std::future::pending;
 use tokio_util::task::AbortOnDropHandle;
 use watchkeep_model::{observed::ProcessState, process::ProcessSpec};
@@ -20,14 +20,14 @@ use watchkeep_render::Component;
 pub(super) enum Restart {
     #[default]
     Idle,
-    Waiting(AbortOnDropHandle<Turn>),
-    Due(Turn),
-    Trial(Box<Trial>),
+    Waiting(AbortOnDropHandle<Lease>),
+    Due(Lease),
+    Trial(Box<Probation>),
 }
 
 /// A process that has to prove itself.
-pub(super) struct Trial {
-    pub(super) turn: Turn,
+pub(super) struct Probation {
+    pub(super) turn: Lease,
     /// How often it had been started when the trial began.
     pub(super) restarts: u64,
     /// What ran before; `None` = it runs again.
@@ -56,12 +56,12 @@ impl Restart {
         if !matches!(self, Self::Idle) {
             return;
         }
-        let (others, turns) = (parts.others.clone(), parts.turns.clone());
+        let (others, leases) = (parts.others.clone(), parts.leases.clone());
         let has_state = component.state.is_some();
         let (component, version) = (component.name.clone(), component.version.clone());
         *self = Self::Waiting(AbortOnDropHandle::new(tokio::spawn(async move {
             others.stand_in(&component, &version, has_state).await;
-            let turn = turns.take(&component).await;
+            let turn = leases.take(&component).await;
             // Whoever had it before may have left a replica that is not back yet.
             others.stand_in(&component, &version, has_state).await;
             turn
@@ -69,7 +69,7 @@ impl Restart {
     }
 
     /// The turn, if it is ours now; one that a trial keeps counts.
-    pub(super) fn take_turn(&mut self) -> Option<Turn> {
+    pub(super) fn take_turn(&mut self) -> Option<Lease> {
         match std::mem::take(self) {
             Self::Due(turn) if turn.is_mine() => Some(turn),
             Self::Trial(trial) if trial.turn.is_mine() => Some(trial.turn),
@@ -110,7 +110,7 @@ impl Restart {
     }
 }
 
-impl Trial {
+impl Probation {
     async fn outcome(&self, parts: &Parts, process: &str) -> Moved {
         let mut statuses = parts.supervisor.statuses();
         let mut caught_up = parts.caught_up.watch();

@@ -4,7 +4,7 @@ use super::{
     ComponentTask,
     files::swap,
     refusal::Refusal,
-    restart::{Before, Restart, Trial},
+    restart::{Before, Probation, Restart},
 };
 use crate::{
     caught_up::{self, Alerts},
@@ -65,8 +65,13 @@ impl ComponentTask {
     }
 
     /// The new process ended again and again after all.
-    pub(super) async fn fall_back(&mut self, component: &Component, trial: Trial, words: String) {
-        let Trial { turn, before, .. } = trial;
+    pub(super) async fn fall_back(
+        &mut self,
+        component: &Component,
+        trial: Probation,
+        words: String,
+    ) {
+        let Probation { turn, before, .. } = trial;
         let (Some(before), Some(tried), Some(process)) =
             (before, self.present.live.clone(), self.live_spec.clone())
         else {
@@ -90,7 +95,7 @@ impl ComponentTask {
         let back = Component { process: spec, ..component.clone() };
         self.note_live(&back, &version, self.live_index).await;
         let restarts = self.restarts(&component.process.name);
-        self.restart = Restart::Trial(Box::new(Trial { turn, restarts, before: None }));
+        self.restart = Restart::Trial(Box::new(Probation { turn, restarts, before: None }));
     }
 
     /// Lets the version before run again, and waits until it does.

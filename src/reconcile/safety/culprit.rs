@@ -7,7 +7,7 @@
 //! evidence it is the newest suspect, but only while all of them are fresh: a node
 //! that comes back after an hour and refuses must not cost somebody an innocent change.
 
-use super::past::Change;
+use super::previous_state::Change;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use watchkeep_model::{Revision, UnixMs, resource::Key};
@@ -102,7 +102,7 @@ fn collect(value: &Value, into: &mut BTreeSet<String>) {
 
 #[cfg(test)]
 mod tests {
-    use super::{super::past, *};
+    use super::{super::previous_state, *};
     use serde_json::json;
     use watchkeep_model::{Kind, fixture};
 
@@ -156,12 +156,13 @@ mod tests {
     fn a_text_that_came_with_the_change_is_evidence_and_one_that_was_there_is_not() {
         let mut state = fixture::cluster(1);
         let old = json!({"metrics_path": "/internal/metrics"});
-        past::tests::write(&mut state, "ann", 1, (Kind::ScrapeJob, "web", old));
+        previous_state::tests::write(&mut state, "ann", 1, (Kind::ScrapeJob, "web", old));
         let new = json!({
             "metrics_path": "/internal/metrics", "tls_config": {"ca_file": "/etc/shop-ca.pem"}
         });
-        let entry = past::tests::write(&mut state, "ann", 2, (Kind::ScrapeJob, "web", new));
-        let change = past::changes(&state, vec![entry]).remove(0);
+        let entry =
+            previous_state::tests::write(&mut state, "ann", 2, (Kind::ScrapeJob, "web", new));
+        let change = previous_state::changes(&state, vec![entry]).remove(0);
         let evidence = |words: &str, keys: &[Key]| Suspect::of(&change, words, keys).evidence;
         assert!(evidence("unable to load specified CA cert /etc/shop-ca.pem: no such file", &[]));
         assert!(!evidence("cannot scrape /internal/metrics", &[]));

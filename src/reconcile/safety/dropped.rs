@@ -6,13 +6,13 @@
 //! gone from a Prometheus that fell nowhere.
 
 use super::{
-    HEARD_MS, Safety, Seen,
-    ask::Prometheus,
+    HEARD_MS, NodeObservation, Safety,
     culprit::OURSELVES,
-    fallen::{Baseline, Fallen, Id, is_the_nodes_own},
+    failed_targets::{Baseline, Fallen, Id, is_the_nodes_own},
     now,
-    past::{self, Change},
+    previous_state::{self, Change},
     scope::{self, Scope},
+    target_query::Prometheus,
     undo::Undone,
 };
 use std::{
@@ -137,7 +137,7 @@ impl Watches {
         let is_as_now = |change: &Change| Shard::wanted(&change.before) == spread.wanted;
         self.all.retain(|watch| is_as_now(&watch.change));
         let mut new = Vec::new();
-        for change in past::changes(&state, entries).into_iter().filter(is_as_now) {
+        for change in previous_state::changes(&state, entries).into_iter().filter(is_as_now) {
             let scope = Scope::of(&change);
             let removed = scope.removed.iter().cloned();
             self.taken_out.extend(removed.map(|target| (Instant::now(), target)));
@@ -338,7 +338,7 @@ fn first_to_watch(safety: &Safety, index: u64, window: Duration) -> Revision {
 }
 
 /// Those that can be asked.
-fn replicas(nodes: &[Seen]) -> Vec<Replica> {
+fn replicas(nodes: &[NodeObservation]) -> Vec<Replica> {
     let heard = nodes.iter().filter(|node| node.age_ms <= HEARD_MS);
     let ready = heard.flat_map(|node| {
         let ready = node.status.components.iter().filter(|it| it.state == ProcessState::Ready);
@@ -348,7 +348,7 @@ fn replicas(nodes: &[Seen]) -> Vec<Replica> {
 }
 
 /// Addresses of members that are not heard of.
-fn dead_hosts(safety: &Safety, nodes: &[Seen]) -> BTreeSet<IpAddr> {
+fn dead_hosts(safety: &Safety, nodes: &[NodeObservation]) -> BTreeSet<IpAddr> {
     let alive: BTreeSet<NodeId> =
         nodes.iter().filter(|it| it.age_ms <= HEARD_MS).map(|it| it.status.id).collect();
     let state = safety.store.state();

@@ -17,13 +17,13 @@
 //! Nothing needed for a decision lives in memory alone: history, statuses and Prometheus' own
 //! memory of the past are read again by the next leader.
 
-pub mod ask;
 pub mod culprit;
 pub mod dropped;
-pub mod fallen;
-pub mod past;
+pub mod failed_targets;
+pub mod previous_state;
 pub mod refused;
 pub mod scope;
+pub mod target_query;
 pub mod undo;
 
 use crate::checker::Checkers;
@@ -49,7 +49,7 @@ const DEADLINE: Duration = Duration::from_secs(8);
 
 /// The newest thing known about a node.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Seen {
+pub struct NodeObservation {
     /// What it said of itself.
     pub status: NodeStatus,
     /// Milliseconds since it said so.
@@ -59,7 +59,7 @@ pub struct Seen {
 /// The other nodes, as the leader sees them.
 pub trait Fleet: Send + Sync + 'static {
     /// Newest status of every member that was ever heard of, this node's own included.
-    fn nodes(&self) -> Vec<Seen>;
+    fn nodes(&self) -> Vec<NodeObservation>;
 
     /// Moves whenever [`Fleet::nodes`] has something new.
     fn changed(&self) -> watch::Receiver<u64>;

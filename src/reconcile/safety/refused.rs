@@ -1,10 +1,10 @@
 //! Undoes a revision that a node's checker or program refuses.
 
 use super::{
-    HEARD_MS, Safety, Seen,
+    HEARD_MS, NodeObservation, Safety,
     culprit::{OURSELVES, Suspect, culprit, same},
     now,
-    past::{self, Change},
+    previous_state::{self, Change},
     undo::Undone,
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
@@ -58,9 +58,9 @@ struct Case {
 }
 
 /// What can be judged by: fresh words about something that was good before.
-fn cases(nodes: Vec<Seen>) -> Vec<Case> {
+fn cases(nodes: Vec<NodeObservation>) -> Vec<Case> {
     let heard = nodes.into_iter().filter(|node| node.age_ms <= HEARD_MS);
-    let cases = heard.flat_map(|Seen { status, .. }| {
+    let cases = heard.flat_map(|NodeObservation { status, .. }| {
         let node = status.id;
         status.configs.into_iter().filter_map(move |config| {
             let refusal = config.refusal.clone()?;
@@ -141,7 +141,7 @@ pub(crate) fn to_blame(
         render(state, node, facts).ok()?.components.remove(&config.component)
     };
     let traced = given(state).map(|now| blame::blamed(&now, words)).unwrap_or_default();
-    let suspected = suspected(past::changes(state, entries), since, given)?;
+    let suspected = suspected(previous_state::changes(state, entries), since, given)?;
     let judged: Vec<Suspect> = suspected
         .iter()
         .filter(|(change, _)| !change.in_force(state).is_empty())
@@ -203,11 +203,13 @@ mod tests {
             ),
             (Kind::ScrapeJob, "later", json!({})),
         ];
-        let mut entries: Vec<_> =
-            writes.into_iter().map(|it| past::tests::write(&mut state, "ann", 1, it)).collect();
+        let mut entries: Vec<_> = writes
+            .into_iter()
+            .map(|it| previous_state::tests::write(&mut state, "ann", 1, it))
+            .collect();
         let since = entries[3].revision;
         entries.reverse();
-        let found = suspected(past::changes(&state, entries), since, |state| {
+        let found = suspected(previous_state::changes(&state, entries), since, |state| {
             let mut rendered = render(state, NodeId(1), &fixture::facts()).unwrap();
             rendered.components.remove("prometheus")
         });

@@ -3,7 +3,7 @@
 //! A target that the revision takes out of a target object by name is no longer scraped on
 //! purpose: it is in the diff that its author saw. Everything else that falls, fell.
 
-use super::past::Change;
+use super::previous_state::Change;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::{
     Kind, Resource,
@@ -112,15 +112,15 @@ fn scrapes_otherwise(before: Option<&Resource>, after: Option<&Resource>) -> boo
 
 #[cfg(test)]
 mod tests {
-    use super::{super::past, *};
+    use super::{super::previous_state, *};
     use serde_json::{Value, json};
     use watchkeep_model::fixture;
 
     fn scope(kind: Kind, name: &str, spec: Value) -> Scope {
         let mut state = fixture::cluster(1);
         fixture::shop(&mut state);
-        let entry = past::tests::write(&mut state, "ann", 1, (kind, name, spec));
-        Scope::of(&past::changes(&state, vec![entry]).remove(0))
+        let entry = previous_state::tests::write(&mut state, "ann", 1, (kind, name, spec));
+        Scope::of(&previous_state::changes(&state, vec![entry]).remove(0))
     }
 
     fn only(addresses: &[&str]) -> Own {

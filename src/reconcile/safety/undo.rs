@@ -1,7 +1,7 @@
 //! Takes a revision back, in our own name and with the reason, and leaves a fault on what it
 //! changed until somebody changes it again.
 
-use super::{DEADLINE, Safety, culprit::OURSELVES, now, past::Change, random};
+use super::{DEADLINE, Safety, culprit::OURSELVES, now, previous_state::Change, random};
 use watchkeep_admission::{
     Request, SubmitError,
     kept_fault::{KeptFault, UNDONE},

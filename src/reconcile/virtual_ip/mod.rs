@@ -14,9 +14,9 @@ mod announce;
 mod interface;
 mod netlink;
 
-use super::turn::{Turn, Turns};
+use super::lease::{Lease, Leases};
 use ipnet::IpNet;
-use netlink::Given;
+use netlink::AddOutcome;
 use std::{
     io,
     net::{IpAddr, SocketAddr},
@@ -43,7 +43,7 @@ pub type Say = Box<dyn Fn(Option<String>) + Send + Sync>;
 pub struct Keeper {
     store: Store,
     node: NodeId,
-    turns: Turns,
+    leases: Leases,
     held: watch::Sender<Option<IpAddr>>,
     say: Say,
 }
@@ -72,8 +72,8 @@ impl Keeper {
     /// For this node. `held` says whether the address is here.
     #[must_use]
     pub fn new(store: Store, node: NodeId, held: watch::Sender<Option<IpAddr>>, say: Say) -> Self {
-        let turns = Turns::lapsing(store.clone(), node, LAPSE);
-        Self { store, node, turns, held, say }
+        let leases = Leases::lapsing(store.clone(), node, LAPSE);
+        Self { store, node, leases, held, say }
     }
 
     /// Runs until shutdown, and lets the next one have it then.
@@ -84,7 +84,7 @@ impl Keeper {
                 () = shutdown.cancelled() => return,
             };
             let turn = tokio::select! {
-                turn = self.turns.lead(NAME) => turn,
+                turn = self.leases.lead(NAME) => turn,
                 () = self.until_not(&wanted) => continue,
                 () = shutdown.cancelled() => return,
             };
@@ -93,7 +93,7 @@ impl Keeper {
     }
 
     /// Has the address until the lease is lost, something else is declared or another node leads.
-    async fn hold(&self, mut turn: Turn, wanted: &VirtualIp, shutdown: &Shutdown) {
+    async fn hold(&self, mut turn: Lease, wanted: &VirtualIp, shutdown: &Shutdown) {
         let mut place = None;
         loop {
             let free = if place.is_none() { self.free(wanted).await } else { Ok(()) };
@@ -139,8 +139,8 @@ impl Keeper {
         let own = netlink::addresses()
             .map_err(|error| format!("the addresses of this node cannot be read: {error}"))?;
         match own.iter().find(|(own, _)| *own == address) {
-            Some((_, Given::ByUs)) => return Ok(()),
-            Some((_, Given::ByOthers)) => {
+            Some((_, AddOutcome::ByUs)) => return Ok(()),
+            Some((_, AddOutcome::ByOthers)) => {
                 return Err(format!(
                     "{address} is an address of this machine already, which something else has given \
                      it: name a free one in settings.virtual_ip, or remove it from the machine"

@@ -18,7 +18,7 @@ use std::{io, net::IpAddr};
 
 /// Whose doing it is that a machine has an address.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Given {
+pub(super) enum AddOutcome {
     /// It is as [`give`] makes them.
     ByUs,
     /// That of somebody else, who counts on it.
@@ -73,7 +73,7 @@ impl NetlinkDeserializable for HardwareAddress {
 }
 
 /// All addresses of this machine.
-pub(super) fn addresses() -> io::Result<Vec<(IpAddr, Given)>> {
+pub(super) fn addresses() -> io::Result<Vec<(IpAddr, AddOutcome)>> {
     let messages = request(RouteNetlinkMessage::GetAddress(AddressMessage::default()), NLM_F_DUMP)?;
     let listed = messages.into_iter().filter_map(|message| match message {
         RouteNetlinkMessage::NewAddress(message) => local_address(&message),
@@ -82,7 +82,7 @@ pub(super) fn addresses() -> io::Result<Vec<(IpAddr, Given)>> {
     Ok(listed.collect())
 }
 
-fn local_address(message: &AddressMessage) -> Option<(IpAddr, Given)> {
+fn local_address(message: &AddressMessage) -> Option<(IpAddr, AddOutcome)> {
     let mut found = None;
     for attribute in &message.attributes {
         match attribute {
@@ -95,7 +95,7 @@ fn local_address(message: &AddressMessage) -> Option<(IpAddr, Given)> {
     let flags = message.header.flags;
     let is_ours = flags.contains(AddressHeaderFlags::Deprecated)
         && !flags.contains(AddressHeaderFlags::Permanent);
-    Some((found?, if is_ours { Given::ByUs } else { Given::ByOthers }))
+    Some((found?, if is_ours { AddOutcome::ByUs } else { AddOutcome::ByOthers }))
 }
 
 fn address(network: IpNet, interface: u32) -> AddressMessage {
@@ -152,10 +152,10 @@ mod tests {
     fn our_addresses_are_deprecated_and_not_permanent() {
         use AddressHeaderFlags as Flags;
         for (network, flags, given) in [
-            ("10.0.0.1/24", Flags::Permanent, Given::ByOthers),
-            ("10.0.0.2/24", Flags::Permanent | Flags::Deprecated, Given::ByOthers),
-            ("10.0.0.3/24", Flags::empty(), Given::ByOthers),
-            ("fd00::10/64", Flags::Deprecated, Given::ByUs),
+            ("10.0.0.1/24", Flags::Permanent, AddOutcome::ByOthers),
+            ("10.0.0.2/24", Flags::Permanent | Flags::Deprecated, AddOutcome::ByOthers),
+            ("10.0.0.3/24", Flags::empty(), AddOutcome::ByOthers),
+            ("fd00::10/64", Flags::Deprecated, AddOutcome::ByUs),
         ] {
             let network: IpNet = network.parse().unwrap();
             let mut message = address(network, 3);
@@ -166,7 +166,7 @@ mod tests {
 
     #[test]
     fn the_kernel_lists_loopback() {
-        assert!(addresses().unwrap().contains(&([127, 0, 0, 1].into(), Given::ByOthers)));
+        assert!(addresses().unwrap().contains(&([127, 0, 0, 1].into(), AddOutcome::ByOthers)));
         // Linux gives it number 1 in each network, and six zeros.
         assert_eq!(hardware_address(1).unwrap(), Some([0; 6]));
     }

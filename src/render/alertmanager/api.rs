@@ -1,6 +1,6 @@
 //! What may be asked of an Alertmanager, and what it is told.
 
-use crate::known::Told;
+use crate::known::ControlRequest;
 use watchkeep_scope::paths::{
     Parameter,
     ParameterKind::{Often, Once},
@@ -17,10 +17,10 @@ pub(super) const ALL: &[Path] = &[
 ];
 
 /// Alerts come from each Prometheus; silences from the node that sees to what is declared.
-pub(super) const TOLD: &[Told] = &[
-    Told { method: "POST", path: "/api/v2/alerts", by_nodes_alone: false },
-    Told { method: "POST", path: "/api/v2/silences", by_nodes_alone: true },
-    Told { method: "DELETE", path: ONE_SILENCE, by_nodes_alone: true },
+pub(super) const TOLD: &[ControlRequest] = &[
+    ControlRequest { method: "POST", path: "/api/v2/alerts", by_nodes_alone: false },
+    ControlRequest { method: "POST", path: "/api/v2/silences", by_nodes_alone: true },
+    ControlRequest { method: "DELETE", path: ONE_SILENCE, by_nodes_alone: true },
 ];
 
 const ONE_SILENCE: &str = "/api/v2/silence/{id}";

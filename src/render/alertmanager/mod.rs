@@ -6,7 +6,7 @@ pub(super) mod config;
 
 use super::{
     CheckArgument, Component, Context, File, ProgramState, Reload, RenderError, Rendered,
-    known::{Known, Port},
+    known::{ComponentKind, Port},
     process::{Frame, MIB, Process, socket},
     web_config, yaml,
 };
@@ -18,7 +18,7 @@ const CONFIG: &str = "alertmanager.yml";
 const CLUSTER_TLS: &str = "cluster-tls.yml";
 
 /// One on every node.
-pub static ALERTMANAGER: Known = Known {
+pub static ALERTMANAGER: ComponentKind = ComponentKind {
     names: &["alertmanager"],
     build: "alertmanager",
     is_needed: true,

@@ -16,7 +16,7 @@ pub use dashboards::{dashboards, dashboards_dir, take_link};
 
 use super::{
     Context, File, RenderError, Rendered,
-    known::{Known, Port, Told},
+    known::{ComponentKind, ControlRequest, Port},
     process::{Frame, MIB, Process, socket},
     yaml,
 };
@@ -57,16 +57,16 @@ pub const ROLE_HEADER: &str = "x-wk-role";
 pub const PERSON_COOKIE: &str = "wk_person";
 
 /// All of it is for nodes, who know who asks.
-const ALL: &[Told] =
+const ALL: &[ControlRequest] =
     &[any("GET"), any("HEAD"), any("POST"), any("PUT"), any("PATCH"), any("DELETE")];
 
-const fn any(method: &'static str) -> Told {
-    Told { method, path: "/{any}", by_nodes_alone: true }
+const fn any(method: &'static str) -> ControlRequest {
+    ControlRequest { method, path: "/{any}", by_nodes_alone: true }
 }
 
 /// On the node that has its lease. Its metrics are not scraped: what is declared does not say where it
 /// runs.
-pub(super) static GRAFANA: Known = Known {
+pub(super) static GRAFANA: ComponentKind = ComponentKind {
     names: &[NAME],
     build: NAME,
     is_needed: false,

@@ -11,7 +11,7 @@
 use super::{api, check, config::FILE};
 use crate::{
     Component, Context, File, Reload, RenderError, Rendered,
-    known::{Known, Port},
+    known::{ComponentKind, Port},
     process::{Frame, MIB, Process, socket},
     thanos, web_config, yaml,
 };
@@ -26,7 +26,7 @@ pub const NAME: &str = "prometheus_query";
 pub const LEVEL: u32 = 4;
 
 /// On every node, where there are several shards and no Thanos.
-pub(crate) static PROMETHEUS_QUERY: Known = Known {
+pub(crate) static PROMETHEUS_QUERY: ComponentKind = ComponentKind {
     names: &[NAME],
     build: "prometheus",
     is_needed: false,

@@ -13,7 +13,7 @@ use watchkeep_model::{
 
 /// One branch that takes the alert.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Told<'a> {
+pub struct MatchedRoute<'a> {
     /// From the root, which is first, to the branch that tells.
     pub path: Vec<&'a Branch>,
     /// As it results from all of the path.
@@ -24,7 +24,7 @@ pub struct Told<'a> {
     pub outside: Vec<String>,
 }
 
-impl Told<'_> {
+impl MatchedRoute<'_> {
     /// The branch that tells.
     ///
     /// # Panics
@@ -85,7 +85,7 @@ pub struct HeldBack {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Explanation<'a> {
     /// At least one: the root takes what nothing else takes.
-    pub told: Vec<Told<'a>>,
+    pub told: Vec<MatchedRoute<'a>>,
     /// Inhibitions whose target the alert is.
     pub inhibitions: Vec<HeldBack>,
     /// Silences that hold it back at that instant.
@@ -96,13 +96,13 @@ impl Explanation<'_> {
     /// Whether nobody would be told at that instant.
     #[must_use]
     pub fn nobody(&self) -> bool {
-        !self.silences.is_empty() || !self.told.iter().any(Told::active)
+        !self.silences.is_empty() || !self.told.iter().any(MatchedRoute::active)
     }
 
     /// All ways in words.
     #[must_use]
     pub fn words(&self) -> String {
-        let ways: Vec<String> = self.told.iter().map(Told::words).collect();
+        let ways: Vec<String> = self.told.iter().map(MatchedRoute::words).collect();
         let ways = ways.join("; ");
         let silences: Vec<&str> = self.silences.iter().map(Name::as_str).collect();
         match silences.as_slice() {
@@ -130,7 +130,7 @@ pub fn explain<'a>(
     })
 }
 
-fn told<'a>(state: &DeclaredState, path: Vec<&'a Branch>, at: UnixMs) -> Told<'a> {
+fn told<'a>(state: &DeclaredState, path: Vec<&'a Branch>, at: UnixMs) -> MatchedRoute<'a> {
     let timing = path.iter().fold(Timing::default(), |above, branch| branch.timing.or(&above));
     let (mut muted_by, mut outside) = (Vec::new(), Vec::new());
     if let Some(branch) = path.last() {
@@ -140,7 +140,7 @@ fn told<'a>(state: &DeclaredState, path: Vec<&'a Branch>, at: UnixMs) -> Told<'a
             outside.clone_from(&branch.active_time_intervals);
         }
     }
-    Told { path, timing, muted_by, outside }
+    MatchedRoute { path, timing, muted_by, outside }
 }
 
 /// Whether a branch with these time intervals tells at `at`.

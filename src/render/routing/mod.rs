@@ -22,7 +22,7 @@ mod words;
 mod tests;
 
 pub use build::tree;
-pub use explain::{Explanation, HeldBack, Told, explain, is_silenced, tells};
+pub use explain::{Explanation, HeldBack, MatchedRoute, explain, is_silenced, tells};
 pub use inhibition::equal;
 pub use matching::Matching;
 pub use shift::{Notified, Shift, shifts};

@@ -81,7 +81,7 @@ pub fn shifts(before: &DeclaredState, after: &DeclaredState) -> Result<Vec<Shift
 }
 
 /// A matcher as it stands in a tree, and read.
-type Wanted = (String, Matcher);
+type ParsedMatcher = (String, Matcher);
 
 /// A state with its tree.
 struct Side<'a> {
@@ -97,7 +97,7 @@ fn compared(before: &Side<'_>, after: &Side<'_>) -> Result<Vec<Shift>, MatcherEr
     let mut found: Vec<Shift> = Vec::new();
     for project in [""].into_iter().chain(projects) {
         for severity in &severities {
-            let ask = |side: &Side<'_>, matching: &Matching<'_>, further: &[Wanted]| {
+            let ask = |side: &Side<'_>, matching: &Matching<'_>, further: &[ParsedMatcher]| {
                 let mut labels = side.state.project_labels(project);
                 labels.insert("severity".to_owned(), severity.clone());
                 side.notified(matching, labels, further)
@@ -173,7 +173,7 @@ impl<'a> Side<'a> {
         &self,
         matching: &Matching<'_>,
         mut labels: Labels,
-        further: &[Wanted],
+        further: &[ParsedMatcher],
     ) -> Vec<Notified> {
         for (_, matcher) in further {
             labels.extend(value_of(matcher).map(|value| (matcher.name.clone(), value)));
@@ -254,12 +254,12 @@ fn severities(trees: [&Branch; 2]) -> Result<Vec<String>, MatcherError> {
 
 /// What branches that are not in both trees want of an alert beside severity and dimensions; each
 /// set once.
-fn further(old: &Branch, new: &Branch) -> Result<Vec<Vec<Wanted>>, MatcherError> {
+fn further(old: &Branch, new: &Branch) -> Result<Vec<Vec<ParsedMatcher>>, MatcherError> {
     let head = old.children.iter().zip(&new.children).take_while(|(old, new)| old == new).count();
     let (old, new) = (&old.children[head..], &new.children[head..]);
     let tail = old.iter().rev().zip(new.iter().rev()).take_while(|(old, new)| old == new).count();
     let (old, new) = (&old[..old.len() - tail], &new[..new.len() - tail]);
-    let mut found: Vec<Vec<Wanted>> = Vec::new();
+    let mut found: Vec<Vec<ParsedMatcher>> = Vec::new();
     for branch in old.iter().chain(new) {
         let own = wanted(branch)?;
         let mut sets = vec![own.clone()];
@@ -276,7 +276,7 @@ fn further(old: &Branch, new: &Branch) -> Result<Vec<Vec<Wanted>>, MatcherError>
 }
 
 /// Matchers of a branch that hold for no alert without their label.
-fn wanted(branch: &Branch) -> Result<Vec<Wanted>, MatcherError> {
+fn wanted(branch: &Branch) -> Result<Vec<ParsedMatcher>, MatcherError> {
     let mut wanted = Vec::new();
     for text in &branch.matchers {
         let matcher = Matcher::parse(text)?;

@@ -25,7 +25,7 @@ fn ways_at(state: &DeclaredState, pairs: &[(&str, &str)], at: &str) -> Vec<Strin
     let tree = tree(state).unwrap();
     let at = UnixMs::parse(at).unwrap();
     let explanation = explain(state, &tree, &labels(pairs), at).unwrap();
-    explanation.told.iter().map(Told::words).collect()
+    explanation.told.iter().map(MatchedRoute::words).collect()
 }
 
 #[test]

@@ -8,7 +8,7 @@
 use super::{BUILD, COMPACT, SHOWN, bucket};
 use crate::{
     Component, Context, RenderError, Rendered,
-    known::{Known, Port},
+    known::{ComponentKind, Port},
     process::{Frame, MIB, Process, socket},
     web_config,
 };
@@ -20,7 +20,7 @@ use watchkeep_model::{
 
 /// On the node that has its lease, where a place is declared. It is scraped on all nodes, since what is
 /// declared does not say where it runs; the others have nothing to say.
-pub(crate) static THANOS_COMPACT: Known = Known {
+pub(crate) static THANOS_COMPACT: ComponentKind = ComponentKind {
     names: &[COMPACT],
     build: BUILD,
     is_needed: false,

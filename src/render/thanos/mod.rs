@@ -30,7 +30,7 @@ pub(super) use labels::{
     alert_relabeling, are_told_apart, external_labels, of_all, sent_relabeling, with_cluster,
 };
 
-use super::{Context, Placement, known::Told, settings};
+use super::{Context, Placement, known::ControlRequest, settings};
 use std::net::SocketAddr;
 use watchkeep_model::{
     cluster::{DeclaredState, Member},
@@ -49,7 +49,8 @@ pub const STORE: &str = "thanos_store";
 pub const COMPACT: &str = "thanos_compact";
 
 /// Their metrics are for nodes, which say how far the object store is.
-const SHOWN: &[Told] = &[Told { method: "GET", path: "/metrics", by_nodes_alone: true }];
+const SHOWN: &[ControlRequest] =
+    &[ControlRequest { method: "GET", path: "/metrics", by_nodes_alone: true }];
 
 /// The question that a path of Prometheus is, where Query answers it.
 #[must_use]

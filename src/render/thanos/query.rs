@@ -3,7 +3,7 @@
 use super::{BUILD, QUERY, labels, runs, server_tls, sidecars, store_of, uploads};
 use crate::{
     Component, Context, File, RenderError, Rendered,
-    known::{Known, Port},
+    known::{ComponentKind, Port},
     process::{Frame, MIB, Process, socket},
     prometheus::api,
     web_config, yaml,
@@ -16,7 +16,7 @@ use watchkeep_scope::paths::Path;
 const ENDPOINTS: &str = "endpoints.yml";
 
 /// On every node where a bundle brought it.
-pub(crate) static THANOS_QUERY: Known = Known {
+pub(crate) static THANOS_QUERY: ComponentKind = ComponentKind {
     names: &[QUERY],
     build: BUILD,
     is_needed: false,

@@ -4,7 +4,7 @@
 use super::{BUILD, SHOWN, bucket, runs, server_tls};
 use crate::{
     Component, Context, File, RenderError, Rendered,
-    known::{Known, Port},
+    known::{ComponentKind, Port},
     process::{Frame, MIB, Process, socket},
     web_config, yaml,
 };
@@ -16,7 +16,7 @@ use watchkeep_model::shard::{self, Shard};
 const CLIENT: &str = "prometheus-client.yml";
 
 /// One beside each Prometheus, where a bundle brought it.
-pub(crate) static THANOS_SIDECAR: Known = Known {
+pub(crate) static THANOS_SIDECAR: ComponentKind = ComponentKind {
     names: &shard::SIDECARS,
     build: BUILD,
     is_needed: false,

@@ -4,14 +4,14 @@
 use super::{BUILD, STORE, bucket, runs, server_tls};
 use crate::{
     Component, Context, Missing, RenderError, Rendered,
-    known::{Known, Port, Told},
+    known::{ComponentKind, ControlRequest, Port},
     process::{Frame, MIB, Process, socket},
     web_config,
 };
 use std::time::Duration;
 
 /// On every node, where a place is declared and a bundle brought it.
-pub(crate) static THANOS_STORE: Known = Known {
+pub(crate) static THANOS_STORE: ComponentKind = ComponentKind {
     names: &[STORE],
     build: BUILD,
     is_needed: false,
@@ -24,8 +24,8 @@ pub(crate) static THANOS_STORE: Known = Known {
     port: |ports, _| ports.thanos_store,
     api: &[],
     told: &[
-        Told { method: "GET", path: "/metrics", by_nodes_alone: true },
-        Told { method: "GET", path: "/api/v1/blocks", by_nodes_alone: true },
+        ControlRequest { method: "GET", path: "/metrics", by_nodes_alone: true },
+        ControlRequest { method: "GET", path: "/api/v1/blocks", by_nodes_alone: true },
     ],
     made_of: &[],
     is_on: |context, _, _| bucket::of(context).is_some(),

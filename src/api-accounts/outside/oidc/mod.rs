@@ -14,13 +14,13 @@
 //! (3.1.2, 3.1.3.7), RFC 7636, RFC 9207.
 
 mod claims;
+pub(super) mod connection_test;
 mod document;
 mod http;
 mod jws;
 mod pending;
 #[cfg(any(test, feature = "test-util"))]
 pub mod signer;
-pub(super) mod trial;
 
 pub(crate) use document::Cache;
 pub(crate) use pending::{LIFETIME_MS, Pending, is_local};

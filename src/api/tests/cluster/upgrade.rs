@@ -5,7 +5,7 @@ use crate::tests::*;
 use serde_json::json;
 use watchkeep_model::level::FIRST_RELEASE;
 use watchkeep_store::command::{Change, Space};
-use watchkeep_upgrade::rows::{self, End};
+use watchkeep_upgrade::rows::{self, PlanOutcome};
 use watchkeep_web::testing::site::*;
 
 const PATH: &str = "/api/v1/upgrade";
@@ -86,7 +86,8 @@ async fn there_is_a_way_back_until_the_cluster_uses_more_than_that_binary_knows(
     let site = site().await;
     let admin = site.cookie("admin").await;
     let mut plan = watchkeep_upgrade::testing::a_plan("a");
-    plan.end = Some(End { at: watchkeep_base::clock::now(), done: true, why: String::new() });
+    plan.end =
+        Some(PlanOutcome { at: watchkeep_base::clock::now(), done: true, why: String::new() });
     let level = |level: u32| {
         let meta = json!({"cluster_id": "c", "name": "n", "formed": "2026-01-01T00:00:00Z",
             "feature_level": level});

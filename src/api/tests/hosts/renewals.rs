@@ -4,8 +4,9 @@ use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
 use watchkeep_bundle::{
-    Accepted, left,
+    Accepted,
     manifest::{Arch, Install, Item, ItemKind, Source},
+    rollback,
 };
 use watchkeep_model::{
     HostId, Kind, UnixMs,
@@ -106,7 +107,7 @@ async fn a_newer_version_is_shown_wave_by_wave_and_can_be_stopped_and_taken_back
     assert_eq!(steer(&olga, "explode").await, StatusCode::NOT_FOUND);
     assert_eq!(steer(&olga, "undo").await, StatusCode::NO_CONTENT);
     assert_eq!(seen(&olga).await, Value::Null);
-    let left = site.store.row(Space::Bundle, left::key(&"2".repeat(64)).as_bytes()).unwrap();
+    let left = site.store.row(Space::Bundle, rollback::key(&"2".repeat(64)).as_bytes()).unwrap();
     assert!(left.is_some(), "nobody is to run it");
     assert_eq!(steer(&olga, "resume").await, StatusCode::NOT_FOUND);
 }

@@ -20,7 +20,7 @@ mod gotify;
 mod mail;
 mod ntfy;
 mod pagerduty;
-mod people;
+mod recipients;
 mod slack;
 mod syslog;
 mod teams;
@@ -47,7 +47,7 @@ pub use gotify::Gotify;
 pub use mail::{Mail, MailTls};
 pub use ntfy::Ntfy;
 pub use pagerduty::Pagerduty;
-pub use people::{People, TemplateWord};
+pub use recipients::{People, TemplateWord};
 pub use slack::Slack;
 pub use syslog::{Syslog, SyslogFacility, SyslogTransport};
 pub use teams::Teams;
@@ -61,7 +61,7 @@ pub use wechat::Wechat;
 pub use wecom_app::WecomApp;
 pub use wecom_robot::WecomRobot;
 
-use people::{is_phone, phones, recipients};
+use recipients::{is_phone, phones, recipients};
 
 use crate::language::Language;
 use schemars::JsonSchema;

@@ -4,7 +4,7 @@ use crate::{
     episodes::rules::Span,
     intake::payload::parse,
     receipt::{Receipt, State},
-    sending::others::{FailoverGuard, PassingOn},
+    sending::related_deliveries::{FailoverGuard, PassingOn},
     testing::{Memory, Shared, body},
 };
 use serde_json::json;

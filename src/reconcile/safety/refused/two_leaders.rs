@@ -28,8 +28,8 @@ const IDS: [NodeId; 3] = [NodeId(1), NodeId(2), NodeId(3)];
 struct Stuck(Vec<NodeStatus>);
 
 impl Fleet for Stuck {
-    fn nodes(&self) -> Vec<Seen> {
-        self.0.iter().map(|status| Seen { status: status.clone(), age_ms: 1 }).collect()
+    fn nodes(&self) -> Vec<NodeObservation> {
+        self.0.iter().map(|status| NodeObservation { status: status.clone(), age_ms: 1 }).collect()
     }
 
     fn changed(&self) -> watch::Receiver<u64> {

@@ -2,7 +2,7 @@
 import { idOf } from "./edit";
 import { type Fields, items } from "./json";
 import { allPanels, partsOf, withParts } from "./parts";
-import { arranged, placeOf, put } from "./places";
+import { arranged, placeOf, put } from "./layout";
 
 export interface Difference {
   what: "added" | "removed" | "changed" | "moved" | "settings";

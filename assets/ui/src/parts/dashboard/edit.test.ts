@@ -14,7 +14,7 @@ import {
 } from "./edit";
 import type { Fields } from "./json";
 import { partsOf } from "./parts";
-import { placeOf } from "./places";
+import { placeOf } from "./layout";
 
 const panel = (id: number, x: number, y: number, w = 12, h = 4) => ({
   id,

@@ -3,7 +3,7 @@
  * model an open row is followed by its panels and a folded one holds them.
  */
 import { type Fields, fields, items, text } from "./json";
-import { COLUMNS, endOf, placeOf, put } from "./places";
+import { COLUMNS, endOf, placeOf, put } from "./layout";
 
 export interface Part {
   /** None for panels above the first row. */

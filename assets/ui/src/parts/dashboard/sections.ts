@@ -2,7 +2,7 @@
 import { type Chosen, type Chosens, inText } from "./interpolate";
 import { type Fields, number, text } from "./json";
 import { type Part, partsOf } from "./parts";
-import { COLUMNS, type Place, placeOf, risen } from "./places";
+import { COLUMNS, type Place, placeOf, risen } from "./layout";
 
 export interface Shown {
   /** Unique on the page. */

@@ -23,7 +23,7 @@ import {
 import { type Chosens, inText } from "../../parts/dashboard/interpolate";
 import type { Fields } from "../../parts/dashboard/json";
 import { type Part, partsOf } from "../../parts/dashboard/parts";
-import { allowed, arranged, endOf, type Place, placeOf } from "../../parts/dashboard/places";
+import { allowed, arranged, endOf, type Place, placeOf } from "../../parts/dashboard/layout";
 import board from "./Board.module.css";
 import style from "./Editing.module.css";
 import { Panel } from "./Panel";

@@ -3,7 +3,7 @@ import { type CSSProperties, type ReactNode, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import { type Chosens, inText } from "../../parts/dashboard/interpolate";
 import { type Fields, text } from "../../parts/dashboard/json";
-import type { Place } from "../../parts/dashboard/places";
+import type { Place } from "../../parts/dashboard/layout";
 import style from "./Board.module.css";
 import { useBoard } from "./board";
 import { lazyPart, useLazyPart } from "./lazyParts";

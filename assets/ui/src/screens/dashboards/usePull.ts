@@ -1,6 +1,6 @@
 /** Pulls a panel by the pointer: pixels become columns and lines of the grid that it is in. */
 import { type PointerEvent, useRef } from "react";
-import { COLUMNS, type Place } from "../../parts/dashboard/places";
+import { COLUMNS, type Place } from "../../parts/dashboard/layout";
 
 /** Of the grid, with the gap. */
 const LINE = 38;

@@ -7,7 +7,7 @@ import { Ago } from "../../parts/Ago";
 import { Empty } from "../../parts/Empty";
 import { Panel } from "../../parts/Panel";
 import style from "./Explore.module.css";
-import { keepPast, readPast } from "./past";
+import { keepPast, readPast } from "./queryHistory";
 
 interface PastQueriesProps {
   user: string;

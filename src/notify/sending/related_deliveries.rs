@@ -13,7 +13,7 @@ use super::{
 use crate::{
     cluster::{Cluster, Rows},
     episodes::table::decode,
-    people::in_person::InPerson,
+    people::recipients::InPerson,
     receipt::{Receipt, State, after},
 };
 use std::{

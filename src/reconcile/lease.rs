@@ -8,7 +8,7 @@
 //! ```
 //! Whether a lease has lapsed is judged by each waiting node on its own monotonic clock, from the
 //! revision of the row standing still; so clocks that disagree do no harm. Taking over is guarded
-//! by that revision. A holder that could not renew in time says so ([`Turn::is_mine`]) before it
+//! by that revision. A holder that could not renew in time says so ([`Lease::is_mine`]) before it
 //! touches anything. Without quorum nobody gets a turn: what runs goes on as it is.
 //!
 //! A component that runs on one node at a time has a lease of the same kind, which its node keeps
@@ -42,17 +42,17 @@ const SOON: Duration = Duration::from_millis(100);
 /// Wait after a store that could not be asked.
 const AGAIN: Duration = Duration::from_secs(1);
 
-/// Gives out turns. Cheap to clone.
+/// Gives out leases. Cheap to clone.
 #[derive(Clone)]
-pub struct Turns {
+pub struct Leases {
     store: Store,
     node: NodeId,
     lapse: Duration,
 }
 
-/// The turn of one component; let go of by [`Turn::give_back`], else it lapses.
-pub struct Turn {
-    turns: Turns,
+/// The turn of one component; let go of by [`Lease::give_back`], else it lapses.
+pub struct Lease {
+    leases: Leases,
     key: Bytes,
     mine: Arc<AtomicBool>,
     renewing: AbortOnDropHandle<()>,
@@ -73,7 +73,7 @@ struct Standing {
     since: Instant,
 }
 
-impl Turns {
+impl Leases {
     /// For this node.
     #[must_use]
     pub fn new(store: Store, node: NodeId) -> Self {
@@ -87,13 +87,13 @@ impl Turns {
 
     /// Waits for the turn of `component`. Cancel safe: a turn taken by a dropped call lapses, or
     /// is taken again by this node at once.
-    pub async fn take(&self, component: &str) -> Turn {
+    pub async fn take(&self, component: &str) -> Lease {
         self.take_row(Bytes::from(format!("restart/{component}"))).await
     }
 
     /// Waits for the lease of `component` itself, which runs on one node at a time. Cancel safe, as
-    /// [`Turns::take`].
-    pub(super) async fn lead(&self, component: &str) -> Turn {
+    /// [`Leases::take`].
+    pub(super) async fn lead(&self, component: &str) -> Lease {
         self.take_row(lead_key(component)).await
     }
 
@@ -125,7 +125,7 @@ impl Turns {
         self.lapse * 4 / 5
     }
 
-    async fn take_row(&self, key: Bytes) -> Turn {
+    async fn take_row(&self, key: Bytes) -> Lease {
         let mut events = self.store.subscribe(self.store.state().index);
         let mut standing = None;
         loop {
@@ -188,12 +188,12 @@ impl Turns {
         }
     }
 
-    fn held(&self, key: Bytes, revision: Revision, since: Instant) -> Turn {
+    fn held(&self, key: Bytes, revision: Revision, since: Instant) -> Lease {
         let mine = Arc::new(AtomicBool::new(true));
         let (tell, renewed) = watch::channel(since);
         let renewing = self.clone().renew(key.clone(), revision, tell, Arc::clone(&mine));
         let renewing = AbortOnDropHandle::new(tokio::spawn(renewing));
-        Turn { turns: self.clone(), key, mine, renewing, renewed }
+        Lease { leases: self.clone(), key, mine, renewing, renewed }
     }
 
     async fn renew(
@@ -240,7 +240,7 @@ impl Turns {
     }
 }
 
-impl Turn {
+impl Lease {
     /// Whether it is still ours. Once it is not it stays so.
     #[must_use]
     pub fn is_mine(&self) -> bool {
@@ -250,7 +250,7 @@ impl Turn {
     /// For how long it is surely ours.
     pub(super) fn left(&self) -> Duration {
         let since = *self.renewed.borrow();
-        (since + self.turns.lasts()).saturating_duration_since(Instant::now())
+        (since + self.leases.lasts()).saturating_duration_since(Instant::now())
     }
 
     /// Returns when it was renewed, and `false` once it is not ours any more. Cancel safe.
@@ -277,17 +277,17 @@ impl Turn {
 
     /// Lets the next one go on.
     pub async fn give_back(self) {
-        let Self { turns, key, mine, renewing, .. } = self;
+        let Self { leases, key, mine, renewing, .. } = self;
         renewing.abort();
         let _ = renewing.await;
         if !mine.load(Ordering::SeqCst) {
             return;
         }
         // What was renewed last is read again: the renewal may have been cut off in the middle.
-        let Ok(Some((revision, row))) = turns.store.row(Space::Lease, &key) else { return };
-        if serde_json::from_slice::<Row>(&row).is_ok_and(|row| row.node == turns.node) {
+        let Ok(Some((revision, row))) = leases.store.row(Space::Lease, &key) else { return };
+        if serde_json::from_slice::<Row>(&row).is_ok_and(|row| row.node == leases.node) {
             let holds = Precondition::Row(Space::Lease, key.clone(), Some(revision));
-            if let Err(error) = turns.propose(holds, Change::DeleteRow(Space::Lease, key)).await {
+            if let Err(error) = leases.propose(holds, Change::DeleteRow(Space::Lease, key)).await {
                 tracing::debug!(%error, "turn not given back, it lapses by itself");
             }
         }
@@ -299,5 +299,5 @@ fn lead_key(component: &str) -> Bytes {
 }
 
 #[cfg(test)]
-#[path = "turn_tests.rs"]
+#[path = "lease_tests.rs"]
 mod tests;

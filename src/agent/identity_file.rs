@@ -13,7 +13,7 @@ use watchkeep_base::{atomic_file, redact::Secret};
 use watchkeep_peer::host::{HostCertificates, HostKey};
 
 /// The file and what is in it. Blocking.
-pub(super) struct Kept {
+pub(super) struct IdentityFile {
     path: PathBuf,
     pub(super) key: HostKey,
     /// Missing until it has enrolled.
@@ -35,7 +35,7 @@ struct OnDisk {
     ports: BTreeMap<String, u16>,
 }
 
-impl Kept {
+impl IdentityFile {
     /// Reads it, or makes it with a new key.
     pub(super) fn open(data_dir: &Path) -> anyhow::Result<Self> {
         let path = data_dir.join("agent.json");
@@ -92,13 +92,13 @@ mod tests {
     #[test]
     fn a_host_stays_the_same_and_a_damaged_file_is_named() {
         let dir = tempfile::tempdir().unwrap();
-        let mut kept = Kept::open(dir.path()).unwrap();
+        let mut kept = IdentityFile::open(dir.path()).unwrap();
         kept.ports.insert("node_exporter".into(), 9101);
         kept.save().unwrap();
-        let again = Kept::open(dir.path()).unwrap();
+        let again = IdentityFile::open(dir.path()).unwrap();
         assert_eq!((again.key.id(), again.ports), (kept.key.id(), kept.ports));
         atomic_file::write(&dir.path().join("agent.json"), b"{", 0o600).unwrap();
-        let error = format!("{:#}", Kept::open(dir.path()).err().unwrap());
+        let error = format!("{:#}", IdentityFile::open(dir.path()).err().unwrap());
         assert!(error.contains("agent.json is damaged"), "{error}");
     }
 }

@@ -2,7 +2,7 @@
 //! version that one of them could not be started with. A replica that is gone is waited for, but
 //! not for ever: a dead machine must not hold up every change.
 
-use super::safety::{Fleet, HEARD_MS, Seen};
+use super::safety::{Fleet, HEARD_MS, NodeObservation};
 use std::{sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep};
 use watchkeep_model::{
@@ -33,13 +33,13 @@ enum Verdict {
 
 /// The replicas on other nodes. Cheap to clone.
 #[derive(Clone)]
-pub struct Others {
+pub struct OtherReplicas {
     fleet: Arc<dyn Fleet>,
     store: Store,
     me: NodeId,
 }
 
-impl Others {
+impl OtherReplicas {
     /// As the node `me` sees them.
     #[must_use]
     pub fn new(fleet: Arc<dyn Fleet>, store: Store, me: NodeId) -> Self {
@@ -50,7 +50,7 @@ impl Others {
     /// more; or after a while. Cancel safe.
     pub(super) async fn take_over(&self, component: &str, n: usize) {
         let mut changed = self.fleet.changed();
-        let there = |seen: &Seen| {
+        let there = |seen: &NodeObservation| {
             seen.status.id != self.me
                 && of_one(component, "", seen) == Verdict::Go
                 && seen.status.components.iter().any(|theirs| theirs.name == component)
@@ -107,7 +107,7 @@ fn judge(
     version: &str,
     me: NodeId,
     state: &DeclaredState,
-    seen: &[Seen],
+    seen: &[NodeObservation],
 ) -> Verdict {
     let others = state.members.values().filter(|member| member.id != me && !member.gone);
     let verdicts = others.map(|member| {
@@ -119,8 +119,8 @@ fn judge(
     verdicts.max_by_key(rank).unwrap_or(Verdict::Go)
 }
 
-fn of_one(component: &str, version: &str, seen: &Seen) -> Verdict {
-    let Seen { status: NodeStatus { id, components, configs, .. }, age_ms } = seen;
+fn of_one(component: &str, version: &str, seen: &NodeObservation) -> Verdict {
+    let NodeObservation { status: NodeStatus { id, components, configs, .. }, age_ms } = seen;
     let Some(theirs) = components.iter().find(|theirs| theirs.name == component) else {
         return Verdict::Go;
     };
@@ -159,10 +159,10 @@ mod tests {
             "restarts": 0, "since": UnixMs(0), "error": null})
     }
 
-    fn seen(node: u64, components: &[Value], configs: &[Value], age_ms: u64) -> Seen {
+    fn seen(node: u64, components: &[Value], configs: &[Value], age_ms: u64) -> NodeObservation {
         let status = json!({"id": NodeId(node), "version": "1", "pid": 1, "started": UnixMs(0), "at": UnixMs(0),
             "applied_index": 0, "components": components, "configs": configs, "faults": []});
-        Seen { status: serde_json::from_value(status).unwrap(), age_ms }
+        NodeObservation { status: serde_json::from_value(status).unwrap(), age_ms }
     }
 
     /// What three nodes mean for the first, by what the second one says.

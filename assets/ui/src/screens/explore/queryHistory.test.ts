@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { keepPast, readPast, remember } from "./past";
+import { keepPast, readPast, remember } from "./queryHistory";
 
 afterEach(() => localStorage.clear());
 

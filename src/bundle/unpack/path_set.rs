@@ -5,7 +5,7 @@ use std::collections::HashMap;
 /// Every path so far, by its lower-case form, so that an archive means the same on a file system
 /// that ignores case.
 #[derive(Default)]
-pub(super) struct Seen(HashMap<String, (String, EntryKind)>);
+pub(super) struct PathSet(HashMap<String, (String, EntryKind)>);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum EntryKind {
@@ -13,7 +13,7 @@ pub(super) enum EntryKind {
     File,
 }
 
-impl Seen {
+impl PathSet {
     /// Notes `path` and the directories above it. Says whether it is new; a directory may come
     /// again, anything else is refused with a reason.
     pub(super) fn note(&mut self, path: &str, kind: EntryKind) -> Result<bool, String> {

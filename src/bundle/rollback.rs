@@ -34,7 +34,7 @@ pub fn key(sha256: &str) -> String {
 
 /// What it takes to run another version.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Way {
+pub struct RollbackPlan {
     /// The version that is wanted now.
     pub from: String,
     /// The one that will be.
@@ -87,7 +87,7 @@ pub fn way(
     left: &BTreeSet<String>,
     name: &str,
     to: Option<&str>,
-) -> Result<Way, BackError> {
+) -> Result<RollbackPlan, BackError> {
     let mut ours: Vec<&Item> = items.iter().filter(|item| item.name.as_str() == name).collect();
     ours.sort_by(|a, b| order(b, a));
     let now = ours.iter().find(|item| !left.contains(&item.sha256)).or(ours.first());
@@ -119,7 +119,7 @@ pub fn way(
     });
     let again = rest.into_iter().filter(|item| item.version == wanted.version);
     let take = again.map(|item| item.sha256.clone()).filter(|sum| left.contains(sum));
-    Ok(Way {
+    Ok(RollbackPlan {
         from: now.version.clone(),
         to: wanted.version.clone(),
         leave: once(leave),

@@ -6,7 +6,7 @@ use watchkeep_model::UnixMs;
 
 /// A region as this node sees it.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct Seen {
+pub struct RegionObservation {
     /// What it said last, and when; none while it has never answered this node.
     pub said: Option<(UnixMs, Arc<Figures>)>,
     /// While it cannot be asked.
@@ -22,7 +22,7 @@ pub struct Lost {
     pub trouble: Trouble,
 }
 
-impl Seen {
+impl RegionObservation {
     /// Once it was asked again.
     pub(super) fn after(self, at: UnixMs, answer: Result<Figures, Trouble>) -> Self {
         match answer {
@@ -42,7 +42,7 @@ mod tests {
     #[test]
     fn a_lost_region_keeps_what_it_said_last_and_the_time_of_its_loss() {
         let trouble = |meaning| Err(Trouble::new(meaning, ""));
-        let seen = Seen::default().after(UnixMs(1), Ok(Figures::default()));
+        let seen = RegionObservation::default().after(UnixMs(1), Ok(Figures::default()));
         let lost = seen.after(UnixMs(2), trouble(Meaning::Late));
         let lost = lost.after(UnixMs(3), trouble(Meaning::Silent));
         assert_eq!(lost.said.as_ref().unwrap().0, UnixMs(1));

@@ -3,7 +3,7 @@
 
 use super::{
     files::{self, Files, OWN, Staged},
-    probe::{self, Said},
+    probe::{self, ProbeReport},
     rows::{self, Build, Plan, Report, State},
 };
 use anyhow::Context as _;
@@ -23,7 +23,7 @@ pub(super) const DEADLINE: Duration = Duration::from_secs(5);
 const KEPT: Duration = Duration::from_hours(24);
 
 /// Ends the node and has its process go on as this program, which says this of itself.
-pub type GoOnAs = Box<dyn Fn(PathBuf, &Said) + Send + Sync>;
+pub type GoOnAs = Box<dyn Fn(PathBuf, &ProbeReport) + Send + Sync>;
 /// Says what is wrong here, or takes it back.
 pub type Say = Box<dyn Fn(Option<String>) + Send + Sync>;
 

@@ -26,7 +26,7 @@ const TRIES: u32 = 3;
 
 /// See the module.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Trial {
+pub struct Probation {
     /// Id of the plan.
     pub plan: String,
     /// How often it was tried, this time included.
@@ -58,7 +58,7 @@ pub enum Runs {
     Old,
 }
 
-impl Trial {
+impl Probation {
     /// The exchange that is under way. One that cannot be read is none. Blocking.
     #[must_use]
     pub fn read(data_dir: &Path) -> Option<Self> {
@@ -124,7 +124,7 @@ impl Trial {
 
 /// Somebody wants the node to end: a watch must not bring it back. Blocking.
 pub fn call_off(data_dir: &Path) {
-    if let Some(trial) = Trial::read(data_dir)
+    if let Some(trial) = Probation::read(data_dir)
         && let Err(error) = successor::call_off(&trial.mark)
     {
         tracing::warn!(%error, "the watch over the new binary goes on");
@@ -149,15 +149,15 @@ fn failed(tries: u32, verdict: Option<Verdict>) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn trial(dir: &Path) -> Trial {
+    fn trial(dir: &Path) -> Probation {
         fs::create_dir_all(dir.join("run")).unwrap();
-        Trial {
+        Probation {
             plan: "a".into(),
             tries: 1,
             sha256: sum::of_bytes(b"new"),
             staged: dir.join(".watchkeep.1"),
             installed: dir.join("watchkeep"),
-            mark: Trial::mark(dir, "a", 1),
+            mark: Probation::mark(dir, "a", 1),
             watch: Some(7),
             programs: BTreeMap::from([("prometheus".into(), 8)]),
         }
@@ -167,17 +167,17 @@ mod tests {
     fn it_lasts_from_its_note_to_its_end() {
         let dir = tempfile::tempdir().unwrap();
         let trial = trial(dir.path());
-        assert_eq!(Trial::read(dir.path()), None);
+        assert_eq!(Probation::read(dir.path()), None);
         trial.write(dir.path()).unwrap();
         assert!(trial.mark.exists());
-        assert_eq!(Trial::read(dir.path()), Some(trial.clone()));
+        assert_eq!(Probation::read(dir.path()), Some(trial.clone()));
         call_off(dir.path());
-        assert!(!trial.mark.exists() && Trial::read(dir.path()).is_some());
+        assert!(!trial.mark.exists() && Probation::read(dir.path()).is_some());
         for _ in 0..2 {
             trial.end(dir.path()).unwrap();
-            assert_eq!(Trial::read(dir.path()), None);
+            assert_eq!(Probation::read(dir.path()), None);
         }
-        assert_ne!(trial.mark, Trial::mark(dir.path(), "a", 2));
+        assert_ne!(trial.mark, Probation::mark(dir.path(), "a", 2));
     }
 
     #[test]
@@ -226,7 +226,7 @@ mod tests {
         let text = br#"{"plan": "a", "tries": 2, "sha256": "ab", "staged": "/bin/.w.1",
             "installed": "/bin/w", "mark": "/data/run/m", "of_tomorrow": []}"#;
         atomic_file::write(&dir.path().join(FILE), text, 0o600).unwrap();
-        let read = Trial::read(dir.path()).unwrap();
+        let read = Probation::read(dir.path()).unwrap();
         assert_eq!((read.tries, read.installed.as_path()), (2, Path::new("/bin/w")));
     }
 }

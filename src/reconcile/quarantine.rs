@@ -33,7 +33,7 @@ const BY_WORDS: usize = 20;
 
 /// What is left out on this node.
 #[derive(Default)]
-pub struct Aside {
+pub struct Quarantine {
     left_out: BTreeMap<Key, LeftOut>,
     facts: Option<Arc<NodeFacts>>,
     next_try: Option<Instant>,
@@ -53,7 +53,7 @@ struct LeftOut {
 }
 
 /// What a look at it needs.
-pub struct Look<'a> {
+pub struct CheckInput<'a> {
     /// This node.
     pub node: NodeId,
     /// History.
@@ -68,7 +68,7 @@ pub struct Look<'a> {
     pub reports: BTreeMap<String, ComponentReport>,
 }
 
-impl Aside {
+impl Quarantine {
     /// What must be rendered instead of `state`.
     #[must_use]
     pub fn rest(&self, state: &Arc<DeclaredState>) -> Arc<DeclaredState> {
@@ -96,7 +96,7 @@ impl Aside {
 
     /// Takes back what may be good again and leaves out what turned bad. Says whether anything
     /// changed. Runs checkers.
-    pub async fn look(&mut self, look: &Look<'_>) -> bool {
+    pub async fn look(&mut self, look: &CheckInput<'_>) -> bool {
         let before: Vec<Key> = self.left_out.keys().cloned().collect();
         self.take_back(look).await;
         for (name, report) in &look.reports {
@@ -121,7 +121,7 @@ impl Aside {
         before.iter().ne(self.left_out.keys())
     }
 
-    async fn take_back(&mut self, look: &Look<'_>) {
+    async fn take_back(&mut self, look: &CheckInput<'_>) {
         let other_machine = self.facts.as_ref().is_some_and(|old| !Arc::ptr_eq(old, look.facts));
         self.facts = Some(Arc::clone(look.facts));
         if other_machine {
@@ -147,7 +147,7 @@ impl Aside {
 }
 
 /// Whether a change is to blame that the leader undoes.
-fn is_somebodys(look: &Look<'_>, report: &ComponentReport, since: u64) -> bool {
+fn is_somebodys(look: &CheckInput<'_>, report: &ComponentReport, since: u64) -> bool {
     let config = &report.config;
     if config.live_index == 0 {
         return false;
@@ -161,7 +161,7 @@ fn is_somebodys(look: &Look<'_>, report: &ComponentReport, since: u64) -> bool {
 
 /// The words with which the checker refuses what `state` gives to the component.
 async fn refused(
-    look: &Look<'_>,
+    look: &CheckInput<'_>,
     state: &DeclaredState,
     component: &str,
 ) -> Option<(Component, String)> {
@@ -181,7 +181,7 @@ type Judge<'a> = dyn Fn(BTreeSet<Key>) -> BoxFuture<'a, Option<Complaint>> + Syn
 
 /// The objects without which the checker takes the rest; empty when there are none.
 async fn find(
-    look: &Look<'_>,
+    look: &CheckInput<'_>,
     already: &BTreeMap<Key, LeftOut>,
     component: &str,
 ) -> BTreeMap<Key, LeftOut> {
@@ -274,5 +274,5 @@ async fn by_halves(
 }
 
 #[cfg(test)]
-#[path = "aside_tests.rs"]
+#[path = "quarantine_tests.rs"]
 mod tests;

@@ -94,9 +94,9 @@ fn look<'a>(
     store: &'a Store,
     facts: &'a Arc<NodeFacts>,
     checkers: &'a Checkers,
-) -> Look<'a> {
+) -> CheckInput<'a> {
     let reports = refusing("prometheus");
-    Look { node: NodeId(1), store, state, facts, checkers, reports }
+    CheckInput { node: NodeId(1), store, state, facts, checkers, reports }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -110,7 +110,7 @@ async fn a_group_that_turned_bad_is_left_out_with_a_fault_and_comes_back_when_it
     let facts = Arc::new(machine(dir.path()));
     let (_sender, seen) = watch::channel(Some(Arc::clone(&facts)));
     let checkers = Checkers::new(Runner::default(), NodeId(1), seen);
-    let mut aside = Aside::default();
+    let mut aside = Quarantine::default();
     let bad = Arc::new(state.clone());
     assert!(aside.look(&look(&bad, &store, &facts, &checkers)).await);
     let rest = aside.rest(&bad);

@@ -10,7 +10,7 @@ use std::{
 };
 use watchkeep_admission::CheckFailure;
 use watchkeep_base::error_chain::ErrorChain;
-use watchkeep_render::Trial;
+use watchkeep_render::ScratchCheck;
 
 /// Folder of trials beside the components; what a crash left in it goes at the next trial.
 const FOLDER: &str = ".trials";
@@ -32,7 +32,7 @@ impl Checkers {
     ///
     /// # Errors
     /// [`CheckFailure`].
-    pub async fn try_out(&self, trial: &Trial) -> Result<String, CheckFailure> {
+    pub async fn try_out(&self, trial: &ScratchCheck) -> Result<String, CheckFailure> {
         let check = &trial.check;
         let components = self.components_dir().ok_or_else(|| CheckFailure::NotRun {
             check: check.name.clone(),

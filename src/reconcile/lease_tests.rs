@@ -21,15 +21,15 @@ async fn three() -> Three {
     Three { _dir: dir, stores }
 }
 
-async fn taken(turns: &Turns) -> Turn {
-    tokio::time::timeout(PATIENCE, turns.take("prometheus")).await.expect("a turn in time")
+async fn taken(leases: &Leases) -> Lease {
+    tokio::time::timeout(PATIENCE, leases.take("prometheus")).await.expect("a turn in time")
 }
 
 #[tokio::test]
 async fn with_the_real_timers_a_lease_lapses_after_20_s_and_its_holder_lets_go_after_16() {
     let dir = tempfile::tempdir().unwrap();
     let store = watchkeep_store::testing::single(dir.path()).await;
-    let [holder, other] = [1, 2].map(|n| Turns::new(store.clone(), NodeId(n)));
+    let [holder, other] = [1, 2].map(|n| Leases::new(store.clone(), NodeId(n)));
     assert_eq!(holder.lasts(), Duration::from_secs(16));
     let (key, mut standing) = (lead_key("thanos_compact"), None);
     holder.write(&key, None).await.unwrap();
@@ -49,10 +49,10 @@ async fn of_all_who_want_to_restart_one_does_at_a_time() {
     let three = three().await;
     let n_at_once = Arc::new(AtomicU32::new(0));
     let nodes = three.stores.iter().zip(IDS).map(|(store, node)| {
-        let (turns, n_at_once) = (Turns::new(store.clone(), node), Arc::clone(&n_at_once));
+        let (leases, n_at_once) = (Leases::new(store.clone(), node), Arc::clone(&n_at_once));
         tokio::spawn(async move {
             for _ in 0..5 {
-                let turn = taken(&turns).await;
+                let turn = taken(&leases).await;
                 assert_eq!(n_at_once.fetch_add(1, Ordering::SeqCst), 0, "two at a time");
                 tokio::task::yield_now().await;
                 assert!(turn.is_mine());
@@ -76,8 +76,8 @@ async fn of_all_who_want_to_restart_one_does_at_a_time() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn other_components_have_turns_of_their_own() {
     let three = three().await;
-    let prometheus = taken(&Turns::new(three.stores[0].clone(), IDS[0])).await;
-    let other = Turns::new(three.stores[1].clone(), IDS[1]);
+    let prometheus = taken(&Leases::new(three.stores[0].clone(), IDS[0])).await;
+    let other = Leases::new(three.stores[1].clone(), IDS[1]);
     let alertmanager = tokio::time::timeout(PATIENCE, other.take("alertmanager")).await;
     assert!(prometheus.is_mine() && alertmanager.unwrap().is_mine());
 }
@@ -86,13 +86,13 @@ async fn other_components_have_turns_of_their_own() {
 async fn the_turn_of_a_holder_that_died_lapses_and_its_own_node_has_it_back_at_once() {
     let three = three().await;
     // An hour: whoever waited for it would wait in vain.
-    let first = Turns::lapsing(three.stores[0].clone(), IDS[0], Duration::from_hours(1));
+    let first = Leases::lapsing(three.stores[0].clone(), IDS[0], Duration::from_hours(1));
     // Dropped as by a crash: nobody gives it back.
     drop(taken(&first).await);
     let began = Instant::now();
     drop(taken(&first).await);
     let lapse = Duration::from_secs(2);
-    let second = Turns::lapsing(three.stores[1].clone(), IDS[1], lapse);
+    let second = Leases::lapsing(three.stores[1].clone(), IDS[1], lapse);
     let turn = taken(&second).await;
     assert!(began.elapsed() >= lapse, "taken from a holder that may live");
     assert!(turn.is_mine());
@@ -103,9 +103,9 @@ async fn a_holder_that_lives_keeps_its_turn_and_one_that_lost_it_knows() {
     let three = three().await;
     // Renewed after a second; on a busy machine that takes a while.
     let lapse = Duration::from_secs(5);
-    let first = Turns::lapsing(three.stores[0].clone(), IDS[0], lapse);
+    let first = Leases::lapsing(three.stores[0].clone(), IDS[0], lapse);
     let turn = taken(&first).await;
-    let second = Turns::lapsing(three.stores[1].clone(), IDS[1], lapse);
+    let second = Leases::lapsing(three.stores[1].clone(), IDS[1], lapse);
     let waiting = tokio::time::timeout(lapse * 3 / 2, second.take("prometheus")).await;
     assert!(waiting.is_err() && turn.is_mine(), "taken from a holder that lives");
 

@@ -2,7 +2,7 @@
 
 use super::{
     Fleet,
-    fallen::{Baseline, Health, Id, Now},
+    failed_targets::{Baseline, Health, Id, Now},
 };
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
@@ -25,7 +25,7 @@ pub struct Prometheus<'a> {
 }
 
 #[derive(Deserialize)]
-struct Answer<T> {
+struct QueryResponse<T> {
     data: T,
 }
 
@@ -70,7 +70,7 @@ impl Prometheus<'_> {
     /// # Errors
     /// It does not answer.
     pub async fn time(&self) -> Result<f64, String> {
-        let answer: Answer<Scalar> = self.query("time()").await?;
+        let answer: QueryResponse<Scalar> = self.query("time()").await?;
         answer.data.result.1.parse().map_err(|_| "no time".to_owned())
     }
 
@@ -81,7 +81,7 @@ impl Prometheus<'_> {
     /// It does not answer.
     pub async fn baseline(&self, jobs: &[&str], at: f64) -> Result<Baseline, String> {
         let query = format!("up{{job=~\"{}\"}} @ {at:.3}", alternatives(jobs));
-        let answer: Answer<Vector> = self.query(&query).await?;
+        let answer: QueryResponse<Vector> = self.query(&query).await?;
         let mut baseline = Baseline::default();
         for sample in answer.data.result {
             let id = (sample.metric.job, sample.metric.instance);
@@ -105,11 +105,11 @@ impl Prometheus<'_> {
             false => vec![String::new()],
         };
         for pool in pools {
-            let answer: Answer<Targets> =
+            let answer: QueryResponse<Targets> =
                 self.get(format!("/api/v1/targets?state=active{pool}")).await?;
             if single && answer.data.active_targets.is_empty() {
                 // Its targets may be in pools of their own, one a project.
-                let answer: Answer<Targets> =
+                let answer: QueryResponse<Targets> =
                     self.get("/api/v1/targets?state=active".to_owned()).await?;
                 now.extend(answer.data.active_targets.into_iter().map(named));
                 break;
@@ -131,7 +131,7 @@ impl Prometheus<'_> {
     }
 
     async fn count(&self, of: &str) -> Result<usize, String> {
-        let answer: Answer<Vector> = self.query(&format!("count({of})")).await?;
+        let answer: QueryResponse<Vector> = self.query(&format!("count({of})")).await?;
         let count = answer.data.result.first().map(|sample| sample.value.1.parse());
         count.unwrap_or(Ok(0)).map_err(|_| "no count".to_owned())
     }
@@ -178,7 +178,7 @@ mod tests {
     }
 
     impl Fleet for Scripted {
-        fn nodes(&self) -> Vec<super::super::Seen> {
+        fn nodes(&self) -> Vec<super::super::NodeObservation> {
             Vec::new()
         }
 
