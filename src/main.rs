@@ -10,6 +10,7 @@ fn main() -> std::process::ExitCode {
     cli::main(Programs {
         up: programs::up,
         settle: programs::settle,
+        preflight: programs::preflight,
         agent: programs::agent,
         demo: programs::demo,
         restore: programs::restore,

@@ -1,13 +1,13 @@
-//! Exporters that hosts can run: those out of the cluster's bundles.
+//! Exporters that hosts can run: those out of the cluster's bundles, and those that it can download.
 
 use std::collections::BTreeMap;
 use watchkeep_bundle::{
-    Accepted, Item,
+    Accepted, Arch, Item,
     catalog::{self, Form},
     manifest::ItemKind,
     version,
 };
-use watchkeep_model::spec::HOST_EXPORTER;
+use watchkeep_model::spec::{HOST_EXPORTER, Settings};
 use watchkeep_store::{Store, StoreError, command::Space};
 
 /// More than there ever are.
@@ -33,10 +33,12 @@ pub struct Program {
 pub fn exporters(store: &Store) -> Result<Vec<Program>, StoreError> {
     let rows = store.rows(Space::Bundle, b"", ROWS)?.into_iter();
     let items = rows.filter_map(|(_, _, row)| serde_json::from_slice::<Accepted>(&row).ok());
-    Ok(of_items(items.map(|accepted| accepted.item)))
+    let downloads = Settings::of(&store.state()).bundles.online;
+    Ok(of_items(items.map(|accepted| accepted.item), downloads))
 }
 
-fn of_items(items: impl Iterator<Item = Item>) -> Vec<Program> {
+/// A cluster that `downloads` has those of the catalogue as soon as one is declared.
+fn of_items(items: impl Iterator<Item = Item>, downloads: bool) -> Vec<Program> {
     let catalogue = catalog::entries().unwrap_or_default();
     let mut found: BTreeMap<String, BTreeMap<String, Vec<String>>> = BTreeMap::new();
     for item in items {
@@ -46,6 +48,17 @@ fn of_items(items: impl Iterator<Item = Item>) -> Vec<Program> {
             let arch = item.arch.to_string();
             if !machines.contains(&arch) {
                 machines.push(arch);
+            }
+        }
+    }
+    let is_offered = |entry: &&catalog::Entry| {
+        downloads && entry.kind == ItemKind::Exporter && entry.name.as_str() != HOST_EXPORTER
+    };
+    for entry in catalogue.iter().filter(is_offered) {
+        let versions = found.entry(entry.name.to_string()).or_default();
+        for arch in [Arch::Amd64, Arch::Arm64].map(|arch| arch.to_string()) {
+            if !versions.values().any(|machines| machines.contains(&arch)) {
+                versions.entry(entry.upstream.version.clone()).or_default().push(arch);
             }
         }
     }
@@ -66,7 +79,7 @@ fn of_items(items: impl Iterator<Item = Item>) -> Vec<Program> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use watchkeep_bundle::manifest::{Arch, Install, Source};
+    use watchkeep_bundle::manifest::{Install, Source};
 
     #[test]
     fn what_bundles_have_is_listed_once_with_the_newest_first() {
@@ -94,6 +107,7 @@ mod tests {
                 item("prometheus", "3", Arch::Any, ItemKind::Component),
             ]
             .into_iter(),
+            false,
         );
         let names: Vec<_> = found.iter().map(|it| (it.name.as_str(), it.title.as_str())).collect();
         assert_eq!(
@@ -104,5 +118,9 @@ mod tests {
             found[1].versions.iter().map(|(version, on)| (version.as_str(), on.len())).collect();
         assert_eq!(versions, [("1.10.0", 2), ("1.9.0", 1)]);
         assert_eq!(found[1].form.port, Some(9121));
+        let offered = of_items(std::iter::empty(), true);
+        assert!(
+            offered.iter().any(|it| it.name == "redis_exporter" && it.versions[0].1.len() == 2)
+        );
     }
 }

@@ -1,7 +1,7 @@
 //! What admission adds to a change of the settings, and what it warns of. Pure.
 //!
 //! The settings are one object, so a file with a few of them replaces all. Those in [`KEPT`] are
-//! usually not set by that file, and losing them stops uploads, programs or notifications.
+//! usually not set by that file, and losing them stops uploads, programs, backups or notifications.
 
 use super::{
     plan::{Action, Plan},
@@ -21,10 +21,13 @@ const TRUSTED_KEYS: &str = "/bundles/trusted_keys";
 const DEFAULT_RECEIVER: &str = "/alertmanager/default_receiver";
 
 /// Settings that stay when a write leaves them out, and how each is removed.
-const KEPT: [(&str, &str); 3] = [
+const KEPT: [(&str, &str); 6] = [
     (STORAGE, "`watchkeep storage remove`"),
     (TRUSTED_KEYS, "`trusted_keys: []`"),
     (DEFAULT_RECEIVER, "`default_receiver: null`"),
+    ("/backups", "`backups: null`"),
+    ("/bundles/online", "`online: false`"),
+    ("/bundles/download", "`download: []`"),
 ];
 
 /// Completes settings that are written without a revision, whose author may not know the stored

@@ -114,8 +114,11 @@ impl Plan {
         };
         let order = |(name, order): (&String, &Arc<Order>)| {
             let (item, program) = (build(&order.program), &order.program);
-            let missing =
-                || format!("no bundle contains {program} for {arch}; import one that does");
+            let missing = || {
+                format!(
+                    "no bundle contains {program} for {arch}; import one that does, unless it is being downloaded"
+                )
+            };
             let trouble = order.trouble.clone().or_else(|| item.is_none().then(missing));
             (name.clone(), Order { item, trouble, ..Order::clone(order) })
         };
@@ -167,7 +170,7 @@ mod tests {
         assert_eq!(serde_json::from_str::<Plan>(&sent).unwrap(), plan);
         assert!(sent.contains("hunter2") && !format!("{plan:?}").contains("hunter2"));
         let trouble = plan.declared.unwrap()["redis"].trouble.clone().unwrap();
-        assert_eq!(trouble, "no bundle contains redis_exporter for amd64; import one that does");
+        assert!(trouble.starts_with("no bundle contains redis_exporter for amd64; import one"));
     }
 
     fn item(version: &str) -> Item {

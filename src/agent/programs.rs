@@ -144,6 +144,11 @@ impl Programs {
         let (mut specs, mut places) = (Vec::new(), ProgramPlaces::new());
         for (name, item) in &plan.exporters {
             let (Some(item), Some(port)) = (item, ports.get(name)) else { continue };
+            if let Some(obstacle) = self.obstacle(name).await? {
+                let (version, trouble) = (item.version.clone(), Some(obstacle));
+                places.insert(name.clone(), Place { version, trouble, ..Place::default() });
+                continue;
+            }
             let installed = self.installed(item).await?;
             let spec =
                 exporter::of_machine(name, &installed, *port, self.run_as, exporter::sources());
@@ -224,13 +229,22 @@ impl Programs {
         Ok(spec)
     }
 
+    async fn obstacle(&self, name: &str) -> anyhow::Result<Option<String>> {
+        let (library, name) = (self.library.clone(), name.to_owned());
+        Ok(tokio::task::spawn_blocking(move || library.obstacle(&name)).await??)
+    }
+
     async fn installed(&self, item: &Item) -> anyhow::Result<Installed> {
         let (library, item) = (self.library.clone(), item.clone());
         let installed = tokio::task::spawn_blocking(move || {
             let others = library.items()?.into_iter().map(|row| row.item.sha256);
             let others: BTreeSet<String> = others.filter(|sum| *sum != item.sha256).collect();
             let name = item.name.as_str();
-            library.without(others).install(name)?.with_context(|| format!("{name} is not here"))
+            let library = library.without(others);
+            if let Some(obstacle) = library.obstacle(name)? {
+                bail!(obstacle);
+            }
+            library.install(name)?.with_context(|| format!("{name} is not here"))
         });
         installed.await?
     }

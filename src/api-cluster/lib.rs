@@ -1,5 +1,6 @@
 //! Routes for the cluster itself: status, members, upgrades, backups, storage, shards and regions.
 
+pub mod backups;
 mod bucket;
 mod events;
 mod faults;
@@ -13,7 +14,7 @@ mod program;
 mod regions;
 mod remote_storages;
 mod shards;
-pub mod snapshot;
+mod snapshot;
 pub mod status;
 mod storage;
 mod topology;
@@ -25,6 +26,7 @@ use watchkeep_web::router::GuardedRouter;
 #[must_use]
 pub fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add_all(&[
+        backups::routes,
         events::routes,
         faults::routes,
         first_steps::routes,

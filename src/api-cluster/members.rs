@@ -286,6 +286,7 @@ mod tests {
             configs: Vec::new(),
             faults: Vec::new(),
             unreached: Vec::new(),
+            downloads: Default::default(),
         };
         ObservedNode { status, age_ms: 0 }
     }

@@ -1,7 +1,4 @@
 //! `GET /api/v1/snapshot`: a backup of everything the cluster keeps, sealed with a passphrase.
-//!
-//! The plain text is `WKB1`, the cluster's data key (length u16, base64), then a snapshot file of
-//! the store. It never exists outside this process' memory and the store's own folder.
 
 use super::first_steps;
 use axum::{
@@ -10,26 +7,20 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use base64::{Engine as _, engine::general_purpose::STANDARD};
-use std::io::{self, Read, Write};
+use std::io::{self, Write};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use watchkeep_access::{Identity, Policy};
-use watchkeep_base::{
-    redact::Secret,
-    sealed::{Cost, Sealer},
-};
+use watchkeep_backup::file::{SHORTEST_PASSPHRASE, seal};
+use watchkeep_base::redact::Secret;
 use watchkeep_model::{audit::Verb, spec::RoleName};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_web::{
     deps::WRITE_DEADLINE, error::Problem, extract::ScopedDeps, router::GuardedRouter, routes,
 };
 
-/// First bytes of the plain text.
-pub const MAGIC: &[u8; 4] = b"WKB1";
 /// Carries the passphrase, base64 of its UTF-8.
-pub const PASSPHRASE_HEADER: &str = "x-wk-passphrase";
-/// Shorter ones can be guessed.
-const SHORTEST: usize = 12;
+const PASSPHRASE_HEADER: &str = "x-wk-passphrase";
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Role(RoleName::Admin), routes!(save))
@@ -78,25 +69,10 @@ fn passphrase(headers: &HeaderMap) -> Result<Secret<String>, Problem> {
     let text = headers.get(PASSPHRASE_HEADER).and_then(|value| STANDARD.decode(value).ok());
     let text = text.and_then(|bytes| String::from_utf8(bytes).ok()).map(Secret::new);
     let text = text.ok_or_else(|| wrong("must be there, as base64 of UTF-8".into()))?;
-    if text.expose().chars().count() < SHORTEST {
-        return Err(wrong(format!("must have at least {SHORTEST} characters")));
+    if text.expose().chars().count() < SHORTEST_PASSPHRASE {
+        return Err(wrong(format!("must have at least {SHORTEST_PASSPHRASE} characters")));
     }
     Ok(text)
-}
-
-fn seal(
-    mut file: impl Read,
-    key: &Secret<String>,
-    passphrase: &Secret<String>,
-    to: impl Write,
-) -> io::Result<()> {
-    let mut sealer = Sealer::new(to, passphrase, Cost::default())?;
-    let length = u16::try_from(key.expose().len()).map_err(io::Error::other)?;
-    sealer.write_all(MAGIC)?;
-    sealer.write_all(&length.to_be_bytes())?;
-    sealer.write_all(key.expose().as_bytes())?;
-    io::copy(&mut file, &mut sealer)?;
-    sealer.finish().map(drop)
 }
 
 /// Writes into the body of the answer; ends when nobody reads it any more.

@@ -4,6 +4,7 @@ mod alerting;
 mod faults;
 mod lines;
 mod reach;
+mod replicas;
 
 pub(super) use faults::divergence;
 
@@ -18,6 +19,8 @@ use watchkeep_scope::Owner;
 use watchkeep_store::RaftStatus;
 use watchkeep_web::{AppState, deps::Deps, extract::ScopedDeps, router::GuardedRouter, routes};
 
+/// The code of the fault that a node reports before it stops, since it cannot write.
+pub const STORAGE_FAILED: &str = "WK-3004";
 /// A quorum not heard of for so long is none.
 const QUORUM_AGE_MS: u64 = 5_000;
 /// A node not heard of for so long is silent.
@@ -40,6 +43,29 @@ pub struct Status {
     pub faults: Vec<FaultLine>,
     /// Which configuration is live where.
     pub configs: Vec<ConfigLine>,
+    /// Programs on their way from upstream; absent while there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub downloads: Vec<DownloadLine>,
+    /// Optional programs that the nodes could download: `bundles.download` in the settings decides.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub offered: Vec<String>,
+}
+
+/// A program on its way from upstream.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
+pub struct DownloadLine {
+    /// Id of the node that downloads it.
+    pub node: String,
+    /// `prometheus`, `redis_exporter`, …
+    pub name: String,
+    /// Its version.
+    pub version: String,
+    /// `amd64` or `arm64`
+    pub arch: String,
+    /// So far.
+    pub bytes: u64,
+    /// None while it is not known.
+    pub total_bytes: Option<u64>,
 }
 
 /// The Raft group.
@@ -182,6 +208,8 @@ impl Status {
             components: components.collect(),
             faults: faults.collect(),
             configs: Vec::new(),
+            downloads: Vec::new(),
+            offered: Vec::new(),
             ..self
         }
     }
@@ -198,7 +226,11 @@ pub fn of(deps: &Deps) -> Status {
     };
     let mut nodes: Vec<NodeLine> = state.members.values().map(line).collect();
     nodes.sort_by(|a, b| a.name.cmp(&b.name));
-    let faults = faults::of(deps, &state, &seen, &mut nodes);
+    let mut faults = faults::of(deps, &state, &seen, &mut nodes);
+    let responding = || seen.iter().filter(|node| node.age_ms < SILENT_AGE_MS);
+    let downloads: Vec<DownloadLine> = responding().flat_map(lines::downloads).collect();
+    faults.retain(|fault| !faults::is_download(fault, &downloads));
+    let offered = responding().map(|node| &node.status.downloads.offered).max_by_key(|it| it.len());
     Status {
         cluster: ClusterLine {
             id: state.meta.cluster_id.clone(),
@@ -214,6 +246,8 @@ pub fn of(deps: &Deps) -> Status {
         components: seen.iter().flat_map(lines::components).collect(),
         faults,
         configs: seen.iter().flat_map(lines::configs).collect(),
+        downloads,
+        offered: offered.cloned().unwrap_or_default(),
     }
 }
 

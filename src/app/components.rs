@@ -101,6 +101,13 @@ pub fn builds(library: &Library) -> BTreeMap<String, Build> {
         .collect()
 }
 
+/// Why components that are in the library cannot run. Blocking.
+#[must_use]
+pub fn obstacles(library: &Library) -> BTreeMap<String, String> {
+    let of = |name: &str| Some((name.to_owned(), library.obstacle(name).ok()??));
+    known::builds().into_iter().filter_map(of).collect()
+}
+
 fn build(installed: Installed) -> Build {
     let programs: BTreeMap<String, PathBuf> = installed.programs;
     Build { version: installed.version, programs, binds: installed.binds, traits: installed.traits }

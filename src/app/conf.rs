@@ -19,6 +19,7 @@ use std::{
     path::{Path, PathBuf},
 };
 use watchkeep_base::text_file;
+use watchkeep_bundle::build::ServerUrl;
 use watchkeep_model::cluster::Ports;
 use watchkeep_render::{ALERTMANAGER, known};
 use watchkeep_web::proxies::Proxies;
@@ -146,6 +147,12 @@ pub struct BundleConf {
     pub trust: Vec<String>,
     /// May download components from upstream.
     pub online: bool,
+    /// Serves upstream's `https://HOST/PATH` as `MIRROR/HOST/PATH`.
+    pub mirror: Option<ServerUrl>,
+    /// HTTP proxy for downloads; none = that of `HTTPS_PROXY`.
+    pub proxy: Option<ServerUrl>,
+    /// Folder with catalogue entries that replace the built-in ones.
+    pub catalogue: Option<PathBuf>,
 }
 
 /// `[components]`
@@ -301,6 +308,14 @@ mod tests {
             assert!(error.contains("line 3") && error.contains("http://10.0.0.5:9093"), "{error}");
             assert!(!error.contains("horse"), "{error}");
         }
+    }
+
+    #[test]
+    fn the_password_of_a_mirror_or_proxy_is_never_repeated() {
+        let conf = ConfFile::parse("[bundle]\nproxy = \"http://ann:horse@proxy:3128\"\n").unwrap();
+        let error = ConfFile::parse("[bundle]\nmirror = \"ftp://ann:horse@mirror\"\n").unwrap_err();
+        assert!(error.contains("line 2") && error.contains("https://"), "{error}");
+        assert!(!format!("{conf:?} {error}").contains("horse"), "{conf:?} {error}");
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! What a new cluster begins with: `[first]` of the conf file, and the keys whose bundles its founders take.
+//! What a new cluster begins with: `[first]` of the conf file, `--online`, and the keys whose bundles its founders take.
 //! These are the whole cluster's from then on. Machines that join run the same programs, and so does a node that
 //! is started again without the flag.
 //!
@@ -13,7 +13,10 @@
 //! mark, which is in the cluster's first rows as well if it was this node that wrote them: several may try. What
 //! people have declared by then is theirs.
 
-use super::conf::{FirstConf, PasswordHash};
+use super::{
+    conf::{FirstConf, PasswordHash},
+    upstream::OPTIONAL,
+};
 use anyhow::{Context as _, anyhow, bail};
 use bytes::Bytes;
 use serde_json::{Map, Value, json};
@@ -52,6 +55,8 @@ pub struct FirstOptions<'a> {
     pub conf: Option<&'a FirstConf>,
     /// Public keys whose bundles the node takes.
     pub trust: &'a [String],
+    /// With `--online`: the components that are switched off, and so are not downloaded.
+    pub online_without: Option<&'a BTreeSet<String>>,
 }
 
 /// The same, read.
@@ -226,14 +231,23 @@ fn resources(path: &Path) -> anyhow::Result<Vec<Put>> {
     Ok(puts)
 }
 
-/// What the section itself says of the site, and the keys, are part of the settings object, whether the files
+/// What the section itself says of the site, and where programs come from, are part of the settings object, whether the files
 /// have one or not. Keys that the files name are all that are wanted.
 fn merge_settings(
     puts: &mut Vec<Put>,
-    FirstOptions { conf, trust }: FirstOptions<'_>,
+    FirstOptions { conf, trust, online_without }: FirstOptions<'_>,
 ) -> anyhow::Result<()> {
     let said = conf.map(of_site).unwrap_or_default();
-    if said.is_empty() && trust.is_empty() {
+    let mut bundles = Map::new();
+    if !trust.is_empty() {
+        bundles.insert("trusted_keys".into(), json!(trust.iter().collect::<BTreeSet<_>>()));
+    }
+    if let Some(off) = online_without {
+        let download: Vec<&str> =
+            OPTIONAL.into_iter().filter(|name| !off.contains(*name)).collect();
+        bundles.extend([("online".into(), json!(true)), ("download".into(), json!(download))]);
+    }
+    if said.is_empty() && bundles.is_empty() {
         return Ok(());
     }
     let at = match puts.iter().position(|put| put.declared.kind == Kind::Settings) {
@@ -251,9 +265,10 @@ fn merge_settings(
     let spec = puts[at].declared.spec.as_object_mut();
     let spec = spec.ok_or_else(|| anyhow!("[first] resources: settings are not an object"))?;
     spec.extend(said);
-    if !trust.is_empty() {
-        let keys: BTreeSet<&String> = trust.iter().collect();
-        spec.entry("bundles").or_insert_with(|| json!({ "trusted_keys": keys }));
+    for (name, value) in bundles {
+        if let Some(declared) = spec.entry("bundles").or_insert_with(|| json!({})).as_object_mut() {
+            declared.entry(name).or_insert(value);
+        }
     }
     Ok(())
 }

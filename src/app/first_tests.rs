@@ -9,7 +9,7 @@ use watchkeep_render::{Component, fixture};
 use watchkeep_store::testing;
 
 fn given(conf: Option<&FirstConf>) -> FirstOptions<'_> {
-    FirstOptions { conf, trust: &[] }
+    FirstOptions { conf, trust: &[], online_without: None }
 }
 
 fn first(lines: &str) -> anyhow::Result<First> {
@@ -24,7 +24,8 @@ fn keys_of_the_founders_are_the_clusters_unless_its_settings_name_some() {
     let other = SecretKey::generate().unwrap().public().to_string();
     let keys = |conf: Option<&FirstConf>| {
         let trust = [key.clone(), key.clone()];
-        let puts = First::read(FirstOptions { conf, trust: &trust }).unwrap().puts;
+        let puts =
+            First::read(FirstOptions { conf, trust: &trust, online_without: None }).unwrap().puts;
         puts[0].declared.spec["bundles"]["trusted_keys"].clone()
     };
     assert_eq!(keys(None), json!([key]));

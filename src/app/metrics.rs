@@ -10,6 +10,8 @@ use std::sync::{
 };
 use watchkeep_admission::kept_fault;
 use watchkeep_api_cluster::status::has_quorum;
+use watchkeep_backup::schedule::Schedule;
+use watchkeep_base::clock::now;
 use watchkeep_discovery::rows::HELD;
 use watchkeep_notify as notify;
 use watchkeep_store::Store;
@@ -43,6 +45,8 @@ pub fn of(
     });
     let lists = store.clone();
     metrics.view(move || vec![held_lists(&lists)]);
+    let backups = store.clone();
+    metrics.view(move || backup_age(&backups));
     let (_, timed) = source.parts();
     metrics.view(move || rendering(timed.timing.read()));
     let raft = store.raft();
@@ -125,6 +129,22 @@ fn held_lists(store: &Store) -> Family {
         counter: false,
         samples: held.map(|fault| (vec![("list", fault.object)], 1.0)).collect(),
     }
+}
+
+/// Nothing without a schedule.
+fn backup_age(store: &Store) -> Vec<Family> {
+    let Ok(Some(schedule)) = Schedule::read(store) else { return Vec::new() };
+    let seconds = |name, help, ms: u64| Family::single(name, help, false, to_f64(ms / 1000));
+    let overdue = seconds(
+        "watchkeep_backup_overdue_seconds",
+        "For how long a scheduled backup has been due; 0 while none is",
+        schedule.overdue_ms(now()),
+    );
+    let last = schedule.record.backups.first().map(|last| {
+        let help = "When the newest scheduled backup was made";
+        seconds("watchkeep_backup_last_success_timestamp_seconds", help, last.at.0)
+    });
+    last.into_iter().chain([overdue]).collect()
 }
 
 fn rendering((count, total_us, last_us): (u64, u64, u64)) -> Vec<Family> {

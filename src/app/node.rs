@@ -19,9 +19,10 @@ use super::{
     leftovers,
     listeners::PublicListener,
     machine::{self, DataDir},
+    member_marker,
     notes::Notes,
     options::NodeOptions,
-    ports, removed,
+    ports, preflight, removed,
     serve::Node,
     stop_signal::StopSignal,
     swap,
@@ -78,6 +79,9 @@ pub(super) struct Signals {
 /// What keeps it from starting, in words for an operator.
 pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> {
     let signals = Signals { asked, work: Shutdown::new(), public: Shutdown::new() };
+    if options.cluster.len() < 2 {
+        member_marker::check(&options.key_file, &options.data_dir)?;
+    }
     let data = DataDir::take(&options.data_dir)?;
     tokio::spawn(end_for_good(signals.asked.clone(), data.path.clone()));
     keep_log(&data.path)?;
@@ -108,6 +112,7 @@ pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> 
     }
     if formation::known(&dir)?.is_none() {
         First::read(options.begins_with())?;
+        tokio::spawn(preflight::warn(options.clone()));
     }
     let peer = PeerServer::start(listeners.peer, signals.work.clone())?;
     let ground = Ground { options: &options, data: &data, ports: listeners.ports };
@@ -123,6 +128,7 @@ pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> 
             return Ok(());
         }
     };
+    member_marker::write(&options.key_file, &data.path);
     public.is_also_at(virtual_ip::address(&started.store.state()));
     public.adopt(&started.formed, &data.path, &started.me)?;
     let (node, unpacking) =

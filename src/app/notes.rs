@@ -1,5 +1,5 @@
-//! What is wrong with the node itself rather than with one of its components: shown among its
-//! faults until it is taken back.
+//! What a node reports of itself rather than of one of its components: faults, until they are taken back, and
+//! downloads.
 
 use std::{
     collections::BTreeMap,
@@ -7,18 +7,22 @@ use std::{
 };
 use tokio::sync::watch;
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_model::{UnixMs, observed::Fault};
+use watchkeep_model::{
+    UnixMs,
+    observed::{Downloads, Fault},
+};
 
 /// Notes by object (`bundle/NAME`). Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Notes {
     faults: Arc<Mutex<BTreeMap<String, Fault>>>,
+    downloads: Arc<Mutex<Downloads>>,
     changed: watch::Sender<u64>,
 }
 
 impl Default for Notes {
     fn default() -> Self {
-        Self { faults: Arc::default(), changed: watch::Sender::new(0) }
+        Self { faults: Arc::default(), downloads: Arc::default(), changed: watch::Sender::new(0) }
     }
 }
 
@@ -57,6 +61,22 @@ impl Notes {
     #[must_use]
     pub fn all(&self) -> Vec<Fault> {
         self.faults.lock().unwrap_or_else(PoisonError::into_inner).values().cloned().collect()
+    }
+
+    /// What is being downloaded.
+    #[must_use]
+    pub fn downloads(&self) -> Downloads {
+        self.downloads.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Progress alone wakes nobody: it goes out with the next sign of life.
+    pub fn update_downloads(&self, change: impl FnOnce(&mut Downloads)) {
+        let mut downloads = self.downloads.lock().unwrap_or_else(PoisonError::into_inner);
+        let before = (downloads.active.len(), downloads.offered.len());
+        change(&mut downloads);
+        if before != (downloads.active.len(), downloads.offered.len()) {
+            self.changed.send_modify(|count| *count += 1);
+        }
     }
 
     /// Moves whenever something is said or taken back.

@@ -147,7 +147,11 @@ impl NodeOptions {
             trust: trusted(conf.bundle.trust.into_iter().chain(flags.trust))?,
             allow_unsigned: conf.bundle.allow_unsigned | flags.allow_unsigned,
             online: conf.bundle.online | flags.online,
+            catalogue: conf.bundle.catalogue.map(absolute).transpose()?,
+            ..conf.bundle
         };
+        let mut components = conf.components;
+        components.off.extend(flags.without);
         let log = LogConf { level: flags.log.unwrap_or(conf.log.level), ..conf.log };
         let programs = conf.notify.programs.map(absolute).transpose()?;
         Ok(Self {
@@ -167,7 +171,7 @@ impl NodeOptions {
             log,
             notify: NotifyConf { programs },
             bundle,
-            components: conf.components,
+            components,
             first: conf.first.map(|first| first.settle(absolute)).transpose()?,
             brand: BrandConf { logo: conf.brand.logo.map(absolute).transpose()?, ..conf.brand },
             ready_file: flags.ready_file.map(absolute).transpose()?,
@@ -178,7 +182,8 @@ impl NodeOptions {
     /// What counts for a new cluster alone.
     #[must_use]
     pub fn begins_with(&self) -> FirstOptions<'_> {
-        FirstOptions { conf: self.first.as_ref(), trust: &self.bundle.trust }
+        let online_without = self.bundle.online.then_some(&self.components.off);
+        FirstOptions { conf: self.first.as_ref(), trust: &self.bundle.trust, online_without }
     }
 
     /// Whether logs are JSON.

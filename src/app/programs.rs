@@ -21,6 +21,7 @@ use watchkeep_base::{
 use watchkeep_cli::{
     DemoArgs,
     agent::{AgentArgs, AgentCommand},
+    check::Finding,
     exit::{Exit, Outcome, Stop},
     recover::{RecoverArgs, Recovery},
     snapshot::{self, RestoreArgs, RestoredCluster},
@@ -55,6 +56,16 @@ pub fn up(args: UpArgs) -> Outcome {
 /// What is wrong with them.
 pub fn settle(args: UpArgs) -> Result<(), Stop> {
     NodeOptions::settle(args).map(drop).map_err(|error| Stop::Failed(error.into()))
+}
+
+/// `watchkeep check --machine`, for a node with these flags. `others` take the place of the conf file's `cluster`.
+///
+/// # Errors
+/// The conf file is not valid.
+pub fn preflight(flags: UpArgs, others: &[String]) -> Result<Vec<Finding>, Stop> {
+    let options = NodeOptions::settle(flags).map_err(|error| Stop::Failed(error.into()))?;
+    let others = if others.is_empty() { &options.cluster } else { others };
+    Ok(runtime()?.block_on(super::preflight::findings(&options, others)))
 }
 
 /// `watchkeep agent`
@@ -97,7 +108,7 @@ pub fn restore(args: &RestoreArgs, data_dir: Option<PathBuf>) -> Result<Restored
     let options = NodeOptions::settle(flags).map_err(|error| Stop::Failed(error.into()))?;
     let passphrase = snapshot::read_passphrase(&args.passphrase_file)?;
     let (data_dir, key_file) = (&options.data_dir, &options.key_file);
-    Ok(super::restore::restore(&args.file, data_dir, key_file, &passphrase)?)
+    Ok(super::restore::restore(&snapshot::newest(&args.file)?, data_dir, key_file, &passphrase)?)
 }
 
 /// `watchkeep recover`

@@ -12,7 +12,7 @@ use std::{
     io::{self, BufReader, Read},
     path::Path,
 };
-use watchkeep_api_cluster::snapshot::MAGIC;
+use watchkeep_backup::file::MAGIC;
 use watchkeep_base::{atomic_file, clock::now_unix_ms, redact::Secret, sealed::Opener};
 use watchkeep_cli::snapshot::RestoredCluster;
 use watchkeep_membership::rows;

@@ -36,13 +36,14 @@ use tokio::{
 };
 use watchkeep_access as access;
 use watchkeep_admission::Admission;
+use watchkeep_backup::copies::{Copies, LocalCopies};
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_bundle::{Item, Trust};
 use watchkeep_discovery::{Finder, Puller};
 use watchkeep_garage as garage;
 use watchkeep_health::{Replicas, daily::Summaries};
 use watchkeep_history::replicas::{LocalBlocks, ReplicaBlocks};
-use watchkeep_membership::{Patience, keeper::Keeper, level::Raiser};
+use watchkeep_membership::{Patience, keeper::Keeper, level::Raiser, relocation};
 use watchkeep_model::{cluster::Member, rpc::Transport};
 use watchkeep_notify::{Notify, OverStore, Tuning};
 use watchkeep_observe::metadata::Metadata;
@@ -261,6 +262,8 @@ impl Node {
         tasks.spawn(summaries.run(self.shutdown.clone()));
         let keeper = Keeper::new(self.store.clone(), self.me.id, self.patience());
         tasks.spawn(keeper.run(self.shutdown.clone()));
+        let nodes = Arc::new(view.clone());
+        tasks.spawn(relocation::run(self.store.clone(), nodes, self.shutdown.clone()));
         let raiser = Raiser::new(self.store.clone(), members::levels(self.board.clone()));
         tasks.spawn(raiser.run(self.shutdown.clone()));
         let conductor = Conductor { store: self.store.clone(), cluster: Arc::new(view.clone()) };
@@ -275,6 +278,10 @@ impl Node {
         tasks.spawn(garages.run(self.shutdown.clone()));
         tasks.spawn(Arc::clone(&self.regions).run(self.shutdown.clone()));
         (admission, metadata)
+    }
+
+    fn backups(&self) -> LocalCopies {
+        LocalCopies::new(self.data.join("backups"))
     }
 
     fn patience(&self) -> Patience {
@@ -332,6 +339,11 @@ impl Node {
                 local: self.blocks.clone(),
                 transport: Arc::clone(&self.transport),
             },
+            backups: Copies {
+                me: self.me.id,
+                local: self.backups(),
+                transport: Arc::clone(&self.transport),
+            },
             lookup: notifier::lookup(),
             regions: Arc::clone(&self.regions),
             seen: Projects::All,
@@ -341,6 +353,7 @@ impl Node {
         tasks.spawn(access::housekeeping::run(store.clone(), shutdown.clone()));
         let refusals = Arc::clone(self.front.refusals());
         tasks.spawn(access::audit::refusals::run(refusals, store, shutdown));
+        tasks.spawn(watchkeep_api_cluster::backups::run(deps.clone(), self.shutdown.clone()));
         self.front.open(deps);
     }
 }

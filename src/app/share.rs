@@ -11,7 +11,7 @@ use super::{
     components,
     notes::Notes,
     sources::{self, Sources},
-    upstream::{self, Upstream},
+    upstream::Upstream,
 };
 use bytes::Bytes;
 use std::{fs::File, path::PathBuf, sync::Arc, time::Duration};
@@ -32,6 +32,8 @@ use watchkeep_store::{
 
 /// Looks again for what could not be had.
 const LOOK_AGAIN: Duration = Duration::from_secs(30);
+/// The same while a download may become due.
+const WHILE_MISSING: Duration = Duration::from_secs(2);
 const DEADLINE: Duration = Duration::from_secs(10);
 /// Far more than there ever are: a row that is not read would be written again and again.
 const ROWS: usize = 100_000;
@@ -52,8 +54,8 @@ pub struct Share {
     pub notes: Notes,
     /// Told what there is for hosts.
     pub shelf: watch::Sender<Vec<Item>>,
-    /// The last resort, with `--online`.
-    pub upstream: Option<Upstream>,
+    /// The last resort.
+    pub upstream: Upstream,
     /// Told when there is more.
     pub facts: watch::Sender<Option<Arc<NodeFacts>>>,
     /// For files on their way.
@@ -78,6 +80,7 @@ impl Share {
             if let Err(error) = self.round().await {
                 tracing::warn!(error = format!("{error:#}"), "sharing components, trying again");
             }
+            let pause = if self.upstream.is_busy() { WHILE_MISSING } else { LOOK_AGAIN };
             let concerned = async {
                 while let Some(event) = events.recv().await {
                     if concerns_us(&event) {
@@ -89,7 +92,7 @@ impl Share {
             tokio::select! {
                 () = concerned => {}
                 () = self.brought.notified() => {}
-                () = tokio::time::sleep(LOOK_AGAIN) => {}
+                () = tokio::time::sleep(pause) => {}
             }
         }
     }
@@ -102,13 +105,7 @@ impl Share {
         for row in tokio::task::spawn_blocking(move || library.missing(&rows)).await?? {
             self.fetch(row).await?;
         }
-        if let Some(upstream) = &mut self.upstream {
-            let leads = self.store.raft().borrow().is_leader;
-            let names = upstream::names(&announced);
-            if upstream.round(&self.library, &names, leads).await? {
-                self.announce(&announced).await?;
-            }
-        }
+        self.upstream.round(&self.library, &announced)?;
         self.unpack().await
     }
 
@@ -139,9 +136,12 @@ impl Share {
     /// `watchkeep bundle import` brought beside us.
     async fn unpack(&self) -> anyhow::Result<()> {
         let library = self.library.clone();
-        let unpack =
-            move || Ok::<_, BundleError>((library.offered()?, components::builds(&library)));
-        let (programs, builds) = tokio::task::spawn_blocking(unpack).await??;
+        let unpack = move || {
+            let (builds, obstacles) =
+                (components::builds(&library), components::obstacles(&library));
+            Ok::<_, BundleError>((library.offered()?, builds, obstacles))
+        };
+        let (programs, builds, obstacles) = tokio::task::spawn_blocking(unpack).await??;
         self.shelf.send_if_modified(|known| {
             let more = *known != programs;
             *known = programs;
@@ -149,7 +149,7 @@ impl Share {
         });
         self.facts.send_if_modified(|facts| {
             let Some(known) = facts.as_deref() else { return false };
-            let mut now = known.clone();
+            let mut now = NodeFacts { obstacles, ..known.clone() };
             now.take(builds);
             let more = now != *known;
             if more {
@@ -212,12 +212,12 @@ fn added(me: NodeId, here: &[Accepted], announced: &[Accepted]) -> Note {
     Note { why, ..done }.about(format!("{} components", names.len()))
 }
 
-/// Rows of bundles, or the settings with their keys.
+/// Rows of bundles, the settings, or an exporter whose program may have to be downloaded.
 fn concerns_us(event: &Event) -> bool {
     match event {
         Event::Changed { rows, keys, .. } => {
             rows.iter().any(|(space, _)| *space == announcing::SPACE)
-                || keys.iter().any(|key| key.kind == Kind::Settings)
+                || keys.iter().any(|key| matches!(key.kind, Kind::Settings | Kind::Exporter))
         }
         Event::Resync { .. } => true,
     }

@@ -84,6 +84,7 @@ impl StatusSource {
             configs: reports.into_values().map(|report| report.config).collect(),
             faults,
             unreached: Vec::new(),
+            downloads: self.notes.downloads(),
         }
     }
 

@@ -25,6 +25,8 @@ pub struct Timings {
     pub lease_lapse: Duration,
     /// By then a new Alertmanager has every alert: Prometheus resends each minute, at its next evaluation.
     pub alerts_resent: Duration,
+    /// The Prometheus of a node that is silent for so long moves to another one.
+    pub replica_moves: Duration,
 }
 
 impl Timings {
@@ -37,6 +39,7 @@ impl Timings {
         level_steady: Duration::from_secs(60),
         lease_lapse: Duration::from_secs(20),
         alerts_resent: Duration::from_secs(90),
+        replica_moves: Duration::from_mins(15),
     };
 
     /// Those of this process. A variable that cannot be parsed changes nothing.
@@ -65,6 +68,7 @@ impl Timings {
                 "level_steady" => &mut timings.level_steady,
                 "lease_lapse" => &mut timings.lease_lapse,
                 "alerts_resent" => &mut timings.alerts_resent,
+                "replica_moves" => &mut timings.replica_moves,
                 _ => return Err(format!("there is no timer `{name}`")),
             };
             let seconds: std::num::NonZeroU16 =

@@ -1,7 +1,7 @@
 //! The catalogue: `bundles/*.toml`, one file a component or exporter, compiled in.
 
 use super::{
-    error::{BundleError, Result},
+    error::{BundleError, Result, io_error},
     manifest::{Arch, ItemKind, TreeBind},
     version,
 };
@@ -10,7 +10,9 @@ use serde::Deserialize;
 use std::{
     cmp::Ordering,
     collections::{BTreeMap, BTreeSet},
+    path::Path,
 };
+use watchkeep_base::text_file;
 use watchkeep_model::Name;
 
 #[derive(RustEmbed)]
@@ -31,6 +33,9 @@ pub struct Entry {
     pub kind: ItemKind,
     /// SPDX expression.
     pub licence: String,
+    /// Left out of a bundle unless it is named.
+    #[serde(default)]
+    pub on_request: bool,
     /// The project's own releases.
     pub upstream: Upstream,
     /// Packages of Debian, where there are any.
@@ -77,6 +82,9 @@ pub struct Upstream {
     pub url: String,
     /// Of the release's own sums: lines `<hex>  <file>`, or a bare digest. None = it has none.
     pub sums: Option<String>,
+    /// The download is the one program itself, not an archive.
+    #[serde(default)]
+    pub is_program: bool,
     /// Leading path components to drop.
     pub strip: u32,
     /// Our name of a program → its path after that.
@@ -152,13 +160,6 @@ impl Entry {
         let url = archive.url.clone().unwrap_or_else(|| fill(&self.upstream.url));
         Ok((archive, url, self.upstream.sums.as_deref().map(fill)))
     }
-
-    /// Whether a download can be told from something else.
-    #[must_use]
-    pub fn has_sums(&self) -> bool {
-        let mut archives = self.upstream.archives.iter();
-        self.upstream.sums.is_some() || archives.all(|archive| !archive.unverified)
-    }
 }
 
 /// The first version of `component` that reads what `newest` has written; `None` = `wanted` does.
@@ -188,15 +189,39 @@ pub fn entries() -> Result<Vec<Entry>> {
     Ok(entries)
 }
 
+/// The same, where the `*.toml` of `folder` replace the entries of their names, or add to them.
+///
+/// # Errors
+/// `Io`; `Build` for a file that is no entry.
+pub fn entries_with(folder: Option<&Path>) -> Result<Vec<Entry>> {
+    let mut entries = entries()?;
+    let Some(folder) = folder else { return Ok(entries) };
+    for file in std::fs::read_dir(folder).map_err(io_error("read the catalogue", folder))? {
+        let path = file.map_err(io_error("read the catalogue", folder))?.path();
+        if path.extension().is_some_and(|ending| ending == "toml") {
+            let text = text_file::read(&path).map_err(io_error("read", &path))?;
+            let entry = parse(&path.display().to_string(), text.as_bytes())?;
+            entries.retain(|built_in| built_in.name != entry.name);
+            entries.push(entry);
+        }
+    }
+    entries.sort_by(|a, b| a.name.cmp(&b.name));
+    Ok(entries)
+}
+
+/// One entry; `file` names it in errors.
+///
+/// # Errors
+/// `Build`.
 pub fn parse(file: &str, content: &[u8]) -> Result<Entry> {
     let entry: Entry = toml::from_slice(content)
-        .map_err(|error| BundleError::Build(format!("bundles/{file}: {error}")))?;
+        .map_err(|error| BundleError::Build(format!("{file}: {error}")))?;
     let bad = entry.upstream.archives.iter().find(|archive| match &archive.sha256 {
         Some(sum) => !super::sum::is_sum(sum),
         None => !archive.unverified,
     });
     if let Some(archive) = bad {
-        let reason = format!("bundles/{file}: {} {} has no sum", archive.version, archive.arch);
+        let reason = format!("{file}: {} {} has no sum", archive.version, archive.arch);
         return Err(BundleError::Build(reason));
     }
     Ok(entry)
@@ -232,16 +257,31 @@ mod tests {
         );
         for entry in &entries {
             for arch in [Arch::Amd64, Arch::Arm64] {
-                let (_, url, sums) = entry.archive(None, arch).unwrap();
+                let (archive, url, sums) = entry.archive(None, arch).unwrap();
                 assert!(url.starts_with("https://") && !url.contains('{'), "{url}");
                 let is_url = |sums: String| sums.starts_with("https://") && !sums.contains('{');
-                assert_eq!(sums.is_some_and(is_url), entry.has_sums(), "{}", entry.name);
+                let is_missing = entry.name.as_str() == "garage" && arch == Arch::Arm64;
+                let is_pinned = archive.sha256.is_some() && !archive.unverified;
+                assert_eq!(is_pinned || sums.is_some_and(is_url), !is_missing, "{}", entry.name);
             }
             if let Some(debian) = &entry.debian {
                 let programs: Vec<_> = debian.programs.keys().collect();
                 assert_eq!(programs, entry.upstream.programs.keys().collect::<Vec<_>>());
             }
         }
+    }
+
+    #[test]
+    fn a_folder_replaces_entries_by_name() {
+        let dir = tempfile::tempdir().unwrap();
+        let text = include_str!("../../bundles/thanos.toml").replace("0.42.4", "9.9.9");
+        for bytes in watchkeep_base::testing::as_windows_saves(&text) {
+            watchkeep_base::atomic_file::write(&dir.path().join("x.toml"), &bytes, 0o644).unwrap();
+            let all = entries_with(Some(dir.path())).unwrap();
+            assert_eq!(all.len(), entries().unwrap().len());
+            assert_eq!(all.last().unwrap().upstream.version, "9.9.9");
+        }
+        assert!(entries_with(Some(&dir.path().join("missing"))).is_err());
     }
 
     #[test]

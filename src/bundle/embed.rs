@@ -8,7 +8,6 @@
 use super::{
     error::{BundleError, Result, io_error},
     section::Section,
-    sign::Trust,
     sum,
     wkb::Bundle,
 };
@@ -22,26 +21,17 @@ use std::{
 const MAGIC: &[u8; 16] = b"WATCHKEEP-BUNDLE";
 const TRAILER_BYTES: usize = 32;
 
-/// The bundle inside the binary that runs now; `None` when it has none. Blocking.
-///
-/// # Errors
-/// `Io`, and those of [`Bundle::open`].
-pub fn own(trust: &Trust) -> Result<Option<Bundle>> {
-    // The link leads to the running file even after it was replaced by an upgrade.
-    of(Path::new("/proc/self/exe"), trust)
-}
-
 /// The bundle inside `binary`; `None` when it has none. Blocking.
 ///
 /// # Errors
-/// As [`own`].
-pub fn of(binary: &Path, trust: &Trust) -> Result<Option<Bundle>> {
+/// `Io`, `Malformed`.
+pub fn of(binary: &Path) -> Result<Option<Bundle>> {
     let file = File::open(binary).map_err(io_error("open", binary))?;
     let Some((start, length)) = find(&file).map_err(io_error("read", binary))? else {
         return Ok(None);
     };
     let label = format!("inside {}", binary.display());
-    Bundle::from_section(&label, Section::new(file, start, length), trust).map(Some)
+    Bundle::embedded(&label, Section::new(file, start, length)).map(Some)
 }
 
 /// Length of the program alone, without the bundle that it may carry. Blocking.
@@ -118,28 +108,27 @@ fn find(file: &File) -> io::Result<Option<(u64, u64)>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{Sample, trusting};
+    use crate::testing::Sample;
     use watchkeep_base::atomic_file;
 
     #[test]
     fn a_bundle_travels_inside_a_binary_and_a_second_one_replaces_it() {
         let sample = Sample::new();
-        let trust = trusting(&sample.key);
         let (binary, one, two) = (
             sample.dir.path().join("bin"),
             sample.dir.path().join("1"),
             sample.dir.path().join("2"),
         );
         atomic_file::write(&binary, b"\x7fELF and so on", 0o755).unwrap();
-        assert!(of(&binary, &trust).unwrap().is_none());
+        assert!(of(&binary).unwrap().is_none());
         append(&binary, &sample.signed, &one).unwrap();
-        let mut bundle = of(&one, &trust).unwrap().unwrap();
+        let mut bundle = of(&one).unwrap().unwrap();
         bundle.check_blobs().unwrap();
         assert_eq!(bundle.manifest().items.len(), 2);
-        assert!(matches!(of(&one, &Trust::default()), Err(BundleError::Untrusted { .. })));
+        assert!(crate::Trust::default().accepts(bundle.signer()));
 
         append(&one, &sample.other_version("2.0.0"), &two).unwrap();
-        let bundle = of(&two, &trust).unwrap().unwrap();
+        let bundle = of(&two).unwrap().unwrap();
         assert_eq!(bundle.manifest().items[0].version, "2.0.0");
         assert!(fs::read(&two).unwrap().starts_with(b"\x7fELF and so onPK"));
         assert_eq!(fs::metadata(&two).unwrap().permissions().mode() & 0o777, 0o755);
@@ -148,12 +137,11 @@ mod tests {
     #[test]
     fn a_damaged_file_of_the_bundle_inside_is_named() {
         let sample = Sample::new();
-        let trust = trusting(&sample.key);
         let (binary, full) = (sample.dir.path().join("bin"), sample.dir.path().join("full"));
         atomic_file::write(&binary, b"\x7fELF", 0o755).unwrap();
         append(&binary, &sample.signed, &full).unwrap();
         let good = fs::read(&full).unwrap();
-        let open = || of(&full, &trust).unwrap().unwrap();
+        let open = || of(&full).unwrap().unwrap();
         let items = open().manifest().items.clone();
         assert_eq!(items.len(), 2);
         for item in items {

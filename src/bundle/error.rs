@@ -117,6 +117,16 @@ pub enum BundleError {
         /// Its words.
         reason: String,
     },
+    /// The catalogue has no sum to rely on, and the release's own list cannot be read.
+    #[error(
+        "{name} is not pinned, and its sum is never taken from a mirror: allow HTTPS to its project, or add the sum to a catalogue of your own"
+    )]
+    NoSum {
+        /// Catalogue name.
+        name: String,
+        /// Why the list cannot be read.
+        source: Box<BundleError>,
+    },
     /// A download failed.
     #[error("cannot fetch {url}: {reason}")]
     Fetch {

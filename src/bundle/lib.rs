@@ -9,8 +9,8 @@
 //!                                             └─► install ─► DATA/components-store/<sha256>/tree
 //! ```
 //!
-//! Kept here: nothing is unpacked or run that a trusted key did not sign (or an unsigned bundle
-//! that was asked for), unpacking has no way out of its folder, and a crash leaves no half of
+//! Kept here: nothing is unpacked or run that a trusted key did not sign (but what the binary carries,
+//! a download with a known sum, or an unsigned bundle that was asked for), unpacking has no way out of its folder, and a crash leaves no half of
 //! anything. The app opens the [`Library`]; the command line builds and looks at bundles.
 //! Archives are unpacked in this folder only.
 
@@ -21,6 +21,7 @@ pub mod detached_signature;
 pub mod embed;
 pub mod error;
 pub mod install;
+mod libc;
 pub mod library;
 pub mod lookup;
 pub mod manifest;

@@ -16,7 +16,8 @@ use super::{
     blobs::{self, Blobs},
     error::{BundleError, Result, io_error},
     install::{Installed, Store},
-    manifest::{Item, Manifest},
+    libc,
+    manifest::{Arch, Item, ItemKind, Manifest},
     sign::Trust,
     version, wkb,
 };
@@ -122,14 +123,14 @@ impl Library {
         self.trust.accepts(row.signer.as_deref())
     }
 
-    /// Of the cluster's items those that this machine could use and does not have.
+    /// Of the cluster's items those that this machine could use, or give to a host, and does not have.
     ///
     /// # Errors
     /// As [`Library::items`].
     pub fn missing(&self, cluster: &[Accepted]) -> Result<Vec<Accepted>> {
         let here = self.items()?;
         let wanted = |row: &&Accepted| {
-            row.item.arch.runs_here()
+            (row.item.arch.runs_here() || row.item.kind == ItemKind::Exporter)
                 && self.believes(row)
                 && !here.iter().any(|have| have.item.sha256 == row.item.sha256)
         };
@@ -165,6 +166,42 @@ impl Library {
     /// As [`Library::items`].
     pub fn has(&self, name: &str) -> Result<bool> {
         Ok(self.newest(name)?.is_some())
+    }
+
+    /// The same for machines of any architecture.
+    ///
+    /// # Errors
+    /// As [`Library::items`].
+    pub fn has_for(&self, name: &str, arch: Arch) -> Result<bool> {
+        if arch.runs_here() {
+            return self.has(name);
+        }
+        let fits =
+            |item: &Item| item.name.as_str() == name && [arch, Arch::Any].contains(&item.arch);
+        Ok(self.items()?.iter().any(|row| fits(&row.item)))
+    }
+
+    /// Why the build of a component that is here cannot be used, where no other one can.
+    ///
+    /// # Errors
+    /// As [`Library::items`].
+    pub fn obstacle(&self, name: &str) -> Result<Option<String>> {
+        if self.has(name)? {
+            return Ok(None);
+        }
+        let rows = self.kept()?.into_iter().rev();
+        let mut rows =
+            rows.filter(|row| row.item.name.as_str() == name && row.item.arch.runs_here());
+        Ok(rows.next().and_then(|row| match (self.believes(&row), &row.signer) {
+            (true, _) => libc::obstacle(&row.item),
+            (false, Some(key)) => Some(format!(
+                "{name} is installed, but signed by {key}, which is not trusted: `watchkeep bundle trust KEY`"
+            )),
+            (false, None) => Some(format!(
+                "{name} is installed, but not signed: start the node with --allow-unsigned, or import a \
+                 signed bundle"
+            )),
+        }))
     }
 
     /// The newest version of a component for this machine, if it is unpacked already.
@@ -250,6 +287,7 @@ impl Library {
     fn newest(&self, name: &str) -> Result<Option<Item>> {
         let rows = self.items()?.into_iter().map(|row| row.item);
         let ours = rows.filter(|i| i.name.as_str() == name && i.arch.runs_here());
+        let ours = ours.filter(|item| libc::obstacle(item).is_none());
         Ok(ours.max_by(|a, b| self.preference(a, b)))
     }
 
@@ -310,7 +348,7 @@ fn add_rows(rows: &mut Vec<Accepted>, new: Vec<Accepted>) {
     rows.extend(new);
 }
 
-fn key(row: &Accepted) -> (&str, &str, super::manifest::Arch, &str) {
+fn key(row: &Accepted) -> (&str, &str, Arch, &str) {
     (row.item.name.as_str(), &row.item.version, row.item.arch, &row.item.sha256)
 }
 

@@ -38,8 +38,8 @@ pub struct BundleOutcome {
 /// no bundle on this machine. Blocking.
 ///
 /// # Errors
-/// Those of a bundle that was named, or that is inside the binary; but one signed by nobody who
-/// is trusted is only reported, since that key may become trusted.
+/// Those of a bundle that was named, or that is inside the binary; but a named one whose key
+/// is not trusted is only reported, since that key may become trusted.
 pub fn import_all(
     library: &Library,
     places: &Locations,
@@ -48,10 +48,8 @@ pub fn import_all(
     let library = library.with_trust(trust.clone());
     let mut found = Vec::new();
     let binary = places.binary.clone().unwrap_or_else(|| PathBuf::from("/proc/self/exe"));
-    let embedded = embed::of(&binary, trust)
-        .and_then(|bundle| bundle.map(|mut b| library.import_bundle(&mut b, false)).transpose());
-    if let Some(outcome) = embedded.transpose() {
-        let outcome = trusted_or_error(outcome)?;
+    if let Some(mut bundle) = embed::of(&binary)? {
+        let outcome = Ok(library.import_bundle(&mut bundle, false)?);
         found.push(BundleOutcome { bundle: "inside the binary".to_owned(), outcome });
     }
     for path in &places.named {

@@ -14,6 +14,9 @@ use std::{
 };
 use watchkeep_model::Name;
 
+/// A trait of an item whose sum came from its release's own list, not from the catalogue.
+pub const NOT_PINNED: &str = "not_pinned";
+
 /// The list of what is in a bundle. Items are sorted by (name, version, arch) and unique in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Manifest {
@@ -140,7 +143,13 @@ impl Arch {
     /// This machine's; `Any` on one that no component is built for.
     #[must_use]
     pub fn current() -> Self {
-        match std::env::consts::ARCH {
+        Self::of_machine(std::env::consts::ARCH)
+    }
+
+    /// By the name that `uname -m` prints.
+    #[must_use]
+    pub fn of_machine(name: &str) -> Self {
+        match name {
             "x86_64" => Self::Amd64,
             "aarch64" => Self::Arm64,
             _ => Self::Any,
@@ -186,6 +195,15 @@ impl fmt::Display for Source {
             Self::Upstream { url } => f.write_str(url),
             Self::Path { file } => write!(f, "file {file}"),
         }
+    }
+}
+
+impl Item {
+    /// Its source, for people.
+    #[must_use]
+    pub fn origin(&self) -> String {
+        let note = if self.install.traits.contains(NOT_PINNED) { " (not pinned)" } else { "" };
+        format!("{}{note}", self.source)
     }
 }
 

@@ -12,8 +12,10 @@ use watchkeep_base::{redact::Secret, text_file};
 /// Keys of our own releases. None has been made yet; the first release fills this in.
 const RELEASE_KEYS: &[&str] = &[];
 
-/// In place of a key id: an upstream archive whose sum is compiled into this binary.
+/// In place of a key id: an upstream archive that a node has downloaded by its sum.
 pub const CATALOGUE: &str = "catalogue";
+/// In place of a key id: an item that the binary of a node carried. Whoever chose that binary runs code here anyway.
+pub const EMBEDDED: &str = "embedded";
 
 /// Separates these signatures from every other use of the same key.
 const CONTEXT: &[u8] = b"watchkeep bundle manifest v1\n";
@@ -50,7 +52,7 @@ impl Trust {
     pub fn accepts(&self, signer: Option<&str>) -> bool {
         match signer {
             None => self.allow_unsigned,
-            Some(CATALOGUE) => true,
+            Some(CATALOGUE | EMBEDDED) => true,
             Some(id) => self.keys.iter().any(|key| key.id() == id),
         }
     }

@@ -59,12 +59,13 @@ impl Bundle {
         Self::load(&path.display().to_string(), open_section(path)?, None)
     }
 
-    /// Opens a bundle that is part of another file; `label` names it in errors.
+    /// Opens the bundle inside a binary, which needs no signature; `label` names it in errors.
     ///
     /// # Errors
-    /// As [`Bundle::open`].
-    pub fn from_section(label: &str, section: Section, trust: &Trust) -> Result<Self> {
-        Self::load(label, section, Some(trust))
+    /// As [`Bundle::inspect`].
+    pub fn embedded(label: &str, section: Section) -> Result<Self> {
+        let bundle = Self::load(label, section, None)?;
+        Ok(Self { signer: Some(sign::EMBEDDED.to_owned()), ..bundle })
     }
 
     fn load(label: &str, section: Section, trust: Option<&Trust>) -> Result<Self> {

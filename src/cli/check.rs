@@ -1,7 +1,12 @@
-//! `watchkeep check`: are these files good? Needs no cluster.
+//! `watchkeep check`: are these files good, or is this machine fit for a node? Needs no cluster.
+
+mod machine;
+
+pub use machine::Finding;
+pub(super) use machine::findings as of_machine;
 
 use super::{
-    Common,
+    Common, Programs,
     apply::read_all,
     exit::{Exit, Outcome},
     output::{self, Format},
@@ -17,8 +22,10 @@ use watchkeep_model::{
 
 /// Flags of `check`.
 #[derive(Debug, Args)]
-#[command(after_help = "Example:
+#[command(after_help = "Examples:
   watchkeep check -f monitoring.yaml
+  watchkeep check --machine --cluster 10.0.0.1,10.0.0.2,10.0.0.3
+      disk and systemd here, ports and clocks of the others
 
 Checks form, names, references within the files, PromQL, matchers and the like.
 Takes Prometheus rule files, too. `watchkeep diff` also checks against what a
@@ -26,8 +33,17 @@ cluster has, with the components' own checkers. Exit code 3 when something is
 wrong.")]
 pub(super) struct CheckArgs {
     /// File, folder of .yaml, .yml and .json files, or - for standard input
-    #[arg(short, long, value_name = "FILE", required = true)]
+    #[arg(short, long, value_name = "FILE", required_unless_present = "machine")]
     file: Vec<PathBuf>,
+    /// Check this machine instead of files
+    #[arg(long, conflicts_with = "file")]
+    machine: bool,
+    /// All members [default: those of the running node, or of the conf file]
+    #[arg(long, value_name = "HOSTS", value_delimiter = ',', conflicts_with = "file")]
+    cluster: Vec<String>,
+    /// Conf file of the node [default: /etc/watchkeep/watchkeep.toml]
+    #[arg(long, value_name = "FILE", conflicts_with = "file")]
+    conf: Option<PathBuf>,
 }
 
 /// A cluster in which nothing is declared.
@@ -67,7 +83,13 @@ pub(super) fn findings(text: &str) -> (Vec<FieldError>, usize) {
     (errors, n_objects)
 }
 
-pub(super) fn run(common: &Common, args: &CheckArgs) -> Outcome {
+pub(super) fn run(common: &Common, args: &CheckArgs, programs: &Programs) -> Outcome {
+    if args.machine {
+        return machine::print(
+            common,
+            &of_machine(common, args.conf.clone(), &args.cluster, programs)?,
+        );
+    }
     let (errors, n_objects) = findings(&read_all(&args.file)?);
     if common.output == Format::Json {
         output::json(&json!({ "objects": n_objects, "errors": errors }))?;

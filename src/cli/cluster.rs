@@ -13,6 +13,7 @@ use futures_util::StreamExt as _;
 use reqwest::Method;
 use serde_json::Value;
 use std::{io::Write as _, time::Duration};
+use watchkeep_bundle::build::progress_text;
 
 /// How long a removal is waited for.
 const REMOVAL: Duration = Duration::from_secs(60);
@@ -120,6 +121,7 @@ pub(super) fn status(common: &Common) -> Outcome {
     output::line(&output::table(&fields, &rows(&status["nodes"], &fields)))?;
     let fields = ["node", "name", "version", "state", "pid", "restarts", "since", "error"];
     output::line(&output::table(&fields, &named(&status, &fields)))?;
+    say_downloads(&status)?;
     if let Some(table) = remote_storages::table(&storages) {
         output::line(&table)?;
     }
@@ -128,6 +130,30 @@ pub(super) fn status(common: &Common) -> Outcome {
         output::line(&output::table(&fields, &rows(&status["faults"], &fields)))?;
     }
     Ok(exit)
+}
+
+/// Programs on their way from upstream, and those that are offered.
+fn say_downloads(status: &Value) -> Result<(), Stop> {
+    let list = |field: &str| status[field].as_array().into_iter().flatten();
+    for download in list("downloads") {
+        let node =
+            list("nodes").find(|node| node["id"] == download["node"]).unwrap_or(&Value::Null);
+        let progress = progress_text(
+            download["bytes"].as_u64().unwrap_or(0),
+            download["total_bytes"].as_u64(),
+        );
+        let [name, version] = ["name", "version"].map(|field| text(download, field));
+        output::line(&format!("{} downloads {name} {version}: {progress}", text(node, "name")))?;
+    }
+    let offered: Vec<&str> = list("offered").filter_map(Value::as_str).collect();
+    if !offered.is_empty() {
+        output::line(&format!(
+            "the cluster can also download and run {}: `watchkeep settings set bundles.download={}`",
+            offered.join(" and "),
+            offered.join(",")
+        ))?;
+    }
+    Ok(())
 }
 
 /// The newest audit record, where there is one.

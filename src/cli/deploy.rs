@@ -80,6 +80,15 @@ pub(super) fn run(common: &Common, args: &DeployArgs) -> Outcome {
     if let Some((_, action)) = action.iter().find(|(is_asked, _)| *is_asked) {
         let path = format!("{path}/{action}");
         client::run(client.send(Method::POST, &path, |request| request))?;
+        let done = if stop {
+            "stopped"
+        } else if resume {
+            "resumed"
+        } else {
+            "undone"
+        };
+        let what = if args.newer { "update" } else { "deployment" };
+        output::talk(&format!("the {what} of {} is {done}", args.exporter));
         return Ok(Exit::Done);
     }
     if args.host.is_empty() && args.matcher.is_empty() {
@@ -107,6 +116,13 @@ pub(super) fn run(common: &Common, args: &DeployArgs) -> Outcome {
             output::line(&output::table(&["host", "system", "wave", "in the way"], &rows))?;
         }
         Format::Json => output::json(&plan)?,
+    }
+    if !args.dry_run {
+        let (n_hosts, name) =
+            (hosts().filter(|host| !host["wave"].is_null()).count(), &args.exporter);
+        output::talk(&format!(
+            "{name} is on its way to {n_hosts} hosts; `watchkeep deploy {name}` shows how far"
+        ));
     }
     let is_hindered = hosts().any(|host| host["wave"].is_null());
     Ok(if args.dry_run && is_hindered { Exit::Problems } else { Exit::Done })

@@ -59,6 +59,7 @@ pub(super) fn install(common: &Common, args: &InstallArgs) -> Outcome {
             None => parts,
         };
         package::write(file, layout, &parts)?;
+        output::talk(&format!("wrote {}, a package of {} files", file.display(), parts.len()));
         return Ok(Exit::Done);
     }
     let parts = package::parts(&command, Path::new(OWN), Layout::Machine);

@@ -98,8 +98,8 @@ fn text(level: &Value) -> String {
     lines.push(format!("a step to level {} waits", next["level"]));
     let kinds = list(&next["kinds"]).into_iter().map(|kind| format!("objects of kind {kind}"));
     let brings: Vec<String> = kinds.chain(list(&next["fields"])).collect();
-    if !brings.is_empty() {
-        lines.push(format!("  brings  {}", brings.join(", ")));
+    for (position, feature) in brings.iter().enumerate() {
+        lines.push(format!("  {:<8}{feature}", if position == 0 { "brings" } else { "" }));
     }
     lines.push(format!("  ends    {}", next["ends"].as_str().unwrap_or_default()));
     let behind = next["behind"].as_array().into_iter().flatten().map(|node| {
@@ -143,7 +143,7 @@ mod tests {
         };
         let old = step(json!([{"id": "1", "name": "mon1", "level": 2}]), Value::Null);
         assert!(old.contains("waits   for mon1 (its binary knows level 2)"), "{old}");
-        assert!(old.contains("objects of kind dashboard, channel: proxy"), "{old}");
+        assert!(old.contains("objects of kind dashboard\n          channel: proxy"), "{old}");
         let ready = step(json!([]), json!("2026-01-01T00:00:00Z"));
         assert!(ready.contains("by itself at 2026-01-01T00:00:00Z, or now"), "{ready}");
         assert!(step(json!([]), Value::Null).contains("when it is confirmed"));

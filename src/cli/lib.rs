@@ -14,6 +14,7 @@ mod client;
 mod cluster;
 mod deploy;
 pub mod exit;
+mod help;
 mod host;
 mod import;
 mod install;
@@ -35,6 +36,7 @@ mod settings;
 pub mod snapshot;
 mod source;
 mod storage;
+mod support;
 pub mod terminal;
 mod token;
 mod topology;
@@ -53,7 +55,7 @@ use watchkeep_supervise::{launcher, lease, successor};
 #[derive(Debug, Parser)]
 #[command(name = "watchkeep", version = version(), max_term_width = 80, propagate_version = true)]
 #[command(after_help = "Example:
-  watchkeep up            run a node on this machine
+  watchkeep up --online   run a node on this machine
   watchkeep status        look at the cluster
   watchkeep manual        how to do what, by topic
 
@@ -97,11 +99,11 @@ enum Command {
     Up(Box<up::UpArgs>),
     /// Run three nodes, sample monitors and an inbox on this machine
     Demo(DemoArgs),
-    /// Run on a monitored machine: its exporters, and the connection to them
+    /// Run on a monitored machine, and keep its exporters running
     Agent(agent::AgentArgs),
     /// Add machines to monitor, and list them
     Host(host::HostArgs),
-    /// Monitor something with one command: databases, web servers, websites, devices
+    /// Monitor a database, web server, website or device
     Monitor(Box<monitor::MonitorArgs>),
     /// Put an exporter on many hosts, wave by wave
     Deploy(Box<deploy::DeployArgs>),
@@ -115,7 +117,7 @@ enum Command {
     User(account::UserArgs),
     /// Make the cluster match the files
     Apply(apply::ApplyArgs),
-    /// Show where targets come from, such as a CMDB, and check one now
+    /// Show where targets come from, such as a CMDB; check one now
     Source(source::SourceArgs),
     /// Import what you have: lists of hosts, rules, configurations
     Import(import::ImportArgs),
@@ -137,7 +139,7 @@ enum Command {
     Audit(audit::AuditArgs),
     /// Show who is signed in, and end sessions
     Session(session::SessionArgs),
-    /// Check files without a cluster
+    /// Check files or this machine, without a cluster
     Check(check::CheckArgs),
     /// Show the cluster: nodes, components, faults
     Status(cluster::StatusArgs),
@@ -149,10 +151,12 @@ enum Command {
     Storage(storage::StorageArgs),
     /// Show the topology of the cluster, and change it
     Topology(topology::TopologyArgs),
-    /// Save everything the cluster keeps, and restore it anywhere
+    /// Back up everything the cluster keeps, and restore it anywhere
     Snapshot(snapshot::SnapshotArgs),
-    /// Start a new cluster from this node when the majority is lost for good
+    /// Start a new cluster from this node when most others are lost
     Recover(RecoverArgs),
+    /// Write an archive for outside help, without secrets
+    Support(support::SupportArgs),
     /// Show a component's log
     Logs(cluster::LogsArgs),
     /// Show, acknowledge and silence alerts
@@ -172,7 +176,7 @@ enum Command {
     Bundle(bundle::BundleArgs),
     /// Upgrade all nodes, one at a time, and go back
     Upgrade(upgrade::UpgradeArgs),
-    /// Put this program into place as a service, or make a package of it
+    /// Install this program as a service, or make a package of it
     Install(install::InstallArgs),
     /// Say what may come next on a command line: for the completion of shells
     #[command(hide = true)]
@@ -216,6 +220,8 @@ pub struct Programs {
     pub up: fn(up::UpArgs) -> Outcome,
     /// Whether `watchkeep up` would take these flags
     pub settle: fn(up::UpArgs) -> Result<(), Stop>,
+    /// `watchkeep check --machine`, for a node with these flags and these other members
+    pub preflight: fn(up::UpArgs, &[String]) -> Result<Vec<check::Finding>, Stop>,
     /// `watchkeep agent`, with these nodes and this data directory
     pub agent: fn(agent::AgentArgs, &[String], Option<PathBuf>) -> Outcome,
     /// `watchkeep demo`
@@ -248,7 +254,7 @@ fn command() -> clap::Command {
         let command = command.mut_args(|arg| arg.hide_env_values(true));
         command.mut_subcommands(quiet)
     }
-    quiet(Cli::command())
+    help::grouped(quiet(Cli::command()))
 }
 
 /// `0.3.0 (1a2b3c4)`. Scripts take the second word of `--version` for the version.
@@ -284,7 +290,8 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         Command::Revert(args) => objects::revert(common, &args),
         Command::Audit(args) => audit::run(common, &args),
         Command::Session(args) => session::run(common, args),
-        Command::Check(args) => check::run(common, &args),
+        Command::Check(args) => check::run(common, &args, &programs),
+        Command::Support(args) => support::run(common, &args, &programs),
         Command::Source(args) => source::run(common, &args),
         Command::Status(_) => cluster::status(common),
         Command::Members(args) => cluster::members(common, &args),
@@ -293,6 +300,8 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         Command::Topology(args) => topology::run(common, &args),
         Command::Snapshot(args) => match &args.command {
             SnapshotCommand::Save(args) => snapshot::save(common, args),
+            SnapshotCommand::List => snapshot::scheduled(common, reqwest::Method::GET),
+            SnapshotCommand::Now => snapshot::scheduled(common, reqwest::Method::POST),
             SnapshotCommand::Restore(args) => {
                 let restored = (programs.restore)(args, common.data_dir.clone())?;
                 snapshot::say_restored(common, &restored)

@@ -1,4 +1,4 @@
-//! `watchkeep snapshot save`; `restore` is handed on, since it makes a node's data directory.
+//! `watchkeep snapshot save`, `list` and `now`; `restore` is handed on, since it makes a node's data directory.
 
 use super::{
     Common,
@@ -11,13 +11,15 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use clap::{Args, Subcommand};
 use futures_util::StreamExt as _;
 use reqwest::Method;
+use serde_json::Value;
 use std::{
-    fs::{self, File},
-    io::{self, BufReader, Write as _},
+    fs,
+    io::Write as _,
     os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _},
     path::{Path, PathBuf},
 };
-use watchkeep_base::{redact::Secret, sealed::Opener, text_file};
+use watchkeep_backup::file;
+use watchkeep_base::{redact::Secret, text_file};
 
 /// `watchkeep snapshot …`
 #[derive(Debug, Args)]
@@ -30,6 +32,14 @@ pub(super) struct SnapshotArgs {
 pub(super) enum SnapshotCommand {
     /// Save everything the cluster keeps in one encrypted file
     Save(SaveArgs),
+    /// Show the backups on a schedule
+    #[command(
+        after_help = "Example:\n  watchkeep snapshot list\n\nExit code 3 when the last attempt has failed."
+    )]
+    List,
+    /// Make a backup now, as the schedule would
+    #[command(after_help = "Example:\n  watchkeep snapshot now")]
+    Now,
     /// Start a new cluster of one node from such a file, on any machine
     Restore(RestoreArgs),
 }
@@ -59,7 +69,7 @@ The restored cluster is a new one: it has one node, this one, on whatever
 address `up` gives it. Other machines join with empty data directories and a
 token of `watchkeep token new --role node`.")]
 pub struct RestoreArgs {
-    /// File that `snapshot save` wrote
+    /// A backup, or a folder of scheduled ones: the newest is taken
     pub file: PathBuf,
     /// File with the passphrase, readable by its owner only
     #[arg(long, value_name = "FILE")]
@@ -142,10 +152,59 @@ async fn receive(common: &Common, passphrase: &Secret<String>, to: &Path) -> Res
 }
 
 /// Reads it back as `restore` would: what was cut off or bent on the way is found now.
-fn verify(file: &Path, passphrase: &Secret<String>) -> Result<u64, Stop> {
-    let mut opener = Opener::new(BufReader::new(File::open(file)?), passphrase)?;
-    io::copy(&mut opener, &mut io::sink())?;
-    Ok(fs::metadata(file)?.len())
+fn verify(path: &Path, passphrase: &Secret<String>) -> Result<u64, Stop> {
+    file::verify(path, passphrase)?;
+    Ok(fs::metadata(path)?.len())
+}
+
+/// `path` itself, or the newest scheduled backup in that folder.
+///
+/// # Errors
+/// It is a folder without one.
+pub fn newest(path: &Path) -> anyhow::Result<PathBuf> {
+    let Ok(entries) = fs::read_dir(path) else { return Ok(path.to_owned()) };
+    let names = entries.flatten().filter_map(|entry| entry.file_name().into_string().ok());
+    let dated = names.filter_map(|name| Some((file::parts(&name)?.1.to_owned(), name.clone())));
+    let (_, name) =
+        dated.max().with_context(|| format!("{} has no scheduled backup", path.display()))?;
+    output::talk(&format!("restoring {name}"));
+    Ok(path.join(name))
+}
+
+pub(super) fn scheduled(common: &Common, method: Method) -> Outcome {
+    let client = Client::new(common)?;
+    let is_new = method == Method::POST;
+    let backups: Value = client::run(async {
+        Ok(client.send(method, "/api/v1/backups", |request| request).await?.json().await?)
+    })?;
+    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let exit = if backups["failure"].is_null() { Exit::Done } else { Exit::Problems };
+    if common.output == Format::Json {
+        output::json(&backups)?;
+        return Ok(exit);
+    }
+    if backups["place"].is_null() {
+        output::line("no backups are scheduled; `watchkeep manual backup` says how")?;
+        return Ok(exit);
+    }
+    let row = |backup: &Value| {
+        let nodes: Vec<String> =
+            backup["nodes"].as_array().into_iter().flatten().map(text).collect();
+        let size = format!("{} kB", backup["bytes"].as_u64().unwrap_or(0).div_ceil(1000));
+        vec![text(&backup["name"]), text(&backup["at"]), size, nodes.join(", ")]
+    };
+    let items = backups["items"].as_array().into_iter().flatten();
+    let rows: Vec<_> = items.take(if is_new { 1 } else { usize::MAX }).map(row).collect();
+    output::line(&output::table(&["file", "made", "size", "copies on"], &rows))?;
+    let place = match text(&backups["place"]).as_str() {
+        "nodes" => "`backups` in the data directory of each node".to_owned(),
+        place => place.to_owned(),
+    };
+    output::line(&format!("kept in {place}; the next one is made at {}", text(&backups["next"])))?;
+    if let Some(failure) = backups["failure"].as_str() {
+        output::line(failure)?;
+    }
+    Ok(exit)
 }
 
 fn put_in_place(partial: &Path, file: &Path) -> Result<(), Stop> {

@@ -7,9 +7,9 @@ use std::{net::IpAddr, path::PathBuf};
 /// that over the default; so everything here is optional.
 #[derive(Debug, Clone, Default, Args)]
 #[command(after_help = "Examples:
-  watchkeep up
+  watchkeep up --online
       one machine
-  watchkeep up --cluster mon1,mon2,mon3 --token-file formation.token
+  watchkeep up --cluster mon1,mon2,mon3 --token-file token --online
       the same line on each of the three machines forms the cluster")]
 pub struct UpArgs {
     /// Conf file [default: /etc/watchkeep/watchkeep.toml]
@@ -42,9 +42,12 @@ pub struct UpArgs {
     /// Accept a bundle without a signature (labs and tests only)
     #[arg(long, env = "WATCHKEEP_ALLOW_UNSIGNED")]
     pub allow_unsigned: bool,
-    /// May download components from upstream
+    /// Download the programs from their projects' sites
     #[arg(long, env = "WATCHKEEP_ONLINE")]
     pub online: bool,
+    /// Do not download or run these, on small machines
+    #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = ["grafana", "thanos"])]
+    pub without: Vec<String>,
     /// File that is written as JSON once the node is ready
     #[arg(long, env = "WATCHKEEP_READY_FILE", value_name = "FILE")]
     pub ready_file: Option<PathBuf>,

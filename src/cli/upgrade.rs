@@ -159,14 +159,21 @@ fn progress(plan: &Value) -> String {
     let n_done = nodes.iter().filter(|node| node["state"] == "done").count();
     let wait = &plan["waits"];
     let (node, version) = (text(&wait["node"]), text(&plan["to"]["version"]));
+    let limit = match plan["rehearsal"] == true {
+        true => "the rehearsal ends in 20 seconds unless it does",
+        false => "the upgrade waits for 15 minutes at most, and `watchkeep upgrade --stop` ends it",
+    };
     let now = match wait["on"].as_str() {
         Some("file") => format!("{node} fetches {version} and tries it"),
         Some("exchange") => format!("{node} changes to {version}"),
-        Some("answer") => format!("{node} does not respond"),
-        Some("quorum") => format!("{node} does not respond, and the others cannot spare a node"),
+        Some("answer") => format!("{node} does not respond; {limit}"),
+        Some("quorum") => {
+            format!("{node} does not respond, and the others cannot spare a node; {limit}")
+        }
         Some("program") => {
             format!("{} on {node} has to get its state back", text(&wait["program"]))
         }
+        _ if n_done == nodes.len() => "finishing".to_owned(),
         _ => "choosing the next node".to_owned(),
     };
     format!("{n_done} of {} nodes done: {now}", nodes.len())

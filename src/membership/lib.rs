@@ -20,6 +20,7 @@ pub mod gate;
 mod judge;
 pub mod keeper;
 pub mod level;
+pub mod relocation;
 pub mod rows;
 
 use std::time::Duration;

@@ -69,7 +69,7 @@ pub enum Verb {
     BundleAdd,
     /// Another version of a component is to run than the newest.
     BundleBack,
-    /// A backup was downloaded.
+    /// A backup was made.
     SnapshotSave,
     /// The audit itself was exported.
     AuditExport,

@@ -7,7 +7,7 @@
 //! | 2 | audit records, declared roles; the first release |
 //! | 3 | what came after it: graphs, Grafana, Thanos, chat channels, hosts |
 //! | 4 | sources, topologies, regions |
-//! | 5 | daily limits of channels, rule groups that read all projects, thresholds, maintenance, dependencies, website checks, flexible on-call shifts, scheduled reports |
+//! | 5 | daily limits of channels, rule groups that read all projects, thresholds, maintenance, dependencies, website checks, flexible on-call shifts, scheduled reports and backups, downloads |
 //!
 //! Invariant: whatever came after a release names its level. Kinds and key spaces cannot be declared
 //! without one; fields and values of specs are listed in [`LATER`], and `store/tests/released.rs`
@@ -131,6 +131,9 @@ pub const LATER: &[Later] = &[
     Later { since: 5, kind: Kind::ScrapeJob, path: "tls_config/key_secret" },
     Later { since: 5, kind: Kind::Target, path: "check" },
     Later { since: 5, kind: Kind::Settings, path: "reports" },
+    Later { since: 5, kind: Kind::Settings, path: "backups" },
+    Later { since: 5, kind: Kind::Settings, path: "bundles/online" },
+    Later { since: 5, kind: Kind::Settings, path: "bundles/download" },
 ];
 
 impl fmt::Display for Later {

@@ -214,6 +214,34 @@ pub struct NodeStatus {
     /// Members that no connection from there comes to.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unreached: Vec<UnreachableMember>,
+    /// What it downloads from upstream, or could.
+    #[serde(default)]
+    pub downloads: Downloads,
+}
+
+/// Part of [`NodeStatus`].
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Downloads {
+    /// Under way now.
+    pub active: Vec<Download>,
+    /// Optional programs that the cluster lacks and has not decided about.
+    pub offered: Vec<String>,
+}
+
+/// A program on its way from upstream.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Download {
+    /// As in the catalogue.
+    pub name: String,
+    /// Its version.
+    pub version: String,
+    /// `amd64` or `arm64`
+    pub arch: String,
+    /// So far.
+    pub bytes: u64,
+    /// Where the server states it.
+    pub total_bytes: Option<u64>,
 }
 
 /// A member that another one cannot reach.

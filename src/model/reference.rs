@@ -90,6 +90,8 @@ const FIELDS: &[(Kind, &str, Kind)] = &[
     (Kind::Dependency, "project", Kind::Project),
     (Kind::Settings, "alertmanager/default_receiver", Kind::Receiver),
     (Kind::Settings, "storage/place/secret_key", Kind::Secret),
+    (Kind::Settings, "backups/passphrase_secret", Kind::Secret),
+    (Kind::Settings, "backups/s3/secret_key", Kind::Secret),
     (Kind::Settings, "heartbeat/address_secret", Kind::Secret),
     (Kind::Settings, "daily_summary/receiver", Kind::Receiver),
     (Kind::Settings, "reports/*/receiver", Kind::Receiver),

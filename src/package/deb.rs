@@ -1,6 +1,8 @@
 //! `.deb`: an `ar` archive of a version, a gzipped tar about the package, and one with its files.
 
-use super::{Content, DESCRIPTION, NAME, Part, SUMMARY, tarball, version};
+use super::{
+    AFTER_INSTALL, BEFORE_REMOVAL, Content, DESCRIPTION, NAME, Part, SUMMARY, tarball, version,
+};
 use std::{
     fs::File,
     io::{self, Seek as _, SeekFrom, Write as _},
@@ -8,13 +10,6 @@ use std::{
 use watchkeep_bundle::Arch;
 
 const HEAD_BYTES: u64 = 60;
-/// systemd learns of the service; people start it, once they have filled in the configuration.
-const POSTINST: &str = "#!/bin/sh\nset -e\n\
-    if [ -d /run/systemd/system ]; then systemctl daemon-reload || true; fi\n";
-/// An upgrade leaves the node alone: restarted on all machines at once, there would be no quorum.
-const PRERM: &str = "#!/bin/sh\nset -e\n\
-    if [ \"$1\" = remove ] && [ -d /run/systemd/system ]; then\n  \
-    systemctl disable --now watchkeep || true\nfi\n";
 
 /// Writes the package to an empty file.
 pub(super) fn write(out: &mut File, parts: &[Part]) -> io::Result<()> {
@@ -65,8 +60,12 @@ fn about(parts: &[Part]) -> io::Result<Vec<Part>> {
     Ok(vec![
         text("conffiles", 0o644, kept.collect()),
         text("control", 0o644, control),
-        text("postinst", 0o755, POSTINST.to_owned()),
-        text("prerm", 0o755, PRERM.to_owned()),
+        text("postinst", 0o755, format!("#!/bin/sh\nset -e\n{AFTER_INSTALL}")),
+        text(
+            "prerm",
+            0o755,
+            format!("#!/bin/sh\nset -e\n[ \"$1\" = remove ] || exit 0\n{BEFORE_REMOVAL}"),
+        ),
     ])
 }
 

@@ -34,6 +34,21 @@ const DESCRIPTION: &str = "Forms a cluster of machines that runs Prometheus and 
                            alerts that reach people, and no other parts to look after.";
 const LICENCE: &str = env!("CARGO_PKG_LICENSE");
 
+/// After a package is installed. `watchkeep install` has put a unit and a program where they take precedence over the
+/// package's; the unit stays, since people may have changed it, and starts the package's program from now on. systemd
+/// learns of the service; people start it, once they have filled in the configuration.
+const AFTER_INSTALL: &str = r#"if [ -f /usr/local/bin/watchkeep ] && [ ! -L /usr/local/bin/watchkeep ]; then
+  ln -sfn /usr/bin/watchkeep /usr/local/bin/watchkeep
+  echo "/usr/local/bin/watchkeep now leads to this package's program; restart watchkeep to run it"
+fi
+if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi
+"#;
+/// Before a package is removed for good. An upgrade leaves the node alone: restarted on all machines at once, there
+/// would be no quorum.
+const BEFORE_REMOVAL: &str = r#"if [ -d /run/systemd/system ]; then systemctl disable --now watchkeep || :; fi
+if [ "$(readlink /usr/local/bin/watchkeep)" = /usr/bin/watchkeep ]; then rm /usr/local/bin/watchkeep; fi
+"#;
+
 impl Layout {
     /// That of a package whose file has this name.
     #[must_use]

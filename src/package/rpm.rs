@@ -1,15 +1,11 @@
 //! `.rpm`, in its format 4 with gzip: readable from rpm 4.14 on.
 
-use super::{Content, DESCRIPTION, LICENCE, NAME, Part, SUMMARY, version};
+use super::{
+    AFTER_INSTALL, BEFORE_REMOVAL, Content, DESCRIPTION, LICENCE, NAME, Part, SUMMARY, version,
+};
 use rpm::{BuildConfig, CompressionWithLevel, FileOptions, PackageBuilder, Scriptlet};
 use std::io::Write;
 use watchkeep_bundle::Arch;
-
-/// systemd learns of the service; people start it, once they have filled in the configuration.
-const POSTIN: &str = "if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi\n";
-/// The last one goes: an upgrade leaves the node alone.
-const PREUN: &str = "if [ \"$1\" = 0 ] && [ -d /run/systemd/system ]; then\n  \
-                     systemctl disable --now watchkeep || :\nfi\n";
 
 pub(super) fn write(out: &mut impl Write, parts: &[Part]) -> Result<(), rpm::Error> {
     let arch = if Arch::current() == Arch::Arm64 { "aarch64" } else { "x86_64" };
@@ -21,8 +17,8 @@ pub(super) fn write(out: &mut impl Write, parts: &[Part]) -> Result<(), rpm::Err
         .release("1")
         .description(DESCRIPTION)
         .group("System/Monitoring")
-        .post_install_script(shell(POSTIN))
-        .pre_uninstall_script(shell(PREUN));
+        .post_install_script(shell(AFTER_INSTALL))
+        .pre_uninstall_script(shell(&format!("[ \"$1\" = 0 ] || exit 0\n{BEFORE_REMOVAL}")));
     for part in parts {
         let mode = u16::try_from(part.mode).unwrap_or(0o644);
         let options = FileOptions::new(&part.path).permissions(mode);

@@ -65,7 +65,7 @@ impl Worker {
         let mut running: BTreeMap<String, Running> = BTreeMap::new();
         let mut leaving = Leaving::new();
         let mut seeded = false;
-        let mut missing = BTreeSet::new();
+        let mut missing = BTreeMap::new();
         let mut tasks = JoinSet::new();
         let mut rendered_from = None;
         let mut aside = Quarantine::default();
@@ -228,20 +228,24 @@ impl Worker {
         gone.map(leave).collect()
     }
 
-    fn report_missing(&self, rendered: &Rendered, index: u64, reported: &mut BTreeSet<String>) {
-        let now: BTreeSet<String> = rendered.missing.iter().map(|m| m.name.clone()).collect();
-        for name in reported.difference(&now) {
+    /// `reported` has the reasons that were published, by component.
+    fn report_missing(
+        &self,
+        rendered: &Rendered,
+        index: u64,
+        reported: &mut BTreeMap<String, String>,
+    ) {
+        let now: BTreeMap<String, String> =
+            rendered.missing.iter().map(|it| (it.name.clone(), it.reason.clone())).collect();
+        for name in reported.keys().filter(|name| !now.contains_key(*name)) {
             if !rendered.components.contains_key(name) {
                 self.parts.reports.forget(name);
             }
         }
-        for missing in &rendered.missing {
-            if !reported.contains(&missing.name) {
-                self.parts.reports.publish(
-                    &missing.name,
-                    fault_report(&missing.name, index, NO_BUILD, missing.reason.clone()),
-                );
-            }
+        for (name, reason) in
+            now.iter().filter(|(name, reason)| reported.get(*name) != Some(reason))
+        {
+            self.parts.reports.publish(name, fault_report(name, index, NO_BUILD, reason.clone()));
         }
         *reported = now;
     }

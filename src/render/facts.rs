@@ -16,6 +16,8 @@ pub struct NodeFacts {
     /// Installed builds by component name (`prometheus`, `alertmanager`, `node_exporter`,
     /// `blackbox_exporter`, `thanos`).
     pub builds: BTreeMap<String, Build>,
+    /// Why a build that is on the machine is not among them, by its name.
+    pub obstacles: BTreeMap<String, String>,
     /// Builds of which nothing runs here, since the site has its own.
     pub off: BTreeSet<String>,
     /// URLs of the site's own Alertmanagers, where none of ours runs.

@@ -28,6 +28,7 @@ pub fn facts() -> NodeFacts {
             ("node_exporter".into(), build("1.11.1", &["node_exporter"])),
             ("blackbox_exporter".into(), build("0.28.0", &["blackbox_exporter"])),
         ]),
+        obstacles: BTreeMap::new(),
         off: BTreeSet::new(),
         alertmanagers: Vec::new(),
         leads: BTreeSet::new(),

@@ -50,7 +50,8 @@ impl<'a> Frame<'a> {
     ) -> Result<Self, Missing> {
         let missing = |reason| Missing { name: name.to_owned(), reason };
         let build = context.facts.builds.get(build).ok_or_else(|| {
-            missing(format!("no build of {build} is installed; import a bundle with it"))
+            let absent = || format!("no build of {build} is installed; import a bundle with it");
+            missing(context.facts.obstacles.get(build).cloned().unwrap_or_else(absent))
         })?;
         if let Some(program) = programs.iter().find(|name| !build.programs.contains_key(**name)) {
             let version = &build.version;

@@ -1,5 +1,5 @@
 //! Log lines with names that people know: ids of nodes are 64-bit numbers, and come from everywhere,
-//! libraries and error texts included, so they are replaced where lines leave the process.
+//! libraries and error texts included, so they are replaced where lines and errors leave the process.
 
 use std::{
     borrow::Cow,
@@ -26,6 +26,12 @@ pub fn learn(names: impl IntoIterator<Item = (u64, String)>) {
     if !new.is_empty() {
         NAMES.write().unwrap_or_else(PoisonError::into_inner).extend(new);
     }
+}
+
+/// A text for people, with names for the ids in it.
+#[must_use]
+pub fn with_names(text: &str) -> String {
+    named(text, &NAMES.read().unwrap_or_else(PoisonError::into_inner)).into_owned()
 }
 
 /// Writes whole lines with names in them.

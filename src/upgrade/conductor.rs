@@ -1,10 +1,13 @@
 //! Goes on with the plan while this node leads: look, decide, write down, again.
 
 use super::{
-    decide::{Step, UpgradeView, decide},
+    decide::{Step, UpgradeView, Wait, decide},
     rows::{self, Plan, PlanOutcome},
 };
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
 use watchkeep_membership::command;
 use watchkeep_model::{
@@ -37,6 +40,13 @@ pub fn next(store: &Store, cluster: &dyn Cluster, plan: &Plan) -> Result<Step, S
     }))
 }
 
+/// What the leader waits for. Another leader begins to count anew.
+struct Waiting {
+    plan: String,
+    wait: Wait,
+    since: Instant,
+}
+
 /// Runs on every node; acts on the leader.
 pub struct Conductor {
     /// Where plan and reports are.
@@ -48,27 +58,42 @@ pub struct Conductor {
 impl Conductor {
     /// Runs until shutdown.
     pub async fn run(self, shutdown: Shutdown) {
+        let mut waiting = None;
         loop {
             tokio::select! {
                 () = tokio::time::sleep(LOOK) => {}
                 () = shutdown.cancelled() => return,
             }
             if !self.store.raft().borrow().is_leader {
+                waiting = None;
                 continue;
             }
-            if let Err(error) = self.round().await {
+            if let Err(error) = self.round(&mut waiting).await {
                 tracing::info!(error = format!("{error:#}"), "upgrade, trying again");
             }
         }
     }
 
+    /// The same step, or the end where it has been the same wait for too long.
+    fn limited(&self, step: Step, plan: &Plan, waiting: &mut Option<Waiting>) -> Step {
+        let earlier = waiting.take();
+        let Step::Wait(wait) = &step else { return step };
+        let earlier = earlier.filter(|it| it.plan == plan.id && it.wait == *wait);
+        let since = earlier.map_or_else(Instant::now, |it| it.since);
+        *waiting = Some(Waiting { plan: plan.id.clone(), wait: wait.clone(), since });
+        let state = self.store.state();
+        let name = state.members.get(&wait.node).map_or("a node", |member| &member.name);
+        wait.expired(since.elapsed(), plan.rehearsal, name)
+            .map_or(step.clone(), |why| Step::End(Err(why)))
+    }
+
     /// One step. What another leader has written meanwhile stays.
-    async fn round(&self) -> anyhow::Result<()> {
+    async fn round(&self, waiting: &mut Option<Waiting>) -> anyhow::Result<()> {
         let (same, plan) = rows::plan(&self.store)?;
         let Some(mut plan) = plan.filter(|plan| plan.end.is_none()) else { return Ok(()) };
         let (at, version) = (UnixMs(now_unix_ms()), plan.to.version.clone());
         let mut said = None;
-        match next(&self.store, &*self.cluster, &plan)? {
+        match self.limited(next(&self.store, &*self.cluster, &plan)?, &plan, waiting) {
             Step::Wait(_) => return Ok(()),
             Step::Turn(turn) => plan.turn = turn,
             Step::End(outcome) => {
@@ -166,10 +191,24 @@ mod tests {
         // Each round is that of another leader, which knows nothing else.
         let round = async || {
             let cluster = Arc::new(Alone(tokio::sync::watch::Sender::new(0)));
-            Conductor { store: store.clone(), cluster }.round().await.unwrap();
+            Conductor { store: store.clone(), cluster }.round(&mut None).await.unwrap();
             rows::plan(&store).unwrap().1.unwrap()
         };
         assert_eq!(round().await, a_plan("a"), "the node has said nothing yet");
+        let cluster = Arc::new(Alone(tokio::sync::watch::Sender::new(0)));
+        let conductor = Conductor { store: store.clone(), cluster };
+        let wait = Wait { node: ME, on: crate::decide::WaitsOn::File };
+        let after = |minutes, plan: &str| {
+            let since = Instant::now().checked_sub(Duration::from_mins(minutes));
+            let mut waiting =
+                since.map(|since| Waiting { plan: plan.into(), wait: wait.clone(), since });
+            conductor.limited(Step::Wait(wait.clone()), &a_plan("a"), &mut waiting)
+        };
+        assert_eq!(
+            [after(14, "a"), after(15, "earlier")],
+            [0, 1].map(|_| Step::Wait(wait.clone()))
+        );
+        assert!(matches!(after(15, "a"), Step::End(Err(why)) if why.contains("15 minutes")));
         put(vec![rows::put_report(ME, &report("a", State::Ready)).unwrap()]).await;
         assert_eq!(round().await.turn, Some(ME));
         assert_eq!(round().await.turn, Some(ME), "it is at it");

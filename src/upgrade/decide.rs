@@ -1,7 +1,7 @@
 //! The next step of an upgrade, for the leader to do and for everybody to see. Pure.
 
 use super::rows::{Plan, Report, State};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 use watchkeep_model::{
     NodeId,
     cluster::Member,
@@ -63,6 +63,26 @@ pub enum WaitsOn {
     Exchange,
     /// Have this program ready, with the state that it had.
     Program(String),
+}
+
+impl Wait {
+    /// Why the upgrade ends, once it has waited for this for so long.
+    #[must_use]
+    pub fn expired(&self, waited: Duration, is_rehearsal: bool, name: &str) -> Option<String> {
+        let is_silent = matches!(self.on, WaitsOn::Answer | WaitsOn::Quorum);
+        let (limit, span) = match is_rehearsal && is_silent {
+            true => (Duration::from_secs(20), "20 seconds"),
+            false => (Duration::from_mins(15), "15 minutes"),
+        };
+        (waited >= limit).then(|| match &self.on {
+            WaitsOn::Answer | WaitsOn::Quorum => {
+                format!("{name} has not responded for {span}: bring it back or remove it, and start again")
+            }
+            WaitsOn::File => format!("{name} has not fetched and tried the binary in {span}"),
+            WaitsOn::Exchange => format!("{name} has not returned with the new binary in {span}"),
+            WaitsOn::Program(program) => format!("{program} on {name} has not caught up in {span}"),
+        })
+    }
 }
 
 /// The next step.
@@ -138,6 +158,12 @@ impl UpgradeView<'_> {
         (heard.age_ms < FRESH_MS && is_new).then_some(&heard.status)
     }
 
+    fn is_before_exchange(&self, node: NodeId) -> bool {
+        let last = self.seen.iter().find(|seen| seen.status.id == node);
+        let report = self.reports.get(&node);
+        report.is_some_and(|report| last.is_none_or(|last| last.status.at < report.at))
+    }
+
     fn hears(&self, node: NodeId) -> bool {
         self.status(node).is_some()
     }
@@ -148,7 +174,10 @@ impl UpgradeView<'_> {
         if let Some(silent) = self.members.keys().copied().find(away) {
             let staying = self.voters.iter().filter(|node| **node != next && self.hears(**node));
             if staying.count() <= self.voters.len() / 2 {
-                return Some(Wait { node: silent, on: WaitsOn::Quorum });
+                // Its report can arrive before the first status of its new binary.
+                let is_returning = self.has_done(silent) && self.is_before_exchange(silent);
+                let on = if is_returning { WaitsOn::Exchange } else { WaitsOn::Quorum };
+                return Some(Wait { node: silent, on });
             }
         }
         let mut statuses = self.members.keys().filter_map(|node| self.status(*node));

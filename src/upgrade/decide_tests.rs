@@ -52,6 +52,7 @@ fn seen(node: NodeId) -> ObservedNode {
         configs: vec![config],
         faults: Vec::new(),
         unreached: Vec::new(),
+        downloads: Default::default(),
     };
     ObservedNode { status, age_ms: 0 }
 }
@@ -187,7 +188,7 @@ fn what_a_node_said_before_its_exchange_does_not_count() {
     let [_, two, three] = IDS;
     let mut story = Story::ready().says(two, State::Done);
     story.reports.get_mut(&two).unwrap().at = UnixMs(5_000);
-    assert_eq!(story.next(), wait(two, WaitsOn::Quorum), "the new one has said nothing yet");
+    assert_eq!(story.next(), wait(two, WaitsOn::Exchange), "the new one has said nothing yet");
     story.seen[1].status.at = UnixMs(5_000);
     assert_eq!(story.next(), turn(three));
 }

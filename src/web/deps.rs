@@ -6,6 +6,7 @@ use futures_util::future::BoxFuture;
 use std::sync::Arc;
 use watchkeep_access::{self as access, Identity, Visibility};
 use watchkeep_admission::{Admission, authorize::Authorizer};
+use watchkeep_backup::copies::Copies;
 use watchkeep_base::redact::Secret;
 use watchkeep_channel::alert::Fingerprint;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
@@ -165,6 +166,8 @@ pub struct Deps {
     pub upgrades: Intake,
     /// The blocks of each Prometheus.
     pub blocks: ReplicaBlocks,
+    /// The backups on each node.
+    pub backups: Copies,
     /// Resolves the names of other sites.
     pub lookup: Lookup,
     /// Other clusters that this one is the centre of.

@@ -134,7 +134,7 @@ impl Problem {
             kind: format!("/help/{}", self.code),
             title: page.map_or("Problem", |page| page.title).into(),
             status: self.status.as_u16(),
-            detail: self.detail.clone(),
+            detail: watchkeep_telemetry::names::with_names(&self.detail),
             instance: instance.into(),
             code: self.code.into(),
             hint: page.map_or("", |page| page.advice).into(),

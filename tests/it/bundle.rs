@@ -33,7 +33,16 @@ fn debian() -> DebianOptions {
 }
 
 fn request(origin: Origin, out: PathBuf) -> Request {
-    Request { origin, only: Vec::new(), arch: Arch::current(), out, cache: cache() }
+    let (network, catalogue) = (Default::default(), None);
+    Request {
+        origin,
+        only: Vec::new(),
+        arch: Arch::current(),
+        out,
+        cache: cache(),
+        network,
+        catalogue,
+    }
 }
 
 async fn run(installed: &Installed, program: &str, args: &[&str], cwd: &Path) -> RunOutput {
@@ -272,8 +281,6 @@ async fn a_program_with_a_bundle_inside_still_runs() {
         stdin: Vec::new(),
     };
     assert_eq!(watchkeep_supervise::run_once(run).await.unwrap().code, Some(0));
-    let key = std::fs::read_to_string(dir.path().join("k.pub")).unwrap();
-    let trust = Trust { keys: vec![key.parse().unwrap()], allow_unsigned: false };
-    let inside = watchkeep_bundle::embed::of(&dir.path().join("full"), &trust).unwrap().unwrap();
+    let inside = watchkeep_bundle::embed::of(&dir.path().join("full")).unwrap().unwrap();
     assert_eq!(inside.manifest().items.len(), 1);
 }

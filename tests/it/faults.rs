@@ -66,9 +66,9 @@ async fn a_full_disk_stops_one_node_with_a_clear_word_and_it_catches_up_once_the
     }
     // The others go on, and show it.
     write(&two, &token, &mut written, 20).await;
-    eventually("the missing node to be shown", PATIENCE, || async {
-        let faults = one.faults(&token, "WK-3001").await?;
-        if faults.len() == 1 { Ok(()) } else { Err(format!("{faults:?}")) }
+    eventually("the missing node to be shown with its reason", PATIENCE, || async {
+        let faults = Value::from(one.faults(&token, "WK-3004").await?).to_string();
+        if faults.contains("disk is full") { Ok(()) } else { Err(faults) }
     })
     .await;
 

@@ -15,6 +15,7 @@
 mod alert_states;
 mod alert_storm;
 mod audiences;
+mod backups;
 mod binary;
 mod bundle;
 mod canary;
@@ -49,6 +50,7 @@ mod readme;
 mod recover;
 mod regions;
 mod released;
+mod relocation;
 mod remote;
 mod replicas;
 mod road;

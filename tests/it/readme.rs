@@ -1,16 +1,16 @@
 //! The lines of the README and the manual, as they stand there, on machines of their own.
 
-use crate::harness::node::PATIENCE;
 use crate::harness::{
-    QUICK,
-    machine::{Machine, Running, Wire},
-    program,
+    QUICK, home,
+    machine::{Machine, Running, Wire, programs},
+    mirror::{self, Mirror},
+    needs,
+    node::PATIENCE,
     wait::eventually,
 };
 use std::{
     collections::BTreeSet,
     fs,
-    os::unix::fs::{PermissionsExt as _, symlink},
     path::{Path, PathBuf},
 };
 
@@ -51,7 +51,7 @@ fn blocks() -> Vec<Block> {
 }
 
 /// The shell block that has this in it; the same one wherever it is said.
-fn lines_with(wanted: &str) -> &'static str {
+pub fn lines_with(wanted: &str) -> &'static str {
     let found: BTreeSet<&str> = blocks()
         .into_iter()
         .filter(|block| block.language.is_empty() && block.text.contains(wanted))
@@ -59,14 +59,6 @@ fn lines_with(wanted: &str) -> &'static str {
         .collect();
     assert_eq!(found.len(), 1, "blocks with `{wanted}`: {found:#?}");
     found.into_iter().next().unwrap()
-}
-
-/// Where the program under test is called `watchkeep`.
-fn programs(dir: &Path) -> PathBuf {
-    let programs = dir.join("bin");
-    fs::create_dir(&programs).unwrap();
-    symlink(program(), programs.join("watchkeep")).unwrap();
-    programs
 }
 
 /// Runs `script` on the machine; what it prints.
@@ -77,54 +69,166 @@ fn run(machine: &Machine, programs: &Path, script: &str) -> String {
     said
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn the_lines_for_three_machines_make_a_cluster_that_monitors() {
-    let wire = Wire::lay();
-    let dir = tempfile::tempdir().unwrap();
-    fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    let programs = programs(dir.path());
+/// Three empty machines with the token of the README.
+fn three_machines(wire: &Wire, dir: &Path, programs: &Path) -> Vec<Machine> {
+    let machine = |n| wire.machine(dir, &format!("mon{n}"), &format!("10.0.0.{n}"));
+    let machines: Vec<Machine> = (1..=3).map(machine).collect();
+    run(&machines[0], programs, lines_with("token new --formation"));
+    for machine in &machines {
+        mirror::prepare_for_alertmanager(machine, programs);
+    }
+    for machine in &machines[1..] {
+        fs::copy(machines[0].home.join("token"), machine.home.join("token")).unwrap();
+    }
+    machines
+}
 
-    // The machine with internet is this one.
-    let office = dir.path().join("office");
-    fs::create_dir(&office).unwrap();
-    let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap());
-    let made = std::process::Command::new("sh")
-        .args(["-ec", lines_with("bundle keygen")])
-        .current_dir(&office)
-        .env("PATH", path)
-        // forky's index expires a week after Debian's last push.
-        .env("WATCHKEEP_ALLOW_STALE_INDEX", "true")
-        .output()
-        .unwrap();
-    assert!(made.status.success(), "{made:?}");
-
-    let up = lines_with("watchkeep up --cluster 10.0.0.1,10.0.0.2,10.0.0.3");
-    let machines: Vec<Machine> = (1..=3)
-        .map(|n| wire.machine(dir.path(), &format!("mon{n}"), &format!("10.0.0.{n}")))
-        .collect();
-    let _running: Vec<Running> = machines
-        .iter()
-        .map(|machine| {
-            for file in ["components.wkb", "release.key.pub", "token"] {
-                fs::copy(office.join(file), machine.home.join(file)).unwrap();
-            }
-            machine.start(&programs, up)
-        })
-        .collect();
-
-    eventually("every program of the bundle to be ready on all machines", PATIENCE, || async {
-        let output = machines[0].run(&programs, "watchkeep status --output json");
-        let status: serde_json::Value =
-            serde_json::from_slice(&output.stdout).map_err(|_| machines[0].log())?;
+async fn are_ready(machine: &Machine, programs: &Path, wanted: &[(&str, usize)]) {
+    eventually(&format!("{wanted:?} to be ready"), PATIENCE, || async {
+        let status = machine.json(programs, "status")?;
         let components = status["components"].as_array().ok_or("no components")?;
-        let n_ready =
-            |name| components.iter().filter(|c| c["name"] == name && c["state"] == "ready").count();
-        match (n_ready("prometheus"), n_ready("alertmanager")) {
-            (2, 3) => Ok(()),
-            _ => Err(format!("{status:#}")),
+        let n_ready = |name: &str| {
+            components.iter().filter(|it| it["name"] == name && it["state"] == "ready").count()
+        };
+        let is_so = wanted.iter().all(|(name, count)| n_ready(name) == *count);
+        if is_so { Ok(()) } else { Err(format!("{status:#}\n{}", machine.log())) }
+    })
+    .await;
+}
+
+const PAIR_AND_THANOS: [(&str, usize); 4] =
+    [("prometheus", 2), ("alertmanager", 3), ("thanos_sidecar", 2), ("thanos_query", 3)];
+
+/// Thanos answers a query with the series of both sidecars merged, and Grafana answers at its port.
+async fn thanos_and_grafana_answer(machine: &Machine, programs: &Path) {
+    are_ready(machine, programs, &[("grafana", 1)]).await;
+    let token = run(machine, programs, "watchkeep token new --role admin --name test");
+    let get = |url: &str| {
+        let ca = "/var/lib/watchkeep/components/tls/ca.pem";
+        let line = format!(
+            "curl -sS --noproxy '*' --cacert {ca} -H 'Authorization: Bearer {}' '{url}'",
+            token.trim()
+        );
+        let output = machine.run(programs, &line);
+        String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()
+    };
+    for (url, expected) in [
+        (
+            "https://10.0.0.1:8420/thanos/api/v1/query?query=count(up%7Bjob=%22watchkeep%22%7D)",
+            r#","3"]"#,
+        ),
+        ("https://10.0.0.1:8430/api/user/preferences", "theme"),
+    ] {
+        eventually(url, PATIENCE, || async {
+            let response = get(url);
+            if response.contains(expected) { Ok(()) } else { Err(response) }
+        })
+        .await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn with_internet_one_line_runs_all_programs_and_each_is_downloaded_once() {
+    needs::installed("curl");
+    let (wire, dir) = (Wire::lay(), home());
+    let (programs, mirror) = (programs(dir.path()), Mirror::start(&wire, dir.path()));
+    let machines = three_machines(&wire, dir.path(), &programs);
+    let first = &machines[0];
+    a_closed_port_is_named(&machines, &programs);
+    mirror.withhold(Some("grafana"));
+    let up = format!("env {} {}", mirror.variables(), lines_with("--token-file token --online"));
+    let start = |machine: &Machine| {
+        let conf = format!(
+            "mkdir -p /etc/watchkeep; cat > /etc/watchkeep/watchkeep.toml <<'E'\n{}E",
+            mirror.conf()
+        );
+        machine.succeeds(&programs, &conf);
+        machine.start(&programs, &up)
+    };
+    let _running: Vec<Running> = machines.iter().map(start).collect();
+    eventually("the failed download to be a fault", PATIENCE, || async {
+        let faults = first.json(&programs, "status")?["faults"].to_string();
+        if faults.contains("program/grafana") && faults.contains("404") {
+            Ok(())
+        } else {
+            Err(faults)
         }
     })
     .await;
+    mirror.withhold(None);
+    are_ready(first, &programs, &PAIR_AND_THANOS).await;
+    thanos_and_grafana_answer(first, &programs).await;
+
+    let has = |program: &str| mirror.requests().iter().any(|request| request.program == program);
+    assert!(!has("redis_exporter"), "nothing needs it yet");
+    let exporter = "{kind: exporter, name: cache, spec: {program: redis_exporter, central: true}}";
+    run(first, &programs, &format!("echo '{exporter}' | watchkeep apply -f -"));
+    for machine in &machines {
+        eventually("the exporter on every node", PATIENCE, || async {
+            let list = run(machine, &programs, "watchkeep bundle list");
+            let is_not_pinned = |line: &&str| line.contains("(not pinned)");
+            let not_pinned: Vec<&str> =
+                list.lines().filter(is_not_pinned).map(|line| &line[..6]).collect();
+            if list.contains("redis_exporter") && not_pinned == ["thanos"] {
+                Ok(())
+            } else {
+                Err(list)
+            }
+        })
+        .await;
+    }
+    // Half of it, and then the rest.
+    let requests = mirror.requests();
+    for program in ["prometheus", "alertmanager", "thanos", "grafana", "redis_exporter"] {
+        let of_it: Vec<_> = requests.iter().filter(|request| request.program == program).collect();
+        let [first, rest] = of_it[..] else { panic!("{of_it:#?}") };
+        assert!(
+            first.first_byte == 0 && rest.first_byte > 0 && first.client == rest.client,
+            "{of_it:#?}"
+        );
+    }
+    assert!(machines.iter().any(|machine| machine.log().contains("downloaded prometheus")));
+}
+
+/// Before any node runs. The third machine drops what leaves its port of Alertmanager, as a firewall would.
+fn a_closed_port_is_named(machines: &[Machine], programs: &Path) {
+    let rule = "ipproto tcp sport 9094 blackhole";
+    machines[2].succeeds(programs, &format!("ip rule add {rule}"));
+    let output = machines[0].run(programs, lines_with("check --machine --cluster"));
+    let table = String::from_utf8_lossy(&output.stdout);
+    assert_eq!(output.status.code(), Some(3), "{output:?}");
+    for expected in
+        ["10.0.0.2 is reached at 8421, 8422, 9094", "10.0.0.3 is not reached at 9094: a firewall"]
+    {
+        assert!(table.contains(expected), "{table}");
+    }
+    machines[2].succeeds(programs, &format!("ip rule del {rule}"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn without_internet_one_file_makes_a_cluster_that_monitors() {
+    needs::installed("curl");
+    let (wire, dir) = (Wire::lay(), home());
+    let (programs, mirror) = (programs(dir.path()), Mirror::start(&wire, dir.path()));
+    let office = wire.machine(dir.path(), "office", "10.0.0.50");
+    office.succeeds(
+        &programs,
+        &format!("export {}\n{}", mirror.variables(), lines_with("bundle embed --out")),
+    );
+    drop(mirror);
+
+    let full = dir.path().join("full");
+    fs::create_dir(&full).unwrap();
+    fs::rename(office.home.join("watchkeep-full"), full.join("watchkeep")).unwrap();
+    let machines = three_machines(&wire, dir.path(), &full);
+    let up = lines_with("--token-file token --online").replace(" --online", "");
+    // The third has the plain binary, as after an upgrade: the cluster's record of the sums is enough.
+    let start = |(machine, programs): (&Machine, &PathBuf)| machine.start(programs, &up);
+    let _running: Vec<Running> =
+        machines.iter().zip([&full, &full, &programs]).map(start).collect();
+    are_ready(&machines[2], &programs, &PAIR_AND_THANOS).await;
+    thanos_and_grafana_answer(&machines[0], &programs).await;
+
     the_samples_apply(&machines[0], &programs);
     a_list_is_imported(&machines[0], &programs);
     // Of another node, from its beginning.

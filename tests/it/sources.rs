@@ -1,8 +1,8 @@
-//! Where components come from: the binary itself, and bundles signed by keys that the cluster
-//! comes to trust.
+//! Bundles whose programs cannot run yet, or not here. `readme` has the downloads and the binary that carries them.
 
 use crate::harness::{
     bundle, home,
+    machine::{Wire, programs},
     node::{Node, PATIENCE, Plan, admin_token},
     program,
     wait::eventually,
@@ -47,42 +47,38 @@ async fn all_components_run(node: &Node, token: &str) {
     .await;
 }
 
+/// The library is this machine's with an older version in its banner, so that shells go on working.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn one_file_starts_three_nodes_and_its_bundle_is_checked_like_any_other() {
-    let dir = home();
-    let (signed, key) = signed(dir.path());
-    let full = dir.path().join("watchkeep-full");
-    run(Command::new(program()).args(["bundle", "embed"]).arg(&signed).arg("--out").arg(&full));
-    fs::remove_file(signed).unwrap();
-    let nodes = Plan::three(dir.path(), "127.0.25").map(|mut plan| {
-        plan.command = vec![full.clone().into()];
-        plan.start()
+async fn a_node_and_a_host_with_an_older_c_library_name_it_before_anything_starts() {
+    let (wire, dir) = (Wire::lay(), home());
+    let programs = programs(dir.path());
+    let [node, host] = [("mon1", "10.0.0.1"), ("db1", "10.0.0.9")].map(|(name, address)| {
+        let machine = wire.machine(dir.path(), name, address);
+        let older = r#"libc=$(readlink -f /lib/*-linux-gnu/libc.so.6)
+            sed 's/release version 2\.[0-9][0-9]/release version 2.28/' "$libc" > libc; chmod 755 libc
+            mount --bind libc "$libc""#;
+        machine.succeeds(&programs, older);
+        machine
     });
-    let token = admin_token(&nodes.each_ref()).await;
-    let inside = "bundle/inside the binary";
-    for node in &nodes {
-        eventually("the bundle to be named", PATIENCE, || async {
-            let faults = node.faults(&token, "WK-3020").await?;
-            let message = faults.iter().find(|fault| fault["object"] == inside);
-            let message = message.ok_or("no fault")?["message"].to_string();
-            if message.contains("not trusted") { Ok(()) } else { Err(message) }
+    let up = format!("watchkeep up --allow-unsigned --bundle {}", bundle().display());
+    let _node = node.start(&programs, &up);
+    let names_it = async |words: &str, program: &str| {
+        eventually(words, PATIENCE, || async {
+            let text = node.json(&programs, words)?.to_string();
+            let parts = [program, "needs glibc 2.3", "this machine has 2.28", "--from upstream"];
+            if parts.iter().all(|part| text.contains(part)) { Ok(()) } else { Err(text) }
         })
         .await;
-    }
-
-    let trust = Command::new(&full)
-        .args(["bundle", "trust", &key, "--data-dir"])
-        .arg(nodes[1].plan.data())
-        .output();
-    assert!(trust.as_ref().is_ok_and(|run| run.status.success()), "{trust:?}");
-    eventually("every program on every node", PATIENCE, || async {
-        let (_, status) = nodes[2].call(&token, "GET", "/api/v1/status", Value::Null).await?;
-        let all = status["components"].as_array().ok_or("no components")?;
-        let n_ready = all.iter().filter(|it| it["state"] == "ready").count();
-        // Two Prometheus, and three of each other program.
-        if (n_ready, all.len()) == (11, 11) { Ok(()) } else { Err(status.to_string()) }
-    })
-    .await;
+    };
+    names_it("status", "component/prometheus").await;
+    assert_eq!(node.json(&programs, "status").unwrap()["components"], json!([]));
+    let token = host.home.join("host.token");
+    node.succeeds(
+        &programs,
+        &format!("umask 077; watchkeep token new --role host > {}", token.display()),
+    );
+    let _agent = host.start(&programs, "watchkeep agent --server 10.0.0.1 --token-file host.token");
+    names_it("host list", "node_exporter").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

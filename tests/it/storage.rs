@@ -14,7 +14,7 @@ use crate::harness::{
 };
 use serde_json::{Value, json};
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     fs,
     os::unix::fs::{MetadataExt as _, chown, symlink},
     path::{Path, PathBuf},
@@ -70,6 +70,42 @@ async fn what_prometheus_has_no_more_is_answered_from_a_bucket() {
         if is_there { Ok(()) } else { Err(format!("no {}", waiting.display())) }
     })
     .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn backups_go_to_a_bucket_and_only_the_newest_stay() {
+    let (program, dir) = (needs::s3_server(), home());
+    let node = Plan::new(&dir.path().join("n1"), "127.0.49.3").start();
+    let admin = admin_token(&[&node]).await;
+    let site = Site { node, admin, dir };
+    let root = site.dir.path().join("s3");
+    let service = Service::start(&program, &root, "127.0.49.8");
+    for (name, value) in [("store-key", SECRET), ("passphrase", "correct horse battery")] {
+        let path = format!("/api/v1/secrets/{name}");
+        site.asks("PUT", &path, json!({"spec": {}})).await.unwrap();
+        site.asks("POST", &format!("{path}/value"), json!({"value": value})).await.unwrap();
+    }
+    let of_storage = service.settings();
+    let mut s3 = of_storage["storage"]["place"].clone();
+    s3.as_object_mut().unwrap().remove("type");
+    let backups = json!({"passphrase_secret": "passphrase", "keep": 2, "s3": s3});
+    let settings = json!({"spec": {"backups": backups, "outgoing": of_storage["outgoing"]}});
+    site.asks("PUT", "/api/v1/settings/default", settings).await.unwrap();
+    let back_up = async || site.asks("POST", "/api/v1/backups", Value::Null).await;
+    eventually("the service to listen", PATIENCE, back_up).await;
+    back_up().await.unwrap();
+    let list = back_up().await.unwrap();
+    let names =
+        list["items"].as_array().unwrap().iter().map(|it| it["name"].as_str().unwrap().to_owned());
+    let files = fs::read_dir(root.join(BLOCKS))
+        .unwrap()
+        .map(|it| it.unwrap().file_name().into_string().unwrap());
+    let [names, files]: [BTreeSet<String>; 2] = [names.collect(), files.collect()];
+    assert_eq!((names.len(), &names), (2, &files), "{list:#}");
+
+    drop(service);
+    let refusal = back_up().await.unwrap_err();
+    assert!(refusal.contains("127.0.49.8:9000") && !refusal.contains(SECRET), "{refusal}");
 }
 
 /// Nobody waits long for a scrape or an alert.

@@ -65,6 +65,17 @@ groups:
             Nothing was changed, and what is monitored stays so. Look at the system that the list comes
             from. If it is right, let it pass: `watchkeep status` says how.
 
+      - alert: WatchkeepBackupOverdue
+        # All nodes know of it; one that is cut off knows less.
+        expr: min by (job) (watchkeep_backup_overdue_seconds{job="watchkeep"}) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The scheduled backup is {{ $value | humanizeDuration }} overdue"
+          description: >-
+            What has changed since the last one would be lost with the cluster. `watchkeep snapshot list`
+            shows the last backup and why the next one failed.
+
       - alert: WatchkeepDiskFilling
         # Less than a tenth is left, or less than a quarter that lasts no 4 hours at this rate.
         expr: >-

@@ -94,6 +94,17 @@ tests:
         eval_time: 4m
         exp_samples: [{labels: '{alertname="WatchkeepListHeld", list="source/cmdb"}', value: 1}]
 
+  - name: a backup that keeps failing
+    interval: 1m
+    input_series:
+      - {series: 'watchkeep_backup_overdue_seconds{job="watchkeep",node="a"}', values: 0x10 60+60x60}
+      - {series: 'watchkeep_backup_overdue_seconds{job="watchkeep",node="cut-off"}', values: 600+60x71}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 35m, exp_samples: []}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 45m
+        exp_samples: [{labels: '{alertname="WatchkeepBackupOverdue"}', value: 1}]
+
   - name: a cut-off node
     interval: 30s
     input_series:

@@ -11,6 +11,7 @@ use watchkeep_model::{
     wall_clock,
 };
 use watchkeep_pack::{self as pack, Pack};
+use watchkeep_render::known;
 
 pub(super) fn check(
     name: &str,
@@ -48,6 +49,7 @@ pub(super) fn check(
             findings.spec(format_args!("bundles/trusted_keys/{position}"), Code::BadValue, message);
         }
     }
+    downloads(settings.bundles.download.as_deref().unwrap_or_default(), findings);
     numbers(settings, findings);
     if let Some(summary) = &settings.daily_summary {
         findings.check("daily_summary/time", Code::BadValue, summary.clock().map(|_| ()));
@@ -64,6 +66,16 @@ pub(super) fn check(
         virtual_address(virtual_ip, state, findings);
     }
     outgoing(&settings.outgoing, findings);
+}
+
+fn downloads(names: &[String], findings: &mut Findings) {
+    let builds = known::builds();
+    for (position, name) in names.iter().enumerate() {
+        if !builds.contains(&name.as_str()) {
+            let message = format!("`{name}` is none of {}", builds.join(", "));
+            findings.spec(format_args!("bundles/download/{position}"), Code::BadValue, message);
+        }
+    }
 }
 
 /// Names of packs for what hosts run.

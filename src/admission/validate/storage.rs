@@ -1,6 +1,6 @@
-//! Settings of the object store.
+//! Settings of the object store, and of backups, which have the same kinds of places.
 
-use super::{Code, FieldError, Findings, sign_in};
+use super::{Code, FieldError, Findings, duration, sign_in};
 use http::uri::Authority;
 use std::{
     path::{Component, Path},
@@ -8,7 +8,7 @@ use std::{
 };
 use watchkeep_model::duration::parse_duration;
 use watchkeep_model::spec::{
-    DirectoryPlace, S3Encryption, S3Place, Settings, SitePlace, StoragePlace, StorageRetention,
+    BackupSettings, S3Encryption, S3Place, Settings, SitePlace, StoragePlace, StorageRetention,
 };
 
 /// Samples of five minutes are made of blocks of so long, those of an hour of ten days: what is deleted
@@ -27,6 +27,9 @@ pub fn check_storage(declared: &StoragePlace) -> Vec<FieldError> {
 }
 
 pub(super) fn check(settings: &Settings, findings: &mut Findings) {
+    if let Some(declared) = &settings.backups {
+        backups(declared, findings);
+    }
     let Some(storage) = &settings.storage else { return };
     place(&storage.place, findings);
     let StorageRetention { raw, five_minutes, one_hour } = &storage.retention;
@@ -48,10 +51,27 @@ pub(super) fn check(settings: &Settings, findings: &mut Findings) {
     }
 }
 
+fn backups(declared: &BackupSettings, findings: &mut Findings) {
+    duration::check(findings, "backups/every", Some(&declared.every), Duration::from_mins(1));
+    if !(1..=365).contains(&declared.keep) {
+        findings.spec("backups/keep", Code::BadValue, "must be between 1 and 365");
+    }
+    match (&declared.directory, &declared.s3) {
+        (Some(_), Some(_)) => {
+            findings.spec("backups/directory", Code::BadValue, "set either `directory` or `s3`");
+        }
+        (Some(path), None) => directory("backups/directory", path, findings),
+        (None, Some(place)) => s3("backups/s3", place, findings),
+        (None, None) => {}
+    }
+}
+
 fn place(declared: &StoragePlace, findings: &mut Findings) {
     match declared {
-        StoragePlace::S3(place) => s3(place, findings),
-        StoragePlace::Directory(place) => directory(place, findings),
+        StoragePlace::S3(place) => s3("storage/place", place, findings),
+        StoragePlace::Directory(place) => {
+            directory("storage/place/directory", &place.directory, findings);
+        }
         StoragePlace::Site(place) => site(place, findings),
     }
 }
@@ -71,9 +91,9 @@ fn at_least(
     None
 }
 
-fn s3(place: &S3Place, findings: &mut Findings) {
+fn s3(path: &str, place: &S3Place, findings: &mut Findings) {
     let mut bad = |field: &str, message: &str| {
-        findings.spec(format_args!("storage/place/{field}"), Code::BadValue, message);
+        findings.spec(format_args!("{path}/{field}"), Code::BadValue, message);
     };
     if !is_endpoint(&place.endpoint) {
         bad("endpoint", "must be HOST or HOST:PORT, without https:// and without a path");
@@ -98,7 +118,7 @@ fn s3(place: &S3Place, findings: &mut Findings) {
         }
         _ => {}
     }
-    sign_in::certificates("storage/place/ca", place.ca.as_deref(), findings);
+    sign_in::certificates(&format!("{path}/ca"), place.ca.as_deref(), findings);
 }
 
 fn site(place: &SitePlace, findings: &mut Findings) {
@@ -112,15 +132,14 @@ fn site(place: &SitePlace, findings: &mut Findings) {
     }
 }
 
-fn directory(place: &DirectoryPlace, findings: &mut Findings) {
-    let mut steps = Path::new(&place.directory).components();
+fn directory(path: &str, folder: &str, findings: &mut Findings) {
+    let mut steps = Path::new(folder).components();
     let is_absolute = steps.next() == Some(Component::RootDir);
     let folders: Vec<Component<'_>> = steps.collect();
     let is_plain = folders.iter().all(|step| matches!(step, Component::Normal(_)));
-    if !is_absolute || !is_plain || folders.is_empty() || place.directory.contains(char::is_control)
-    {
+    if !is_absolute || !is_plain || folders.is_empty() || folder.contains(char::is_control) {
         let message = "must be the absolute path of a folder, such as /srv/blocks";
-        findings.spec("storage/place/directory", Code::BadValue, message);
+        findings.spec(path, Code::BadValue, message);
     }
 }
 

@@ -6,10 +6,12 @@ use super::{
     StorageTried::{self, Delete, List, Read, Secret, Write},
     TEXT, ensure, name, sign, words,
 };
+use data_encoding::HEXLOWER;
 use reqwest::{
     Body, Client, ClientBuilder, Method, RequestBuilder, Response, StatusCode, Url,
     header::{CONTENT_LENGTH, DATE},
 };
+use sha2::{Digest as _, Sha256};
 use std::time::{Duration, Instant};
 use watchkeep_base::{clock::now_unix_ms, http_client, redact};
 use watchkeep_egress::outgoing::Guard;
@@ -145,6 +147,35 @@ impl Bucket {
         let size =
             response.headers().get(CONTENT_LENGTH).and_then(|it| it.to_str().ok()?.parse().ok());
         self.text(Read, response).await.map(|_| size)
+    }
+
+    /// The SHA-256 of the object `path` below the prefix, as it is read now.
+    pub(crate) async fn sha256(&self, path: &str) -> Result<String, String> {
+        let request = self.request(Method::GET, &self.key(path), "", Payload::of(Vec::new()));
+        let mut response = self.send(request.timeout(FILE_TIMEOUT)).await?;
+        if !response.status().is_success() {
+            return self.text(Read, response).await;
+        }
+        let mut hasher = Sha256::new();
+        while let Some(part) = response.chunk().await.map_err(|error| self.lost(error))? {
+            hasher.update(&part);
+        }
+        Ok(HEXLOWER.encode(&hasher.finalize()))
+    }
+
+    /// The first hundred objects below the prefix whose paths begin with `start`, sorted.
+    pub(crate) async fn list(&self, start: &str) -> Result<Vec<String>, String> {
+        let prefix = self.key(start);
+        let query = sign::query(&[("list-type", "2"), ("max-keys", "100"), ("prefix", &prefix)]);
+        let body = self.ask(List, Method::GET, "", &query).await?;
+        let keys =
+            body.split("<Key>").skip(1).filter_map(|rest| Some(rest.split_once("</Key>")?.0));
+        Ok(keys.filter_map(|key| Some(format!("{start}{}", key.strip_prefix(&prefix)?))).collect())
+    }
+
+    /// Removes the object `path` below the prefix.
+    pub(crate) async fn delete(&self, path: &str) -> Result<(), String> {
+        self.ask(Delete, Method::DELETE, &self.key(path), "").await.map(drop)
     }
 
     /// One step of a trial.

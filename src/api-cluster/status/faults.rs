@@ -1,7 +1,7 @@
 //! What somebody should look at, wherever it is known from.
 
-use super::{FaultLine, NodeLine, reach};
-use crate::regions;
+use super::{DownloadLine, FaultLine, NodeLine, reach, replicas};
+use crate::{backups, regions};
 use watchkeep_admission::kept_fault;
 use watchkeep_base::clock::now;
 use watchkeep_model::{
@@ -12,6 +12,8 @@ use watchkeep_model::{
 use watchkeep_notify::{
     content::failing_template, people::on_call, sending::destination::Destination,
 };
+use watchkeep_render::known;
+use watchkeep_telemetry::names;
 use watchkeep_web::deps::{Deps, ObservedNode};
 
 /// All of it. Corrects the state of `nodes` where it is this one that does not hear of them.
@@ -24,6 +26,8 @@ pub(super) fn of(
     let mut faults: Vec<FaultLine> =
         seen.iter().flat_map(|node| node.status.faults.iter().map(line)).collect();
     faults.extend(reach::faults(state.members.get(&deps.node), seen, nodes));
+    replicas::explain(deps, state, seen, &mut faults);
+    faults.extend(backups::fault(deps).as_ref().map(line));
     faults.extend(divergence_faults(seen));
     faults.extend(kept_faults(deps));
     faults.extend(regions::faults(deps));
@@ -33,11 +37,18 @@ pub(super) fn of(
     faults
 }
 
+/// Whether it only says that a program is missing which is on its way.
+pub(super) fn is_download(fault: &FaultLine, downloads: &[DownloadLine]) -> bool {
+    let kind = fault.object.strip_prefix("component/").and_then(known::known);
+    fault.code == "WK-3014"
+        && kind.is_some_and(|kind| downloads.iter().any(|it| it.name == kind.build))
+}
+
 pub(super) fn line(fault: &Fault) -> FaultLine {
     FaultLine {
         code: fault.code.clone(),
         object: fault.object.clone(),
-        message: fault.message.clone(),
+        message: names::with_names(&fault.message),
         since: fault.since.to_string(),
     }
 }

@@ -1,6 +1,6 @@
 //! Members, programs and their files as the status document has them.
 
-use super::{ComponentLine, ConfigLine, NodeLine, SILENT_AGE_MS};
+use super::{ComponentLine, ConfigLine, DownloadLine, NodeLine, SILENT_AGE_MS};
 use crate::members::role;
 use watchkeep_base::clock::now;
 use watchkeep_model::{
@@ -86,6 +86,17 @@ const fn state_text(state: ProcessState) -> &'static str {
         ProcessState::Stopping => "stopping",
         ProcessState::Stopped => "stopped",
     }
+}
+
+pub(super) fn downloads(node: &ObservedNode) -> impl Iterator<Item = DownloadLine> {
+    node.status.downloads.active.iter().cloned().map(|download| DownloadLine {
+        node: node.status.id.to_string(),
+        name: download.name,
+        version: download.version,
+        arch: download.arch,
+        bytes: download.bytes,
+        total_bytes: download.total_bytes,
+    })
 }
 
 pub(super) fn configs(node: &ObservedNode) -> impl Iterator<Item = ConfigLine> {

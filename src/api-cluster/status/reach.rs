@@ -1,6 +1,6 @@
 //! Nodes that do not hear of each other: who is down, and who is only not reached.
 
-use super::{FaultLine, NodeLine, SILENT_AGE_MS};
+use super::{FaultLine, NodeLine, SILENT_AGE_MS, STORAGE_FAILED};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_base::clock::now;
 use watchkeep_model::cluster::Member;
@@ -13,20 +13,40 @@ pub(super) fn faults(
     nodes: &mut [NodeLine],
 ) -> Vec<FaultLine> {
     let (known, own) = me.and_then(|me| unheard(me, seen, nodes)).unzip();
-    let silent = silent_faults(nodes, &known.unwrap_or_default());
+    let mut known: BTreeSet<String> = known.unwrap_or_default();
+    let has_stopped =
+        |node: &&ObservedNode| node.status.faults.iter().any(|it| it.code == STORAGE_FAILED);
+    known.extend(seen.iter().filter(has_stopped).map(|node| node.status.id.to_string()));
+    let silent = silent_faults(nodes, &known, seen);
     let mut faults: Vec<FaultLine> = own.into_iter().chain(silent).collect();
     faults.extend(unreached_faults(seen, nodes));
     faults
 }
 
 /// A node that says nothing cannot report its own fault; `known` are silent for a known reason.
-fn silent_faults(nodes: &[NodeLine], known: &BTreeSet<String>) -> Vec<FaultLine> {
-    let silent = nodes.iter().filter(|node| node.state == "silent" && !known.contains(&node.id));
-    let fault = |node: &NodeLine| FaultLine {
+fn silent_faults(
+    nodes: &[NodeLine],
+    known: &BTreeSet<String>,
+    seen: &[ObservedNode],
+) -> Vec<FaultLine> {
+    let silent = nodes.iter().filter(|node| matches!(&*node.state, "silent" | "gone"));
+    let silent = silent.filter(|node| !known.contains(&node.id));
+    let is_foreign = |node: &NodeLine| {
+        let mut unreached = seen.iter().flat_map(|by| &by.status.unreached);
+        unreached.any(|it| it.node.to_string() == node.id && it.reason.contains("certificate"))
+    };
+    let fault = |node: &NodeLine| {
+        FaultLine {
         code: "WK-3001".into(),
         object: format!("node/{}", node.name),
-        message: "is not responding; check the machine, its Watchkeep process and port 8421".into(),
+        message: match is_foreign(node) {
+            true => "is not responding: a node with a certificate of another cluster answers at its address. Is \
+                     its data disk mounted?",
+            false => "is not responding; check the machine, its Watchkeep process and port 8421",
+        }
+        .into(),
         since: node.last_seen.clone().unwrap_or_else(|| now().to_string()),
+    }
     };
     silent.map(fault).collect()
 }
@@ -128,6 +148,7 @@ mod tests {
             configs: Vec::new(),
             faults: Vec::new(),
             unreached: Vec::new(),
+            downloads: Default::default(),
         };
         let to = |id: &u64| UnreachableMember {
             node: NodeId(*id),

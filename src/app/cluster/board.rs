@@ -12,7 +12,8 @@ use tokio::{sync::watch, time::Instant};
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{
     NodeId,
-    observed::NodeStatus,
+    cluster::DeclaredState,
+    observed::{Fault, NodeStatus},
     rpc::{Lane, Refusal, Service, Transport},
 };
 use watchkeep_store::Store;
@@ -128,15 +129,7 @@ pub async fn tell(
         let me = status.id;
         let state = store.state();
         board.keep(|node| node == me || state.members.contains_key(&node));
-        if let Ok(body) = serde_json::to_vec(&status).map(Bytes::from) {
-            board.put(status);
-            let others = state.members.keys().filter(|node| **node != me);
-            // A node that does not answer is shown as old, which is what it is.
-            join_all(
-                others.map(|node| transport.call(*node, Lane::Bulk, PUT, body.clone(), EVERY)),
-            )
-            .await;
-        }
+        send(&board, &state, &*transport, status).await;
         let woken =
             futures_util::future::select_all(wake.iter_mut().map(|r| Box::pin(r.changed())));
         tokio::select! {
@@ -145,6 +138,33 @@ pub async fn tell(
             () = shutdown.cancelled() => return,
         }
     }
+}
+
+/// Sends this node's last status once more, with the fault that it stops for.
+pub async fn send_last(
+    board: &Board,
+    store: &Store,
+    transport: &dyn Transport,
+    me: NodeId,
+    fault: Fault,
+) {
+    let Some(mut own) = board.all().into_iter().map(|node| node.status).find(|it| it.id == me)
+    else {
+        return;
+    };
+    own.at = own.at.max(fault.since);
+    own.faults.retain(|earlier| earlier.code != fault.code);
+    own.faults.push(fault);
+    send(board, &store.state(), transport, own).await;
+}
+
+async fn send(board: &Board, state: &DeclaredState, transport: &dyn Transport, status: NodeStatus) {
+    let Ok(body) = serde_json::to_vec(&status).map(Bytes::from) else { return };
+    let me = status.id;
+    board.put(status);
+    let others = state.members.keys().filter(|node| **node != me);
+    // A node that does not answer is shown as old, which is what it is.
+    join_all(others.map(|node| transport.call(*node, Lane::Bulk, PUT, body.clone(), EVERY))).await;
 }
 
 #[cfg(test)]
@@ -167,6 +187,7 @@ mod tests {
             configs: Vec::new(),
             faults: Vec::new(),
             unreached: Vec::new(),
+            downloads: Default::default(),
         }
     }
 

@@ -1,10 +1,10 @@
 //! Where in a conf file something is wrong, without what must not be shown again.
 
-/// The parser's words. It repeats the line that is wrong, which may be one with a password that somebody
-/// has put where its hash belongs.
+/// The parser's words. It repeats the line that is wrong, which may have a password: in a URL, or
+/// where its hash belongs.
 pub(super) fn without_secrets(error: &toml::de::Error) -> String {
     let shown = |line: &str| match line.split_once('=') {
-        Some((key, _)) if is_secret(key) => format!("{key}= …"),
+        Some((key, value)) if is_secret(key) || value.contains('@') => format!("{key}= …"),
         _ => line.to_owned(),
     };
     let text = error.to_string();

@@ -3,11 +3,12 @@
 //! somebody wants that, or with the membership.
 
 use super::{Node, tasks::Reconciling};
-use crate::{machine, removed};
+use crate::{cluster::board, machine, removed};
 use std::time::Duration;
 use tokio::task::JoinSet;
-use watchkeep_base::error_chain::ErrorChain;
-use watchkeep_model::NodeId;
+use watchkeep_api_cluster::status::STORAGE_FAILED;
+use watchkeep_base::{clock::now, error_chain::ErrorChain};
+use watchkeep_model::{NodeId, observed::Fault};
 use watchkeep_peer::identity::NodeDir;
 use watchkeep_reconcile::secret_files;
 
@@ -118,6 +119,13 @@ impl Node {
                 // What was acknowledged is on disk; going on could only acknowledge what is not.
                 // The programs are left running, the next start adopts them.
                 let dir = self.data.path.display();
+                let object = format!("node/{}", self.me.name);
+                let message = format!("has stopped, since its storage in {dir} failed: {reason}");
+                // Also as a note: the regular status may go out once more.
+                self.notes.set(&object, Some((STORAGE_FAILED, message.clone())));
+                let fault = Fault { code: STORAGE_FAILED.into(), object, message, since: now() };
+                board::send_last(&self.board, &self.store, &*self.transport, self.me.id, fault)
+                    .await;
                 anyhow::bail!("storage in {dir} failed, the node must be started again: {reason}");
             }
         }

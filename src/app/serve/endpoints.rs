@@ -74,6 +74,7 @@ impl Node {
         Ok(NodeFacts {
             components_dir: self.data.join("components"),
             builds: BTreeMap::new(),
+            obstacles: BTreeMap::new(),
             off: self.options.components.off.clone(),
             alertmanagers: self.options.components.alertmanagers.clone(),
             leads: BTreeSet::new(),

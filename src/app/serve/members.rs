@@ -67,6 +67,7 @@ impl Node {
                 ("status/", Arc::new(self.board.clone()) as Arc<dyn Service>),
                 ("notify/", self.notify.service()),
                 (watchkeep_history::replicas::METHODS, Arc::new(self.blocks.clone())),
+                (watchkeep_backup::copies::METHODS, Arc::new(self.backups())),
             ],
             routes: self
                 .forwarder

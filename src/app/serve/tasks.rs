@@ -2,7 +2,12 @@
 
 use super::Node;
 use crate::{
-    components::Unpacked, node::Unpacking, notes::Notes, share::Share, sources, upstream::Upstream,
+    components::Unpacked,
+    node::Unpacking,
+    notes::Notes,
+    share::Share,
+    sources,
+    upstream::{Upstream, UpstreamDeps},
 };
 use std::{sync::Arc, time::Duration};
 use tokio::{
@@ -48,15 +53,25 @@ impl Node {
         unpacking: Unpacking,
     ) -> anyhow::Result<Reconciling> {
         let (sender, receiver) = watch::channel(None);
+        let incoming = self.data.join("blobs-incoming");
+        let deps = UpstreamDeps {
+            me: self.me.id,
+            store: self.store.clone(),
+            board: self.board.clone(),
+            notes: self.notes.clone(),
+            ended: Arc::clone(&self.brought),
+            off: self.options.components.off.clone(),
+            cache: incoming.join("upstream"),
+        };
         let sharing = Sharing {
             me: self.me.id,
             store: self.store.clone(),
             client: self.client.clone(),
             facts: sender,
-            incoming: self.data.join("blobs-incoming"),
+            incoming,
             notes: self.notes.clone(),
             shelf: self.shelf.clone(),
-            online: self.options.bundle.online,
+            upstream: Upstream::new(&self.options.bundle, deps)?,
             brought: Arc::clone(&self.brought),
         };
         let unpacked = tokio::spawn(unpacked(unpacking, facts, sharing, self.shutdown.clone()));
@@ -98,7 +113,7 @@ async fn unpacked(
                 incoming,
                 notes,
                 shelf,
-                online,
+                upstream,
                 brought,
             } = sharing;
             // Before anything is rendered: what runs under such a key must not count as missing.
@@ -117,10 +132,6 @@ async fn unpacked(
             let uploading = uploads::run(store.clone(), sender.clone(), shutdown.clone());
             let leading = singleton::run(leases, sender.clone(), shutdown.clone());
             let drawing = dashboards::run(store.clone(), sender.subscribe(), shutdown.clone());
-            let upstream = match online {
-                true => Some(Upstream::of_catalogue(&incoming, notes.clone())?),
-                false => None,
-            };
             let facts = sender;
             let share = Share {
                 me,
@@ -154,6 +165,6 @@ struct Sharing {
     incoming: std::path::PathBuf,
     notes: Notes,
     shelf: watch::Sender<Vec<Item>>,
-    online: bool,
+    upstream: Upstream,
     brought: Arc<Notify>,
 }

@@ -11,6 +11,7 @@ use std::{
 pub(super) struct AptSource {
     pub(super) uris: Vec<String>,
     pub(super) suites: Vec<String>,
+    pub(super) components: Vec<String>,
     /// Key files, or one block of armoured keys.
     pub(super) signed_by: String,
 }
@@ -20,19 +21,28 @@ pub(super) struct AptSource {
 pub(super) fn debian_mirror(etc_apt: &Path) -> Option<(String, String)> {
     let sources = read(etc_apt);
     sources.iter().find_map(|source| {
-        let security = |suite: &String| suite.ends_with("-security");
-        if source.suites.iter().all(security) {
+        // Docker's repository also ends in `/debian`, and has the component `stable`.
+        let is_main = source.components.iter().any(|component| component == "main");
+        if !is_main || source.suites.iter().all(|suite| suite.ends_with("-security")) {
             return None;
         }
-        let ours = |uri: &&String| is_debian(uri) || source.signed_by.contains("debian-archive");
-        let http = |uri: &&String| uri.starts_with("http://") || uri.starts_with("https://");
-        let uri = source.uris.iter().filter(http).find(ours)?;
+        let ours = |uri: &String| is_debian(uri) || source.signed_by.contains("debian-archive");
+        let http = |uri: &String| uri.starts_with("http://") || uri.starts_with("https://");
+        let uri = source.uris.iter().flat_map(|uri| listed(uri)).filter(http).find(ours)?;
         Some((uri.trim_end_matches('/').to_owned(), source.signed_by.clone()))
     })
 }
 
 fn is_debian(uri: &str) -> bool {
     uri.trim_end_matches('/').ends_with("/debian")
+}
+
+/// The mirrors in the file that `mirror+file:` names, as on Debian's cloud images (apt-transport-mirror(1)); else
+/// the URI itself.
+fn listed(uri: &str) -> Vec<String> {
+    let Some(path) = uri.strip_prefix("mirror+file:") else { return vec![uri.to_owned()] };
+    let text = fs::read_to_string(format!("/{}", path.trim_start_matches('/'))).unwrap_or_default();
+    text.lines().filter_map(|line| line.split_whitespace().next()).map(str::to_owned).collect()
 }
 
 fn read(etc_apt: &Path) -> Vec<AptSource> {
@@ -71,6 +81,7 @@ fn one_line(line: &str) -> Option<AptSource> {
     Some(AptSource {
         uris: vec![uri.to_owned()],
         suites: vec![suite.to_owned()],
+        components: words.map(str::to_owned).collect(),
         signed_by: signed_by.unwrap_or_default().replace(',', " "),
     })
 }
@@ -85,7 +96,8 @@ fn deb822(text: &str) -> Vec<AptSource> {
         let enabled = stanza.get("enabled").is_none_or(|value| value.trim() != "no");
         if enabled && words("types").iter().any(|kind| kind == "deb") {
             let signed_by = stanza.get("signed-by").cloned().unwrap_or_default();
-            sources.push(AptSource { uris: words("uris"), suites: words("suites"), signed_by });
+            let (uris, suites, components) = (words("uris"), words("suites"), words("components"));
+            sources.push(AptSource { uris, suites, components, signed_by });
         }
     }
     sources
@@ -111,7 +123,7 @@ mod tests {
     #[test]
     fn finds_debian_among_others_in_both_formats() {
         let list = "# deb http://old/debian x main\n\
-            deb https://download.docker.com/linux/debian/x trixie stable\n\
+            deb https://download.docker.com/linux/debian trixie stable\n\
             deb http://security.debian.org/debian-security trixie-security main\n\
             deb [arch=amd64 signed-by=/k.gpg] http://mirror.example/debian/ trixie main # own\n";
         let expected = Some(("http://mirror.example/debian".to_owned(), "/k.gpg".to_owned()));
@@ -119,10 +131,26 @@ mod tests {
         let sources = "Types: deb\nURIs: https://deb.nodesource.com/node_20.x\nSuites: nodistro\n\
             Signed-By: /n.gpg\n\nEnabled: no\nTypes: deb\nURIs: http://off/debian\nSuites: x\n\n\
             # comment\nTypes: deb deb-src\nURIs: http://deb.debian.org/debian\n\
-            Suites: bookworm bookworm-updates\nSigned-By:\n -----BEGIN PGP PUBLIC KEY BLOCK-----\n .\n abc\n";
+            Suites: bookworm bookworm-updates\nComponents: main\nSigned-By:\n -----BEGIN PGP PUBLIC KEY BLOCK-----\n .\n abc\n";
         let (uri, keys) = mirror_of("", sources).unwrap();
         assert_eq!(uri, "http://deb.debian.org/debian");
         assert!(keys.contains("BEGIN PGP") && keys.contains("\n\nabc"), "{keys:?}");
         assert_eq!(mirror_of("deb cdrom:[x]/ trixie main", ""), None);
+    }
+
+    #[test]
+    fn a_cloud_image_names_its_mirror_in_a_file() {
+        let dir = tempfile::tempdir().unwrap();
+        let list = dir.path().join("debian.list");
+        let text = b"# nearest first\nhttps://deb.debian.org/debian\tpriority:1\n";
+        atomic_file::write(&list, text, 0o644).unwrap();
+        let docker =
+            "deb [signed-by=/docker.asc] https://download.docker.com/linux/debian trixie stable";
+        let sources = format!(
+            "Types: deb deb-src\nURIs: mirror+file://{}\nSuites: trixie trixie-updates\nComponents: main\n",
+            list.display()
+        );
+        let expected = ("https://deb.debian.org/debian".to_owned(), String::new());
+        assert_eq!(mirror_of(docker, &sources), Some(expected));
     }
 }

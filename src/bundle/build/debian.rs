@@ -15,6 +15,7 @@ use super::{
 use crate::{
     catalog::{Debian, Entry},
     error::{BundleError, Result, io_error},
+    libc,
     manifest::{DebianPackage, Install, Source},
     pack::{self, PackFile},
     version,
@@ -101,17 +102,21 @@ fn mirror_and_keyring(options: &DebianOptions) -> Result<(String, String)> {
     let mirror = options.mirror.clone().or_else(|| from_apt.clone().map(|(mirror, _)| mirror));
     let mirror = mirror.ok_or_else(|| {
         BundleError::Build(format!(
-            "{} names no Debian mirror; set one with --mirror, and its keys with --keyring",
+            "{} names no Debian mirror; use --from upstream, which works on any Linux, or set a mirror \
+             with --mirror and its keys with --keyring",
             options.etc_apt.display()
         ))
     })?;
     let keyring = options.keyring.as_ref().map(|path| path.display().to_string());
-    let keyring =
-        keyring.or_else(|| from_apt.map(|(_, keys)| keys).filter(|keys| !keys.is_empty()));
+    // Keys of apt's mirror say nothing about another one.
+    let from_apt =
+        from_apt.filter(|(of, keys)| of == mirror.trim_end_matches('/') && !keys.is_empty());
+    let keyring = keyring.or_else(|| from_apt.map(|(_, keys)| keys));
     let usual = || DEFAULT_KEYRINGS.into_iter().find(|path| Path::new(path).is_file());
     let keyring = keyring.or_else(|| usual().map(str::to_owned)).ok_or_else(|| {
         BundleError::Build(
-            "this machine has no Debian keys; install debian-archive-keyring or give --keyring"
+            "this machine has no Debian keys; install debian-archive-keyring, give --keyring, or use \
+             --from upstream"
                 .to_owned(),
         )
     })?;
@@ -142,12 +147,16 @@ async fn try_suite(
         let dir = path.trim_end_matches("Packages.gz");
         urls.insert(0, format!("{dists}/{dir}by-hash/SHA256/{sha256}"));
     }
-    let index = bench.downloads.pinned(&urls, sha256, Some(*size), bench.say).await?;
+    let progress = bench.progress_lines(&path);
+    let index = bench.downloads.pinned(&urls, sha256, Some(*size), &progress).await?;
     let packages = index::pick(&index, wanted)?;
     if let Some(absent) = wanted.iter().find(|name| !packages.contains_key(**name)) {
         return Err(BundleError::NotFound { name: format!("package {absent} in {name}") });
     }
-    (bench.say)(&format!("using Debian {name} from {mirror}"));
+    (bench.say)(&format!(
+        "using Debian {name} from {mirror}. It has no Grafana, Thanos, Garage, SNMP or systemd exporter, and \
+         its programs need a recent glibc; --from upstream has all, for any Linux"
+    ));
     Ok(Suite { name: name.to_owned(), mirror: mirror.to_owned(), packages })
 }
 
@@ -196,7 +205,7 @@ async fn item(bench: &Bench<'_>, entry: &Entry, debian: &Debian, suite: &Suite) 
             sha256: package.sha256.clone(),
         });
     }
-    install.traits.extend(glibc.map(|version| format!("needs_glibc_{version}")));
+    install.traits.extend(glibc.map(|version| format!("{}{version}", libc::TRAIT)));
     let archive = bench.work.path(&format!("{}.tar.gz", entry.name));
     pack::tar_gz(&archive, &wanted_files(debian, &tree))?;
     let version = packages.first().map(|package| package.version.clone()).unwrap_or_default();
@@ -208,8 +217,9 @@ async fn item(bench: &Bench<'_>, entry: &Entry, debian: &Debian, suite: &Suite) 
 async fn extract(bench: &Bench<'_>, suite: &Suite, package: &Package, tree: &Path) -> Result<()> {
     (bench.say)(&format!("{} {}", package.name, package.version));
     let url = format!("{}/{}", suite.mirror, package.filename);
+    let progress = bench.progress_lines(&package.name);
     let deb =
-        bench.downloads.pinned(&[url], &package.sha256, Some(package.size), bench.say).await?;
+        bench.downloads.pinned(&[url], &package.sha256, Some(package.size), &progress).await?;
     let args = ["--extract".to_owned(), deb.display().to_string(), tree.display().to_string()];
     let output = DPKG_DEB.run(args.into(), &bench.work.path("")).await?;
     if output.code == Some(0) { Ok(()) } else { Err(DPKG_DEB.failed(&output.stderr)) }

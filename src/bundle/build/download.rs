@@ -1,28 +1,69 @@
-//! Downloads with a sum known before: what is kept in the cache is named by it, compared again
-//! whenever it is used, and so never fetched twice.
+//! Downloads with a sum known before. A file in the cache is named by its sum and compared whenever it is used. One
+//! that breaks off stays as `SUM.partial`, and the next attempt continues there, also in another process.
 
-use super::Say;
 use crate::{
     error::{BundleError, Result, io_error},
     sum,
 };
-use data_encoding::HEXLOWER;
-use reqwest::{Client, Response, StatusCode};
-use sha2::{Digest, Sha256};
+use reqwest::{Client, Proxy, Response, StatusCode, Url, header, redirect};
+use serde::Deserialize;
 use std::{
     fs::{self, File},
-    io::Write,
+    io::{self, Seek as _, Write as _},
     path::{Path, PathBuf},
-    time::{Duration, Instant},
+    time::Duration,
 };
-use watchkeep_base::{backoff::Backoff, http_client};
+use watchkeep_base::{backoff::Backoff, error_chain::ErrorChain, http_client};
 
-const TRIES: u32 = 3;
-/// A long download says so often how far it is.
-const TELL_EVERY: Duration = Duration::from_secs(5);
-
+/// Attempts in a row that bring no new byte.
+const ATTEMPTS: u32 = 3;
+const MAX_REDIRECTS: usize = 10;
 /// Nothing we bundle is larger than this.
 const MAX_BYTES: u64 = 2 << 30;
+
+/// Called with the bytes so far, and the total where the server states it.
+pub type OnProgress<'a> = &'a (dyn Fn(u64, Option<u64>) + Sync);
+
+/// The address of a mirror or a proxy. It may hold a password, so it is never printed.
+#[derive(Clone, PartialEq, Eq, Deserialize)]
+#[serde(try_from = "String")]
+pub struct ServerUrl(Url);
+
+impl TryFrom<String> for ServerUrl {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        let url = Url::parse(&text).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
+        url.map(Self).ok_or("expected an address that begins with http:// or https://")
+    }
+}
+
+impl std::fmt::Debug for ServerUrl {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&without_login(self.0.as_str()))
+    }
+}
+
+/// How upstream is reached.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Network {
+    /// Serves `https://HOST/PATH` as `MIRROR/HOST/PATH`.
+    pub mirror: Option<ServerUrl>,
+    /// `None` = that of `HTTPS_PROXY` and `HTTP_PROXY`, if any.
+    pub proxy: Option<ServerUrl>,
+}
+
+impl Network {
+    /// Where the archive with this upstream URL is downloaded from.
+    pub(super) fn source_of(&self, url: &str) -> String {
+        match (&self.mirror, url.split_once("://")) {
+            (Some(ServerUrl(mirror)), Some((_, rest))) => {
+                format!("{}/{rest}", mirror.as_str().trim_end_matches('/'))
+            }
+            _ => url.to_owned(),
+        }
+    }
+}
 
 /// Fetches over HTTP and HTTPS.
 #[derive(Debug, Clone)]
@@ -32,190 +73,242 @@ pub(super) struct Downloads {
 }
 
 impl Downloads {
-    pub(super) fn new(cache: &Path) -> Result<Self> {
+    pub(super) fn new(cache: &Path, network: &Network) -> Result<Self> {
         fs::create_dir_all(cache).map_err(io_error("create", cache))?;
-        let client =
-            client().map_err(|error| BundleError::Build(format!("HTTP client: {error}")))?;
+        let client = client(network)
+            .map_err(|error| BundleError::Build(format!("HTTP client: {}", error.without_url())))?;
         Ok(Self { client, cache: cache.to_owned() })
     }
 
     /// A file of at most `max_bytes`, whatever its sum: to be verified by what it says.
     pub(super) async fn small(&self, url: &str, max_bytes: u64) -> Result<Vec<u8>> {
+        let mut retries = Retries::new(url);
+        loop {
+            match self.read(url, max_bytes).await {
+                Ok(bytes) => return Ok(bytes),
+                Err(failure) => retries.wait(failure).await?,
+            }
+        }
+    }
+
+    async fn read(&self, url: &str, max_bytes: u64) -> Result<Vec<u8>, Failure> {
+        let mut response = successful(self.client.get(url).send().await?)?;
         let mut bytes = Vec::new();
-        self.fetch(url, max_bytes, &mut bytes, Vec::clear, &|_| {}).await?;
+        while let Some(chunk) = response.chunk().await? {
+            bytes.extend_from_slice(&chunk);
+            within(bytes.len() as u64, max_bytes)?;
+        }
         Ok(bytes)
     }
 
-    /// A file with this sum, from the cache or from the first of `urls` that has it; returns
-    /// where it lies.
+    /// A file with this sum, from the cache or from the first of `urls` that has it; returns its path.
     pub(super) async fn pinned(
         &self,
         urls: &[String],
         sha256: &str,
         size: Option<u64>,
-        say: Say<'_>,
+        on_progress: OnProgress<'_>,
     ) -> Result<PathBuf> {
         let path = self.cache.join(sha256);
-        if let Ok(mut file) = File::open(&path)
-            && sum::of_reader(&mut file).is_ok_and(|(found, _)| found == sha256)
-        {
+        let is_cached = || sum_of(&path).is_ok_and(|found| found == sha256);
+        if is_cached() {
+            return Ok(path);
+        }
+        let partial = path.with_extension("partial");
+        let mut file = lock(&partial).await.map_err(io_error("create", &partial))?;
+        // Another process may have finished it while we waited for the lock.
+        if is_cached() {
             return Ok(path);
         }
         let mut outcome = Err(BundleError::Build("no address to fetch from".to_owned()));
         for url in urls {
-            outcome = self.fetch_to(url, &path, sha256, size.unwrap_or(MAX_BYTES), say).await;
+            outcome = self.complete(url, &mut file, size, on_progress).await.map(|()| url);
             if !matches!(outcome, Err(BundleError::Fetch { not_found: true, .. })) {
                 break;
             }
         }
-        outcome.map(|()| path)
-    }
-
-    async fn fetch_to(
-        &self,
-        url: &str,
-        path: &Path,
-        sha256: &str,
-        max_bytes: u64,
-        say: Say<'_>,
-    ) -> Result<()> {
-        let temporary = path.with_extension(format!("partial-{}", std::process::id()));
-        let file = File::create(&temporary).map_err(io_error("create", &temporary))?;
-        let mut sink = Summed { file, hasher: Sha256::new() };
-        let fetched = self.fetch(url, max_bytes, &mut sink, Summed::restart, say).await;
-        let found = HEXLOWER.encode(&sink.hasher.finalize());
-        let kept = fetched.and_then(|()| {
-            if found != sha256 {
-                let (what, expected) = (url.to_owned(), sha256.to_owned());
-                return Err(BundleError::WrongSum { what, expected, found });
-            }
-            fs::rename(&temporary, path).map_err(io_error("keep", path))
-        });
-        if kept.is_err() {
-            let _ = fs::remove_file(&temporary);
+        if outcome.is_err() && file.metadata().is_ok_and(|meta| meta.len() == 0) {
+            let _ = fs::remove_file(&partial);
         }
-        kept
+        let url = outcome?;
+        let found = sum_of(&partial).map_err(io_error("read", &partial))?;
+        if found != sha256 {
+            let _ = fs::remove_file(&partial);
+            let (what, expected) = (without_login(url), sha256.to_owned());
+            return Err(BundleError::WrongSum { what, expected, found });
+        }
+        fs::rename(&partial, &path).map_err(io_error("keep", &path))?;
+        Ok(path)
     }
 
-    /// Writes the body to `sink`, which `restart` empties before another try.
-    async fn fetch<W: Write + Send>(
+    /// Continues for as long as attempts get further than any before them.
+    async fn complete(
         &self,
         url: &str,
-        max_bytes: u64,
-        sink: &mut W,
-        restart: fn(&mut W),
-        say: Say<'_>,
+        file: &mut File,
+        size: Option<u64>,
+        on_progress: OnProgress<'_>,
     ) -> Result<()> {
-        let mut backoff = Backoff::new(Duration::from_millis(500), Duration::from_secs(4));
-        let mut tries = 1;
+        let length = |file: &File| file.metadata().map_or(0, |meta| meta.len());
+        let (mut retries, mut furthest) = (Retries::new(url), length(file));
         loop {
-            restart(sink);
-            match self.fetch_once(url, max_bytes, sink, say).await {
-                Ok(()) => return Ok(()),
-                Err(failed) if !failed.temporary || tries == TRIES => {
-                    let Failed { reason, not_found, .. } = failed;
-                    return Err(BundleError::Fetch { url: url.to_owned(), reason, not_found });
-                }
-                Err(_) => tokio::time::sleep(backoff.next_wait()).await,
+            let Err(failure) = self.append(url, file, size.unwrap_or(MAX_BYTES), on_progress).await
+            else {
+                return Ok(());
+            };
+            if length(file) > furthest {
+                (retries, furthest) = (Retries::new(url), length(file));
             }
-            tries += 1;
+            retries.wait(failure).await?;
         }
     }
 
-    async fn fetch_once(
+    async fn append(
         &self,
         url: &str,
+        file: &mut File,
         max_bytes: u64,
-        sink: &mut (dyn Write + Send),
-        say: Say<'_>,
-    ) -> std::result::Result<(), Failed> {
-        let response = self.client.get(url).send().await.map_err(|e| Failed::network(&e))?;
+        on_progress: OnProgress<'_>,
+    ) -> Result<(), Failure> {
+        let mut length = file.seek(io::SeekFrom::End(0))?;
+        let mut request = self.client.get(url);
+        if length > 0 {
+            request = request.header(header::RANGE, format!("bytes={length}-"));
+        }
+        let response = request.send().await?;
+        if length > 0 && response.status() == StatusCode::RANGE_NOT_SATISFIABLE {
+            // Complete, or too long: the sum decides.
+            return Ok(());
+        }
         let mut response = successful(response)?;
-        let file = url.rsplit('/').next().unwrap_or_default();
-        let total = response.content_length().map(|total| format!(" of {}", megabytes(total)));
-        let mut left = max_bytes;
-        let mut told = Instant::now();
-        while let Some(chunk) = response.chunk().await.map_err(|e| Failed::network(&e))? {
-            left = left
-                .checked_sub(chunk.len() as u64)
-                .ok_or_else(|| Failed::for_good(format!("it is longer than {max_bytes} bytes")))?;
-            sink.write_all(&chunk).map_err(|error| Failed::for_good(error.to_string()))?;
-            if told.elapsed() >= TELL_EVERY {
-                told = Instant::now();
-                let total = total.as_deref().unwrap_or_default();
-                say(&format!("{file}: {}{total} MB", megabytes(max_bytes - left)));
-            }
+        if response.status() != StatusCode::PARTIAL_CONTENT {
+            file.set_len(0)?;
+            length = file.seek(io::SeekFrom::Start(0))?;
+        }
+        let total = response.content_length().map(|rest| length.saturating_add(rest));
+        while let Some(chunk) = response.chunk().await? {
+            length += chunk.len() as u64;
+            within(length, max_bytes)?;
+            file.write_all(&chunk)?;
+            on_progress(length, total);
         }
         Ok(())
     }
 }
 
-const fn megabytes(bytes: u64) -> u64 {
-    bytes / 1_000_000
-}
-
-struct Summed {
-    file: File,
-    hasher: Sha256,
-}
-
-impl Summed {
-    fn restart(&mut self) {
-        use std::io::Seek;
-        self.hasher = Sha256::new();
-        // A file that cannot be emptied has a wrong sum in the end.
-        let _ = self.file.set_len(0);
-        let _ = self.file.rewind();
+/// Opens a partial file once no other process writes to it.
+async fn lock(path: &Path) -> io::Result<File> {
+    loop {
+        let file = File::options().create(true).truncate(false).write(true).open(path)?;
+        let file = tokio::task::spawn_blocking(move || file.lock().map(|()| file)).await??;
+        // The process before may have renamed or removed it.
+        let inode = std::os::unix::fs::MetadataExt::ino;
+        if fs::metadata(path)
+            .is_ok_and(|now| file.metadata().is_ok_and(|it| inode(&it) == inode(&now)))
+        {
+            return Ok(file);
+        }
     }
 }
 
-impl Write for Summed {
-    fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
-        let written = self.file.write(bytes)?;
-        self.hasher.update(&bytes[..written]);
-        Ok(written)
+fn sum_of(path: &Path) -> io::Result<String> {
+    Ok(sum::of_reader(&mut File::open(path)?)?.0)
+}
+
+fn without_login(url: &str) -> String {
+    let Ok(mut url) = Url::parse(url) else { return url.to_owned() };
+    let _ = url.set_username("").and_then(|()| url.set_password(None));
+    url.into()
+}
+
+/// The pauses between attempts at one URL.
+struct Retries<'a> {
+    url: &'a str,
+    left: u32,
+    backoff: Backoff,
+}
+
+impl<'a> Retries<'a> {
+    fn new(url: &'a str) -> Self {
+        let backoff = Backoff::new(Duration::from_millis(500), Duration::from_secs(4));
+        Self { url, left: ATTEMPTS, backoff }
     }
 
-    fn flush(&mut self) -> std::io::Result<()> {
-        self.file.flush()
+    /// Waits for the next attempt; an error if there is none.
+    async fn wait(&mut self, failure: Failure) -> Result<()> {
+        let Failure { reason, not_found, is_temporary } = failure;
+        self.left -= 1;
+        if !is_temporary || self.left == 0 {
+            return Err(BundleError::Fetch { url: without_login(self.url), reason, not_found });
+        }
+        tokio::time::sleep(self.backoff.next_wait()).await;
+        Ok(())
     }
 }
 
-/// Why one try failed.
-struct Failed {
+/// Why one attempt failed.
+struct Failure {
     reason: String,
     not_found: bool,
-    temporary: bool,
+    is_temporary: bool,
 }
 
-impl Failed {
-    fn for_good(reason: String) -> Self {
-        Self { reason, not_found: false, temporary: false }
-    }
-
-    fn network(error: &reqwest::Error) -> Self {
-        let reason = watchkeep_base::error_chain::ErrorChain(error).to_string();
-        Self { reason, not_found: false, temporary: !error.is_builder() }
+impl From<reqwest::Error> for Failure {
+    fn from(error: reqwest::Error) -> Self {
+        let is_temporary = !error.is_builder() && !error.is_redirect();
+        let reason = ErrorChain(&error.without_url()).to_string();
+        Self { reason, not_found: false, is_temporary }
     }
 }
 
-fn successful(response: Response) -> std::result::Result<Response, Failed> {
+impl From<io::Error> for Failure {
+    fn from(error: io::Error) -> Self {
+        Self { reason: format!("cannot write it: {error}"), not_found: false, is_temporary: false }
+    }
+}
+
+fn within(bytes: u64, max_bytes: u64) -> Result<(), Failure> {
+    if bytes <= max_bytes {
+        return Ok(());
+    }
+    let reason = format!("it is longer than {max_bytes} bytes");
+    Err(Failure { reason, not_found: false, is_temporary: false })
+}
+
+fn successful(response: Response) -> Result<Response, Failure> {
     let status = response.status();
     if status.is_success() {
         return Ok(response);
     }
-    Err(Failed {
+    Err(Failure {
         reason: format!("the server answered {status}"),
         not_found: matches!(status, StatusCode::NOT_FOUND | StatusCode::GONE),
-        temporary: status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS,
+        is_temporary: status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS,
     })
 }
 
-fn client() -> std::result::Result<Client, reqwest::Error> {
+fn client(network: &Network) -> Result<Client, reqwest::Error> {
+    let proxy = network.proxy.as_ref().map(|ServerUrl(url)| Proxy::all(url.clone())).transpose()?;
+    // A release's list of sums is only worth something if TLS covers all of its way.
+    let no_downgrade = |attempt: redirect::Attempt<'_>| {
+        let was_secure = attempt.previous().first().is_some_and(|url| url.scheme() == "https");
+        if was_secure && attempt.url().scheme() != "https" {
+            attempt.error("it leads from HTTPS to plain HTTP")
+        } else if attempt.previous().len() > MAX_REDIRECTS {
+            attempt.error("too many redirects")
+        } else {
+            attempt.follow()
+        }
+    };
     http_client::build(|builder| {
-        builder
+        let builder = builder
             .user_agent(concat!("watchkeep/", env!("CARGO_PKG_VERSION")))
+            .redirect(redirect::Policy::custom(no_downgrade))
             .connect_timeout(Duration::from_secs(15))
-            .read_timeout(Duration::from_secs(60))
+            .read_timeout(Duration::from_secs(60));
+        match &proxy {
+            Some(proxy) => builder.proxy(proxy.clone().no_proxy(reqwest::NoProxy::from_env())),
+            None => builder,
+        }
     })
 }

@@ -1,6 +1,9 @@
-//! Signature of an `InRelease`, checked by `gpgv`.
+//! Signature of an `InRelease`, checked by `gpgv`, or by `sqv`, which apt uses instead since Debian 13.
 
-use super::{Bench, tools::GPGV};
+use super::{
+    Bench,
+    tools::{GPGV, SQV},
+};
 use crate::error::{BundleError, Result, io_error};
 use std::{fs, path::Path};
 use watchkeep_base::{atomic_file, text_file};
@@ -20,16 +23,26 @@ pub(super) async fn signed_text(
     let (signed, text) = (bench.work.path("InRelease"), bench.work.path("Release"));
     let _ = fs::remove_file(&text);
     atomic_file::write(&signed, in_release, 0o600).map_err(io_error("write", &signed))?;
-    let mut args = vec!["--status-fd".to_owned(), "1".to_owned()];
+    let mut args = Vec::new();
     for (number, ring) in rings(keyring)?.into_iter().enumerate() {
         let path = bench.work.path(&format!("keyring-{number}.gpg"));
         atomic_file::write(&path, &ring, 0o600).map_err(io_error("write", &path))?;
         args.extend(["--keyring".to_owned(), path.display().to_string()]);
     }
     args.extend(["--output".to_owned(), text.display().to_string(), signed.display().to_string()]);
-    let output = GPGV.run(args, &bench.work.path("")).await?;
-    // The exit code is of no use: it is not 0 already when one of several signers is unknown.
-    judge(&output.stdout).map_err(|reason| GPGV.failed(&format!("{reason}: {}", output.stderr)))?;
+    if !GPGV.is_installed() && SQV.is_installed() {
+        args.insert(0, "--cleartext".to_owned());
+        let output = SQV.run(args, &bench.work.path("")).await?;
+        if output.code != Some(0) {
+            return Err(SQV.failed(&format!("the index has no good signature: {}", output.stderr)));
+        }
+    } else {
+        args.insert(0, "--status-fd=1".to_owned());
+        let output = GPGV.run(args, &bench.work.path("")).await?;
+        // The exit code is of no use: it is not 0 already when one of several signers is unknown.
+        let failed = |reason| GPGV.failed(&format!("{reason}: {}", output.stderr));
+        judge(&output.stdout).map_err(failed)?;
+    }
     fs::read_to_string(&text).map_err(io_error("read", &text))
 }
 

@@ -21,6 +21,7 @@ mod watchkeep_binary;
 mod work;
 
 pub use debian::DebianOptions;
+pub use download::{Network, OnProgress, ServerUrl};
 
 use super::{
     catalog::{self, Entry},
@@ -29,13 +30,16 @@ use super::{
     library::{Accepted, Library},
     manifest::{Arch, Install, Item, ItemKind, Manifest, Source},
     sign::CATALOGUE,
-    sum, wkb,
+    sum, unpack, wkb,
 };
 use download::Downloads;
 use std::{
     collections::BTreeMap,
     fs::File,
+    io::Seek as _,
     path::{Path, PathBuf},
+    sync::{Mutex, PoisonError},
+    time::{Duration, Instant},
 };
 use work::WorkDir;
 
@@ -52,6 +56,10 @@ pub struct Request {
     pub out: PathBuf,
     /// Downloads are kept here, by their sums.
     pub cache: PathBuf,
+    /// How upstream is reached.
+    pub network: Network,
+    /// Folder with entries that replace those of the built-in catalogue.
+    pub catalogue: Option<PathBuf>,
 }
 
 /// Where the programs come from.
@@ -73,8 +81,35 @@ pub type Say<'a> = &'a (dyn Fn(&str) + Sync);
 struct Bench<'a> {
     arch: Arch,
     downloads: Downloads,
+    network: Network,
     work: WorkDir,
     say: Say<'a>,
+}
+
+impl<'a> Bench<'a> {
+    fn new(arch: Arch, cache: &Path, network: Network, say: Say<'a>) -> Result<Self> {
+        let downloads = Downloads::new(cache, &network)?;
+        Ok(Self { arch, downloads, network, work: WorkDir::new(cache)?, say })
+    }
+
+    /// Reports the progress of a long download in a line every few seconds.
+    fn progress_lines(&self, label: &str) -> impl Fn(u64, Option<u64>) + Sync {
+        let last_line = Mutex::new(Instant::now());
+        move |bytes, total| {
+            let mut last_line = last_line.lock().unwrap_or_else(PoisonError::into_inner);
+            if last_line.elapsed() >= Duration::from_secs(3) {
+                *last_line = Instant::now();
+                (self.say)(&format!("{label}: {}", progress_text(bytes, total)));
+            }
+        }
+    }
+}
+
+/// `12 of 140 MB`
+#[must_use]
+pub fn progress_text(bytes: u64, total: Option<u64>) -> String {
+    let total = total.map(|total| format!(" of {}", total.div_ceil(1_000_000)));
+    format!("{}{} MB", bytes.div_ceil(1_000_000), total.unwrap_or_default())
 }
 
 /// An archive that will be a blob.
@@ -89,10 +124,8 @@ struct Built {
 /// `Build` for a request that does not fit, `Fetch`, `WrongSum`, `Tool`, `ToolMissing`, `Archive`,
 /// `Io`. An older bundle at `out` is then untouched.
 pub async fn build(request: Request, say: Say<'_>) -> Result<Manifest> {
-    let entries = chosen(catalog::entries()?, &request)?;
-    let work = WorkDir::new(&request.cache)?;
-    let downloads = Downloads::new(&request.cache)?;
-    let bench = Bench { arch: request.arch, downloads, work, say };
+    let entries = chosen(catalog::entries_with(request.catalogue.as_deref())?, &request)?;
+    let bench = Bench::new(request.arch, &request.cache, request.network.clone(), say)?;
     let built = match &request.origin {
         Origin::Debian(options) => debian::build(&bench, &entries, options).await?,
         Origin::Upstream(versions) => upstream::build(&bench, &entries, versions).await?,
@@ -111,45 +144,43 @@ pub async fn build(request: Request, say: Say<'_>) -> Result<Manifest> {
     Ok(manifest)
 }
 
-/// Downloads what `library` lacks of the catalogue's `entries` from upstream, in their versions
-/// and by their sums, and adds it: `up --online`. Returns what was added. Nothing signs these: the
-/// sums are part of this binary, and an archive without one is refused.
+/// One program for `up --online`.
+#[derive(Debug, Clone)]
+pub struct DownloadRequest {
+    /// What to download, in its default version.
+    pub entry: Entry,
+    /// For which machines.
+    pub arch: Arch,
+    /// What the cluster has announced so far.
+    pub recorded: Vec<Item>,
+    /// Holds the download until it is in the library.
+    pub cache: PathBuf,
+    /// How upstream is reached.
+    pub network: Network,
+}
+
+/// Downloads a program from upstream and adds it to `library`. No key signs it: its sum is the catalogue's, or else
+/// the release's own. Hashing and unpacking block.
 ///
 /// # Errors
-/// `Build` for an entry without a sum for this machine; `Fetch`, `WrongSum`, `Archive`, `Io`.
-pub async fn fetch_upstream(
+/// `Build`, `NoSum`, `Fetch`, `WrongSum`, `Archive`, `Io`.
+pub async fn download(
     library: &Library,
-    entries: &[Entry],
-    cache: &Path,
-    say: Say<'_>,
-) -> Result<Vec<String>> {
-    let arch = Arch::current();
-    let mut missing = Vec::new();
-    for entry in entries {
-        if library.has(entry.name.as_str())? {
-            continue;
-        }
-        if entry.archive(None, arch)?.0.sha256.is_none() {
-            let reason = format!(
-                "the catalogue has no sum of {} for {arch}: build a bundle with --from upstream",
-                entry.name
-            );
-            return Err(BundleError::Build(reason));
-        }
-        missing.push(entry.clone());
-    }
-    let downloads = Downloads::new(cache)?;
-    let bench = Bench { arch, downloads, work: WorkDir::new(cache)?, say };
-    let mut added = Vec::new();
-    for one in upstream::build(&bench, &missing, &BTreeMap::new()).await? {
-        install::rehearse(&one.archive, &one.item, &bench.work.path("rehearsal"))?;
-        let io = super::error::io_error("open", &one.archive);
-        let mut content = File::open(&one.archive).map_err(io)?;
-        added.push(one.item.to_string());
-        let row = Accepted { item: one.item, signer: Some(CATALOGUE.to_owned()) };
-        library.add_blob(row, &mut content)?;
-    }
-    Ok(added)
+    request: DownloadRequest,
+    on_progress: OnProgress<'_>,
+) -> Result<Item> {
+    let DownloadRequest { entry, arch, recorded, cache, network } = request;
+    let bench = Bench::new(arch, &cache, network, &|_| {})?;
+    let Built { item, archive } =
+        upstream::item(&bench, &entry, None, &recorded, on_progress).await?;
+    let mut content = File::open(&archive).map_err(super::error::io_error("open", &archive))?;
+    let limits = unpack::Limits::default();
+    unpack::tar_gz(&item.to_string(), &mut content, item.size, item.install.strip, None, limits)?;
+    content.rewind().map_err(super::error::io_error("read", &archive))?;
+    let row = Accepted { item: item.clone(), signer: Some(CATALOGUE.to_owned()) };
+    library.add_blob(row, &mut content)?;
+    let _ = std::fs::remove_file(archive);
+    Ok(item)
 }
 
 /// The entries to build, in the catalogue's order.
@@ -167,8 +198,7 @@ fn chosen(entries: Vec<Entry>, request: &Request) -> Result<Vec<Entry>> {
     let wanted = |entry: &Entry| {
         let offered = match request.origin {
             Origin::Debian(_) => entry.debian.is_some(),
-            // Whoever asks for it by name is told what to do.
-            Origin::Upstream(_) => entry.has_sums(),
+            Origin::Upstream(_) => !entry.on_request,
             Origin::Path(..) => true,
         };
         let asked = request.only.iter().any(|name| name == entry.name.as_str());

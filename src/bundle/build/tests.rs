@@ -7,36 +7,60 @@ use crate::{
 };
 use axum::{
     Router,
+    body::Body,
     extract::{Path as UrlPath, State},
-    http::StatusCode,
+    http::{HeaderMap, StatusCode},
+    response::{IntoResponse as _, Response},
 };
-use std::sync::{
-    Arc, Mutex,
-    atomic::{AtomicUsize, Ordering},
-};
+use futures_util::{StreamExt as _, stream};
+use std::sync::Arc;
 
-/// Serves named bodies; a request beyond those is a 404, the first `broken` ones are 503.
+/// Serves bodies by the last part of the path; any other is a 404. The first `broken` requests get a 503.
 #[derive(Clone, Default)]
 struct Site {
     files: Arc<Mutex<BTreeMap<String, Vec<u8>>>>,
-    requests: Arc<AtomicUsize>,
+    /// Path and first byte of each request.
+    requests: Arc<Mutex<Vec<(String, usize)>>>,
     broken: usize,
+    /// The connection breaks after so many bytes of a body.
+    cut_after: Option<usize>,
+    ignores_ranges: bool,
 }
 
 impl Site {
     async fn start(&self) -> String {
-        let answer = async |State(site): State<Self>, UrlPath(name): UrlPath<String>| {
-            if site.requests.fetch_add(1, Ordering::SeqCst) < site.broken {
-                return Err(StatusCode::SERVICE_UNAVAILABLE);
-            }
-            site.files.lock().unwrap().get(&name).cloned().ok_or(StatusCode::NOT_FOUND)
-        };
-        let app =
-            Router::new().route("/{name}", axum::routing::get(answer)).with_state(self.clone());
+        let app = Router::new().route("/{*path}", axum::routing::get(Self::respond));
+        let app = app.with_state(self.clone());
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let base = format!("http://{}", listener.local_addr().unwrap());
         tokio::spawn(async move { axum::serve(listener, app).await });
         base
+    }
+
+    async fn respond(
+        State(site): State<Self>,
+        UrlPath(path): UrlPath<String>,
+        headers: HeaderMap,
+    ) -> Result<Response, StatusCode> {
+        let range = headers.get("range").filter(|_| !site.ignores_ranges);
+        let digits =
+            range.map(|it| it.to_str().unwrap().replace(|c: char| !c.is_ascii_digit(), ""));
+        let from: usize = digits.map_or(0, |digits| digits.parse().unwrap());
+        site.requests.lock().unwrap().push((path.clone(), from));
+        if site.requests() <= site.broken {
+            return Err(StatusCode::SERVICE_UNAVAILABLE);
+        }
+        let file = site.files.lock().unwrap().get(path.rsplit('/').next().unwrap()).cloned();
+        let rest = file.ok_or(StatusCode::NOT_FOUND)?.split_off(from);
+        let (length, sent) = (rest.len(), rest.len().min(site.cut_after.unwrap_or(usize::MAX)));
+        // The error waits a turn, so that the bytes before it are flushed.
+        let cut = stream::iter((sent < length).then_some(())).then(async |()| {
+            tokio::task::yield_now().await;
+            Err(std::io::Error::other("cut"))
+        });
+        let body = Body::from_stream(stream::iter([Ok(rest[..sent].to_vec())]).chain(cut));
+        let status = if range.is_some() { StatusCode::PARTIAL_CONTENT } else { StatusCode::OK };
+        Ok((status, [("content-length", length)], body).into_response())
     }
 
     fn put(&self, name: &str, body: Vec<u8>) {
@@ -44,7 +68,7 @@ impl Site {
     }
 
     fn requests(&self) -> usize {
-        self.requests.load(Ordering::SeqCst)
+        self.requests.lock().unwrap().len()
     }
 }
 
@@ -81,8 +105,11 @@ struct Shop {
 
 impl Shop {
     async fn open(broken: usize) -> Self {
+        Self::of(Site { broken, ..Site::default() }).await
+    }
+
+    async fn of(site: Site) -> Self {
         let dir = tempfile::tempdir().unwrap();
-        let site = Site { broken, ..Site::default() };
         let archive = release(dir.path());
         let sha256 = sum::of_bytes(&archive);
         let file = format!("hello-1.0.{}.tar.gz", Arch::current());
@@ -94,13 +121,17 @@ impl Shop {
 
     async fn build(&self, archive: &str) -> Result<Vec<Built>> {
         let cache = self.dir.path().join("cache");
-        let bench = Bench {
-            arch: Arch::current(),
-            downloads: Downloads::new(&cache)?,
-            work: WorkDir::new(&cache)?,
-            say: &|_| {},
-        };
+        let bench = Bench::new(Arch::current(), &cache, Network::default(), &|_| {})?;
         upstream::build(&bench, &[entry(&self.base, archive)], &BTreeMap::new()).await
+    }
+
+    fn request(&self, entry: Entry) -> DownloadRequest {
+        let (cache, network) = (self.dir.path().join("cache"), Network::default());
+        DownloadRequest { entry, arch: Arch::current(), recorded: Vec::new(), cache, network }
+    }
+
+    fn library(&self) -> Library {
+        Library::open(&self.dir.path().join("data"), Trust::default()).unwrap()
     }
 
     /// Names of what lies in the download cache.
@@ -156,17 +187,82 @@ async fn a_site_that_stumbles_is_asked_again_and_one_without_the_file_is_not() {
 }
 
 #[tokio::test]
-async fn online_fetches_only_what_is_missing_and_pinned() {
-    let shop = Shop::open(0).await;
-    let library = Library::open(&shop.dir.path().join("data"), Trust::default()).unwrap();
-    let cache = shop.dir.path().join("cache");
-    let fetch = async |archive: &str| {
-        fetch_upstream(&library, &[entry(&shop.base, archive)], &cache, &|_| {}).await
-    };
-    let error = fetch("unverified = true").await.unwrap_err();
-    assert!(error.to_string().contains("has no sum of hello"), "{error}");
+async fn a_download_that_breaks_continues_where_it_ended() {
+    let shop = Shop::of(Site { cut_after: Some(30), ..Site::default() }).await;
+    shop.build(&format!("sha256 = \"{}\"", shop.sha256)).await.unwrap();
+    let starts: Vec<usize> = shop.site.requests.lock().unwrap().iter().map(|it| it.1).collect();
+    assert_eq!(starts[..4], [0, 30, 60, 90], "more attempts than without progress");
+    assert_eq!(shop.cached(), [shop.sha256.as_str()]);
+}
+
+#[tokio::test]
+async fn a_server_without_ranges_is_given_up_and_a_later_run_continues() {
+    let shop =
+        Shop::of(Site { cut_after: Some(30), ignores_ranges: true, ..Site::default() }).await;
     let pinned = format!("sha256 = \"{}\"", shop.sha256);
-    assert_eq!(fetch(&pinned).await.unwrap().len(), 1);
+    assert!(matches!(shop.build(&pinned).await, Err(BundleError::Fetch { .. })));
+    let site = Site { files: Arc::clone(&shop.site.files), ..Site::default() };
+    let shop = Shop { base: site.start().await, site, ..shop };
+    shop.build(&pinned).await.unwrap();
+    assert_eq!(shop.site.requests.lock().unwrap()[0].1, 30);
+}
+
+#[tokio::test]
+async fn the_sum_of_an_entry_without_one_comes_from_upstream_and_never_from_the_mirror() {
+    let (upstream, mirror) = (Shop::open(0).await, Shop::open(0).await);
+    let library = mirror.library();
+    let mut request = mirror.request(entry(&upstream.base, "unverified = true"));
+    let with_login = mirror.base.replace("://", "://ann:horse@");
+    request.network.mirror = Some(format!("{with_login}/files/").try_into().unwrap());
+    let item = download(&library, request.clone(), &|_, _| {}).await.unwrap();
+    assert!(item.origin().starts_with(&upstream.base) && item.origin().ends_with("(not pinned)"));
     assert!(library.install("hello").unwrap().unwrap().programs["hello"].is_file());
-    assert!(fetch(&pinned).await.unwrap().is_empty());
+    let paths = |shop: &Shop| -> Vec<String> {
+        shop.site.requests.lock().unwrap().iter().map(|it| it.0.clone()).collect()
+    };
+    let host = upstream.base.trim_start_matches("http://");
+    assert_eq!(paths(&upstream), ["sums"]);
+    assert_eq!(paths(&mirror), [format!("files/{host}/hello-1.0.{}.tar.gz", Arch::current())]);
+    assert!(mirror.cached().is_empty(), "{:?}", mirror.cached());
+
+    upstream.site.files.lock().unwrap().clear();
+    let error = download(&library, request.clone(), &|_, _| {}).await.unwrap_err();
+    assert!(matches!(error, BundleError::NoSum { .. }), "{error}");
+    // The cluster's record takes the place of the release's list.
+    request.recorded = vec![item];
+    download(&library, request.clone(), &|_, _| {}).await.unwrap();
+    mirror.site.files.lock().unwrap().clear();
+    let error = download(&library, request, &|_, _| {}).await.unwrap_err().to_string();
+    assert!(error.contains("404") && !error.contains("horse"), "{error}");
+}
+
+#[tokio::test]
+async fn sums_are_not_read_over_plain_http_from_another_machine() {
+    let shop = Shop::open(0).await;
+    let request = shop.request(entry("http://releases.invalid", "unverified = true"));
+    let error = download(&shop.library(), request, &|_, _| {}).await.unwrap_err();
+    assert!(error.to_string().contains("only read over HTTPS"), "{error}");
+}
+
+#[tokio::test]
+async fn a_proxy_gets_the_request_for_upstream() {
+    let proxy = Shop::open(0).await;
+    let pinned = format!("sha256 = \"{}\"", proxy.sha256);
+    let mut request = proxy.request(entry("http://releases.invalid", &pinned));
+    request.network.proxy = Some(proxy.base.clone().try_into().unwrap());
+    download(&proxy.library(), request, &|_, _| {}).await.unwrap();
+    assert_eq!(proxy.site.requests(), 1);
+}
+
+#[tokio::test]
+async fn a_release_that_is_the_program_itself_is_packed() {
+    let shop = Shop::open(0).await;
+    shop.site.put("hello", b"#!/bin/sh\n".to_vec());
+    let archive =
+        format!("sha256 = \"{}\"\nurl = \"{}/hello\"", sum::of_bytes(b"#!/bin/sh\n"), shop.base);
+    let mut entry = entry(&shop.base, &archive);
+    (entry.upstream.is_program, entry.upstream.strip) = (true, 0);
+    download(&shop.library(), shop.request(entry), &|_, _| {}).await.unwrap();
+    let program = shop.library().install("hello").unwrap().unwrap().programs["hello"].clone();
+    assert_eq!(std::fs::read(program).unwrap(), b"#!/bin/sh\n");
 }

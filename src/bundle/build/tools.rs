@@ -1,4 +1,4 @@
-//! The two external programs that a build from Debian needs.
+//! The external programs that a build from Debian needs.
 
 use crate::error::{BundleError, Result};
 use std::{
@@ -18,12 +18,13 @@ pub(super) struct Tool {
 }
 
 pub(super) const GPGV: Tool = Tool { name: "gpgv", package: "gpgv" };
+pub(super) const SQV: Tool = Tool { name: "sqv", package: "sqv" };
 pub(super) const DPKG_DEB: Tool = Tool { name: "dpkg-deb", package: "dpkg" };
 
 impl Tool {
     /// Runs it in `cwd`; any exit code comes back.
     pub(super) async fn run(self, args: Vec<String>, cwd: &Path) -> Result<RunOutput> {
-        let search = std::env::var("PATH").unwrap_or_else(|_| "/usr/bin:/bin".to_owned());
+        let search = search_path();
         let exe = self.find(&search)?;
         let env = BTreeMap::from([
             ("PATH".to_owned(), search),
@@ -45,6 +46,10 @@ impl Tool {
         })
     }
 
+    pub(super) fn is_installed(self) -> bool {
+        self.find(&search_path()).is_ok()
+    }
+
     pub(super) fn failed(self, reason: &str) -> BundleError {
         BundleError::Tool { tool: self.name, reason: reason.trim().to_owned() }
     }
@@ -58,6 +63,10 @@ impl Tool {
             .find(executable)
             .ok_or(BundleError::ToolMissing { tool: self.name, package: self.package })
     }
+}
+
+fn search_path() -> String {
+    std::env::var("PATH").unwrap_or_else(|_| "/usr/bin:/bin".to_owned())
 }
 
 #[cfg(test)]

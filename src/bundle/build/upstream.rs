@@ -1,57 +1,110 @@
 //! Items from the projects' own releases, whose archives are taken as they are.
 
-use super::{Bench, Built, built, upstream_install};
+use super::{Bench, Built, OnProgress, built, upstream_install};
 use crate::{
     catalog::{Archive, Entry},
     error::{BundleError, Result},
-    manifest::Source,
+    manifest::{Item, NOT_PINNED, Source},
+    pack::{self, PackFile},
     sum,
 };
-use std::collections::BTreeMap;
+use reqwest::Url;
+use std::{collections::BTreeMap, net::IpAddr};
+use watchkeep_base::error_chain::ErrorChain;
 
 const SUMS_MAX_BYTES: u64 = 1 << 20;
 
+/// Downloads all that can be had before it reports those that cannot: the next run finds them in the cache.
 pub(super) async fn build(
     bench: &Bench<'_>,
     entries: &[Entry],
     versions: &BTreeMap<String, String>,
 ) -> Result<Vec<Built>> {
-    let mut items = Vec::new();
+    let (mut items, mut errors) = (Vec::new(), Vec::new());
     for entry in entries {
         let version = versions.get(entry.name.as_str()).map(String::as_str);
-        let (archive, url, sums) = entry.archive(version, bench.arch)?;
-        (bench.say)(&format!("{} {}", entry.name, archive.version));
-        items.push(item(bench, entry, archive, url, sums.as_deref()).await?);
+        let label = format!("{} {}", entry.name, version.unwrap_or(&entry.upstream.version));
+        (bench.say)(&label);
+        match item(bench, entry, version, &[], &bench.progress_lines(&label)).await {
+            Ok(item) => items.push(item),
+            Err(error) => errors.push((label.clone(), error)),
+        }
     }
-    Ok(items)
+    if errors.len() > 1 {
+        let lines =
+            errors.iter().map(|(label, error)| format!("\n  {label}: {}", ErrorChain(error)));
+        return Err(BundleError::Build(format!(
+            "{} programs could not be downloaded; another run continues where this one ended:{}",
+            errors.len(),
+            lines.collect::<String>()
+        )));
+    }
+    errors.pop().map_or(Ok(items), |(_, error)| Err(error))
 }
 
-async fn item(
+/// `recorded` are items that a cluster has run. The sum of one of them counts like that of the catalogue.
+pub(super) async fn item(
+    bench: &Bench<'_>,
+    entry: &Entry,
+    version: Option<&str>,
+    recorded: &[Item],
+    on_progress: OnProgress<'_>,
+) -> Result<Built> {
+    let (archive, url, sums_url) = entry.archive(version, bench.arch)?;
+    let source = Source::Upstream { url: url.clone() };
+    let recorded = recorded.iter().find(|item| item.source == source && !entry.upstream.is_program);
+    let sha256 = match (&archive.sha256, recorded) {
+        (Some(sha256), _) if !archive.unverified => sha256.clone(),
+        (_, Some(item)) => item.sha256.clone(),
+        _ => sum_of_release(bench, entry, archive, &url, sums_url).await?,
+    };
+    let urls = [bench.network.source_of(&url)];
+    let mut file = bench.downloads.pinned(&urls, &sha256, None, on_progress).await?;
+    if entry.upstream.is_program {
+        let program =
+            |path: &String| (path.clone(), PackFile { from: file.clone(), executable: true });
+        let packed = bench.work.path(&format!("{}.tar.gz", entry.name));
+        pack::tar_gz(&packed, &entry.upstream.programs.values().map(program).collect())?;
+        file = packed;
+    }
+    let mut install = upstream_install(entry);
+    install.traits.extend(archive.sha256.is_none().then(|| NOT_PINNED.to_owned()));
+    built(entry, &archive.version, archive.arch, source, install, &file)
+}
+
+/// Never from the mirror, which could then serve any file with a sum that fits it.
+async fn sum_of_release(
     bench: &Bench<'_>,
     entry: &Entry,
     archive: &Archive,
-    url: String,
-    sums_url: Option<&str>,
-) -> Result<Built> {
-    let sha256 = match (&archive.sha256, sums_url) {
-        (Some(sha256), _) if !archive.unverified => sha256.clone(),
-        (_, None) => return Err(by_hand(entry, &archive.version, &url)),
-        (known, Some(sums_url)) => {
-            let sums = bench.downloads.small(sums_url, SUMS_MAX_BYTES).await?;
-            let file = url.rsplit('/').next().unwrap_or_default();
-            released_sum(&String::from_utf8_lossy(&sums), file, sums_url, known.as_deref())?
-        }
-    };
-    let file = bench.downloads.pinned(std::slice::from_ref(&url), &sha256, None, bench.say).await?;
-    let source = Source::Upstream { url };
-    built(entry, &archive.version, archive.arch, source, upstream_install(entry), &file)
+    url: &str,
+    sums_url: Option<String>,
+) -> Result<String> {
+    let sums_url = sums_url.ok_or_else(|| by_hand(entry, &archive.version, url))?;
+    if !is_authenticated(&sums_url) {
+        return Err(BundleError::Build(format!(
+            "sums are only read over HTTPS, not from {sums_url}"
+        )));
+    }
+    let sums = bench.downloads.small(&sums_url, SUMS_MAX_BYTES).await.map_err(|error| {
+        BundleError::NoSum { name: entry.name.to_string(), source: Box::new(error) }
+    })?;
+    let file = url.rsplit('/').next().unwrap_or_default();
+    released_sum(&String::from_utf8_lossy(&sums), file, &sums_url, archive.sha256.as_deref())
+}
+
+/// Nobody is on the way to a loopback address.
+fn is_authenticated(url: &str) -> bool {
+    let is_loopback = |host: &str| host.parse::<IpAddr>().is_ok_and(|it| it.is_loopback());
+    Url::parse(url)
+        .is_ok_and(|url| url.scheme() == "https" || url.host_str().is_some_and(is_loopback))
 }
 
 /// For a release whose download nothing proves.
 fn by_hand(entry: &Entry, version: &str, url: &str) -> BundleError {
     let name = &entry.name;
     BundleError::Build(format!(
-        "no sums of {name} are published: download {url} yourself into a folder, and build with \
+        "no sum of this {name} is known or published: download {url} yourself into a folder, and build with \
          --from path --dir FOLDER --only {name} --component-version {name}={version}"
     ))
 }

@@ -73,6 +73,8 @@ mod tests {
                 arch: Arch::Arm64,
                 out: out.clone(),
                 cache: dir.path().join("cache"),
+                network: Default::default(),
+                catalogue: None,
             }
         };
         build(request(&[], &[(NAME, "2.0.0")]), &|_| {}).await.unwrap_err();

@@ -14,11 +14,7 @@ pub(super) struct WorkDir(PathBuf);
 impl WorkDir {
     pub(super) fn new(cache: &Path) -> Result<Self> {
         fs::create_dir_all(cache).map_err(io_error("create", cache))?;
-        let path = cache.join(format!(
-            "work-{}-{}",
-            std::process::id(),
-            watchkeep_base::clock::now_unix_ms()
-        ));
+        let path = cache.join(format!("work-{:016x}", watchkeep_base::random::next_u64()));
         // The work of another user or build is never ours: this fails where it exists.
         DirBuilder::new().mode(0o700).create(&path).map_err(io_error("create", &path))?;
         Ok(Self(path))

@@ -113,16 +113,38 @@ fn paths_that_lead_out_are_refused_in_every_disguise() {
 }
 
 #[test]
-fn anything_but_files_and_directories_is_refused() {
-    refused(&[Raw::link(EntryType::Symlink, "l", "/etc/passwd")], "neither file nor directory");
-    refused(&[Raw::link(EntryType::Symlink, "l", "x"), Raw::file("l")], "neither");
-    refused(&[Raw::link(EntryType::Symlink, "d", "/tmp"), Raw::file("d/x")], "neither");
-    refused(&[Raw::file("a"), Raw::link(EntryType::Link, "h", "a")], "neither");
+fn links_to_files_of_the_archive_become_those_files() {
+    let members = [
+        Raw::link(EntryType::Symlink, "top/bin/early", "../lib/late"),
+        Raw::new(EntryType::Regular, b"top/lib/file", b"content"),
+        Raw::link(EntryType::Symlink, "top/lib/late", "./file"),
+        Raw::link(EntryType::Link, "top/hard", "top/lib/file"),
+        Raw::new(EntryType::GNULongLink, b"l", b"lib/file\0"),
+        Raw::link(EntryType::Symlink, "top/long", "cut"),
+        Raw::link(EntryType::Symlink, "top/folder", "lib"),
+        Raw::link(EntryType::Symlink, "top/circle", "circle"),
+    ];
+    let (bytes, dir) = (archive(&members), tempfile::tempdir().unwrap());
+    let into = Dir::open_ambient_dir(dir.path(), ambient_authority()).unwrap();
+    tar_gz("a", &mut &bytes[..], bytes.len() as u64, 1, Some(&into), Limits::default()).unwrap();
+    for path in ["bin/early", "lib/late", "hard", "long"] {
+        assert_eq!(fs::read(dir.path().join(path)).unwrap(), b"content", "{path}");
+    }
+    assert!(only_files_and_directories(dir.path()) && !dir.path().join("folder").exists());
+}
+
+#[test]
+fn devices_and_links_that_lead_out_are_refused() {
+    refused(&[Raw::link(EntryType::Symlink, "l", "/etc/passwd")], "leads out");
+    refused(&[Raw::link(EntryType::Symlink, "a/l", "../../x")], "leads out");
+    refused(&[Raw::link(EntryType::Link, "h", "../x")], "leads out");
+    refused(&[Raw::link(EntryType::Symlink, "l", "x"), Raw::file("l")], "twice");
+    refused(&[Raw::link(EntryType::Symlink, "d", "."), Raw::file("d/x")], "twice");
     for kind in [EntryType::Char, EntryType::Block, EntryType::Fifo, EntryType::Continuous] {
         refused(&[Raw::new(kind, b"dev", b"")], "neither");
     }
     refused(&[Raw::new(EntryType::GNUSparse, b"s", b"x")], "neither");
-    refused(&[Raw::new(EntryType::GNULongLink, b"l", b"/etc/passwd"), Raw::file("x")], "neither");
+    refused(&[Raw::new(EntryType::GNULongLink, b"l", b"/etc/passwd"), Raw::file("x")], "is none");
     refused(&[Raw::new(EntryType::Regular, b"dir/", b"x")], "named like a directory");
 }
 
@@ -142,7 +164,7 @@ fn sizes_that_lie_are_refused() {
     refused(&[long], "");
     refused(&[Raw::pax(&[("size", "1")]), Raw::file("x")], "`size` record");
     refused(&[Raw::pax(&[("GNU.sparse.size", "1")]), Raw::file("x")], "record");
-    refused(&[Raw::pax(&[("linkpath", "/etc/passwd")]), Raw::file("x")], "record");
+    refused(&[Raw::pax(&[("linkpath", "/etc/passwd")]), Raw::file("x")], "is none");
     let huge_name =
         Raw { announced: 1 << 33, ..Raw::new(EntryType::GNULongName, b"long", b"name") };
     refused(&[huge_name], "extension header claims");

@@ -1,7 +1,8 @@
 //! Unpacks archives that somebody else made, with no way out of the target directory.
 //!
 //! Only regular files and directories exist afterwards, with modes 0644, 0755 and 0755 for
-//! directories; anything else in the archive refuses the whole of it. Writing goes through a
+//! directories. A link to one of these files becomes that file; a link that leads out, or a device,
+//! refuses the whole archive. Writing goes through a
 //! `cap_std` directory handle, so that a mistake in the checks here still cannot leave it.
 //! Count, bytes and compression ratio are capped, and memory does not grow with the archive's
 //! content. Extension headers are read by hand and not by the tar crate, because that reads
@@ -9,6 +10,7 @@
 
 #[cfg(test)]
 mod corpus;
+mod links;
 mod path_set;
 mod tar;
 

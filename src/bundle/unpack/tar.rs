@@ -2,6 +2,7 @@
 
 use super::{
     Limits, Unpacked,
+    links::{self, Links},
     path_set::{EntryKind, PathSet},
     tree_path,
 };
@@ -25,6 +26,8 @@ pub(super) fn unpack<R: Read>(
         into,
         seen: PathSet::default(),
         long_name: None,
+        long_target: None,
+        links: Links::default(),
         done: Unpacked { files: 0, bytes: 0 },
     };
     let mut entries = 0;
@@ -49,6 +52,9 @@ struct Walk<'a> {
     seen: PathSet,
     /// For the next member, from an extension header.
     long_name: Option<Vec<u8>>,
+    /// The same for where a link leads.
+    long_target: Option<Vec<u8>>,
+    links: Links,
     done: Unpacked,
 }
 
@@ -56,19 +62,29 @@ impl Walk<'_> {
     fn entry<R: Read>(&mut self, mut entry: tar::Entry<'_, R>) -> Result<(), String> {
         let header_name = entry.header().path_bytes().into_owned();
         match entry.header().entry_type() {
-            EntryType::GNULongName => {
-                let name = read_extension(&mut entry)?;
-                let end = name.iter().position(|byte| *byte == 0).unwrap_or(name.len());
-                self.set_long_name(name[..end].to_vec())
+            EntryType::GNULongName => self.set_long_name(until_nul(read_extension(&mut entry)?)),
+            EntryType::GNULongLink => {
+                self.long_target = Some(until_nul(read_extension(&mut entry)?));
+                Ok(())
             }
-            EntryType::XHeader => match pax_path(&read_extension(&mut entry)?)? {
-                Some(name) => self.set_long_name(name),
-                None => Ok(()),
+            EntryType::XHeader => {
+                let [name, target] = pax_paths(&read_extension(&mut entry)?)?;
+                self.long_target = target.or(self.long_target.take());
+                name.map_or(Ok(()), |name| self.set_long_name(name))
+            }
+            EntryType::XGlobalHeader => match pax_paths(&read_extension(&mut entry)?)? {
+                [None, None] => Ok(()),
+                _ => Err("a global header names a path".to_owned()),
             },
-            EntryType::XGlobalHeader => match pax_path(&read_extension(&mut entry)?)? {
-                Some(_) => Err("a global header names a path".to_owned()),
-                None => Ok(()),
-            },
+            kind @ (EntryType::Symlink | EntryType::Link) => {
+                let name = self.long_name.take().unwrap_or(header_name);
+                let short = entry.header().link_name_bytes().unwrap_or_default().into_owned();
+                let target = self.long_target.take().unwrap_or(short);
+                self.link(&name, &target, kind == EntryType::Symlink)
+            }
+            _ if self.long_target.is_some() => {
+                Err("a header names the target of a link for a member that is none".to_owned())
+            }
             EntryType::Directory => {
                 let name = self.long_name.take().unwrap_or(header_name);
                 self.directory(&name)
@@ -119,6 +135,23 @@ impl Walk<'_> {
         }
         self.done.files += 1;
         self.done.bytes += written;
+        self.links.add_file(path);
+        Ok(())
+    }
+
+    fn link(&mut self, name: &[u8], target: &[u8], is_symbolic: bool) -> Result<(), String> {
+        let in_tree = |name: &[u8]| {
+            tree_path(name, self.strip)?
+                .ok_or_else(|| format!("`{}` is not inside the top directory", name.escape_ascii()))
+        };
+        let path = in_tree(name)?;
+        let target =
+            if is_symbolic { links::symbolic_target(&path, target)? } else { in_tree(target)? };
+        self.seen.note(&path, EntryKind::File)?;
+        if let Some((parent, _)) = path.rsplit_once('/') {
+            self.make_directory(parent)?;
+        }
+        self.links.add_link(path, target);
         Ok(())
     }
 
@@ -147,6 +180,9 @@ impl Walk<'_> {
             return Err("it holds no file".to_owned());
         }
         if let Some(into) = self.into {
+            for (link, file) in self.links.resolved() {
+                into.hard_link(file, into, link).map_err(|error| cannot("link", link, &error))?;
+            }
             for path in self.seen.directories() {
                 into.set_permissions(path, Permissions::from_mode(0o755))
                     .map_err(|error| cannot("chmod", path, &error))?;
@@ -166,21 +202,27 @@ fn read_extension<R: Read>(entry: &mut tar::Entry<'_, R>) -> Result<Vec<u8>, Str
     Ok(bytes)
 }
 
-/// The `path` record. Records that change how much of the archive a member covers, or what it
+fn until_nul(mut name: Vec<u8>) -> Vec<u8> {
+    name.truncate(name.iter().position(|byte| *byte == 0).unwrap_or(name.len()));
+    name
+}
+
+/// The records `path` and `linkpath`. Records that change how much of the archive a member covers, or what it
 /// is, are refused: readers disagree on them, and honest archives have none.
-fn pax_path(records: &[u8]) -> Result<Option<Vec<u8>>, String> {
-    let mut path = None;
+fn pax_paths(records: &[u8]) -> Result<[Option<Vec<u8>>; 2], String> {
+    let [mut path, mut target] = [None, None];
     for record in PaxExtensions::new(records) {
         let record = record.map_err(unreadable)?;
         match record.key_bytes() {
             b"path" => path = Some(record.value_bytes().to_vec()),
-            key if key == b"size" || key == b"linkpath" || key.starts_with(b"GNU.sparse") => {
+            b"linkpath" => target = Some(record.value_bytes().to_vec()),
+            key if key == b"size" || key.starts_with(b"GNU.sparse") => {
                 return Err(format!("an extension header has a `{}` record", key.escape_ascii()));
             }
             _ => {}
         }
     }
-    Ok(path)
+    Ok([path, target])
 }
 
 fn unreadable(error: io::Error) -> String {

@@ -119,8 +119,14 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
         line.extend(["acknowledged", "monitor"].map(name));
     }
     output::line(&output::table(&heads, &lines))?;
-    for node in alerts["missing"].as_array().into_iter().flatten() {
-        output::talk(&format!("warning: the alertmanager of node {node} does not answer"));
+    for id in alerts["missing"].as_array().into_iter().flatten() {
+        let status = client::run(client.get("/api/v1/status", &[]))?;
+        let mut nodes = status["nodes"].as_array().into_iter().flatten();
+        let name = nodes.find(|node| node["id"] == *id).map_or(id, |node| &node["name"]);
+        output::talk(&format!(
+            "warning: the alertmanager of {} does not respond",
+            name.as_str().unwrap_or_default()
+        ));
     }
     Ok(Exit::Done)
 }

@@ -9,8 +9,8 @@ use anyhow::Context as _;
 use clap::{Args, ValueEnum};
 use std::{collections::BTreeMap, path::PathBuf};
 use watchkeep_bundle::{
-    Arch, Bundle,
-    build::{self, DebianOptions, Origin, Request},
+    Arch, Bundle, Manifest,
+    build::{self, DebianOptions, Network, Origin, Request, ServerUrl},
 };
 
 /// Flags of `bundle build`.
@@ -41,7 +41,7 @@ pub(super) struct BuildArgs {
     /// Directory with archives, component folders or programs (path)
     #[arg(long, value_name = "DIR", required_if_eq("from", "path"))]
     dir: Option<PathBuf>,
-    /// Base URL [default: from the machine's apt sources] (debian)
+    /// Base URL of a Debian mirror [default: from the machine's apt sources], or of a mirror of upstream
     #[arg(long, value_name = "URL")]
     mirror: Option<String>,
     /// Keys of the mirror [default: from the machine's apt sources] (debian)
@@ -56,9 +56,44 @@ pub(super) struct BuildArgs {
     /// Sign the bundle with the secret key in this file
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
+    #[command(flatten)]
+    downloads: DownloadFlags,
+}
+
+/// Flags of all commands that download programs.
+#[derive(Debug, Args)]
+pub(super) struct DownloadFlags {
     /// Where downloads are kept [default: the user's cache folder]
     #[arg(long, env = "WATCHKEEP_CACHE", value_name = "DIR")]
     cache: Option<PathBuf>,
+    /// Folder with catalogue entries that replace the built-in ones
+    #[arg(long, env = "WATCHKEEP_CATALOGUE", value_name = "DIR")]
+    pub(super) catalogue: Option<PathBuf>,
+}
+
+impl DownloadFlags {
+    /// A request for all that `origin` has. The mirror of upstream is `mirror`, or else `WATCHKEEP_MIRROR`, where a
+    /// password is in no process list.
+    pub(super) fn request(
+        &self,
+        origin: Origin,
+        arch: Arch,
+        mirror: Option<String>,
+        out: PathBuf,
+    ) -> Result<Request, Stop> {
+        let mirror = mirror.or_else(|| std::env::var("WATCHKEEP_MIRROR").ok());
+        let mirror = mirror.filter(|url| !url.is_empty()).map(ServerUrl::try_from).transpose();
+        let mirror = mirror.map_err(|wrong| Stop::Usage(format!("the mirror: {wrong}")))?;
+        let cache = self.cache.clone().map_or_else(default_cache, Ok)?.join("downloads");
+        let (network, catalogue) = (Network { mirror, proxy: None }, self.catalogue.clone());
+        Ok(Request { origin, only: Vec::new(), arch, out, cache, network, catalogue })
+    }
+}
+
+/// Builds, with progress on the terminal.
+pub(super) fn run(request: Request) -> Result<Manifest, Stop> {
+    let runtime = tokio::runtime::Runtime::new().context("cannot start the runtime")?;
+    Ok(runtime.block_on(build::build(request, &|line| output::talk(line)))?)
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -74,9 +109,7 @@ enum From {
 pub(super) fn build(common: &Common, args: BuildArgs) -> Outcome {
     let key = args.key.as_deref().map(super::keys::read_secret_key).transpose()?;
     let out = args.out.clone();
-    let request = request(args)?;
-    let runtime = tokio::runtime::Runtime::new().context("cannot start the runtime")?;
-    let manifest = runtime.block_on(build::build(request, &|line| output::talk(line)))?;
+    let manifest = run(request(args)?)?;
     if let Some(key) = key {
         Bundle::inspect(&out)?.sign_to(&key, &out)?;
     }
@@ -90,7 +123,7 @@ fn request(args: BuildArgs) -> Result<Request, Stop> {
     if arch == Arch::Any {
         return Err(Stop::Usage("say which architecture: --arch amd64 or arm64".into()));
     }
-    let cache = args.cache.map_or_else(default_cache, Ok)?.join("downloads");
+    let mirror = args.mirror.clone().filter(|_| args.from == From::Upstream);
     let origin = match args.from {
         From::Upstream => Origin::Upstream(versions),
         From::Path => Origin::Path(args.dir.unwrap_or_default(), versions),
@@ -102,7 +135,7 @@ fn request(args: BuildArgs) -> Result<Request, Stop> {
             etc_apt: "/etc/apt".into(),
         }),
     };
-    Ok(Request { origin, only: args.only, arch, out: args.out, cache })
+    Ok(Request { only: args.only, ..args.downloads.request(origin, arch, mirror, args.out)? })
 }
 
 fn versions(pairs: &[String]) -> Result<BTreeMap<String, String>, Stop> {

@@ -1,4 +1,4 @@
-//! `watchkeep bundle list · import · export · prune` on a data directory, and `embed`.
+//! `watchkeep bundle list · import · export · prune` on a data directory.
 
 use super::{
     super::{
@@ -12,7 +12,7 @@ use super::{
 use anyhow::Context as _;
 use clap::Args;
 use std::path::{Path, PathBuf};
-use watchkeep_bundle::{Accepted, Bundle, Library, PublicKey, Trust, embed as embedding};
+use watchkeep_bundle::{Accepted, Bundle, Library, PublicKey};
 
 /// Which data directory.
 #[derive(Debug, Args)]
@@ -75,22 +75,6 @@ pub(super) struct PruneArgs {
     keep: u16,
     #[command(flatten)]
     data: DataFlags,
-}
-
-/// Flags of `bundle embed`.
-#[derive(Debug, Args)]
-#[command(after_help = "Example:
-  watchkeep bundle embed components.wkb --out watchkeep-full
-      copy watchkeep-full to a machine without a network: it needs nothing else")]
-pub(super) struct EmbedArgs {
-    /// Bundle to append
-    bundle: PathBuf,
-    /// Binary to write; may replace the old one
-    #[arg(long, value_name = "FILE")]
-    out: PathBuf,
-    /// Binary to start from [default: this one]
-    #[arg(long, value_name = "FILE", default_value = "/proc/self/exe")]
-    binary: PathBuf,
 }
 
 impl DataFlags {
@@ -170,15 +154,4 @@ pub(super) fn prune(common: &Common, args: &PruneArgs) -> Outcome {
         }
     }
     Ok(Exit::Done)
-}
-
-pub(super) fn embed(args: &EmbedArgs) -> Outcome {
-    embedding::append(&args.binary, &args.bundle, &args.out)?;
-    // Read back as `up` will: whoever signed it, the parts must fit.
-    let trust = Trust { keys: Vec::new(), allow_unsigned: true };
-    match embedding::of(&args.out, &trust) {
-        Ok(Some(_)) | Err(watchkeep_bundle::BundleError::Untrusted { .. }) => Ok(Exit::Done),
-        Ok(None) => Err(anyhow::anyhow!("{} carries no bundle", args.out.display()).into()),
-        Err(error) => Err(error.into()),
-    }
 }

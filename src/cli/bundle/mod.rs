@@ -4,6 +4,7 @@
 mod back;
 mod build;
 mod data;
+mod embed;
 mod keys;
 mod look;
 
@@ -40,8 +41,8 @@ enum BundleCommand {
     Import(data::ImportArgs),
     /// Write what a node's data directory holds to a bundle
     Export(data::ExportArgs),
-    /// Append a bundle to the binary: one file with everything
-    Embed(data::EmbedArgs),
+    /// Make one file with the binary and all programs, for sites without internet
+    Embed(embed::EmbedArgs),
     /// Compare two bundles
     Diff(look::DiffArgs),
     /// Remove old versions from a node's data directory
@@ -82,7 +83,7 @@ pub(super) fn run(common: &Common, args: BundleArgs) -> Outcome {
         BundleCommand::List(args) => data::list(common, &args),
         BundleCommand::Import(args) => data::import(common, &args),
         BundleCommand::Export(args) => data::export(common, &args),
-        BundleCommand::Embed(args) => data::embed(&args),
+        BundleCommand::Embed(args) => embed::embed(&args),
         BundleCommand::Diff(args) => look::diff(common, &args),
         BundleCommand::Prune(args) => data::prune(common, &args),
         BundleCommand::Back(args) => back::back(common, &args),
@@ -108,7 +109,7 @@ fn row(item: &Item) -> Vec<String> {
         item.arch.to_string(),
         format!("{:.1} MB", megabytes(item.size)),
         item.licence.clone(),
-        item.source.to_string(),
+        item.origin(),
     ]
 }
 

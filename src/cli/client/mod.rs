@@ -134,6 +134,12 @@ impl Client {
                     refused => return Err(refused),
                 },
                 // Only what never arrived may be sent to another node.
+                Err(error) if error.is_connect() && self.is_local() => {
+                    let advice = "the node on this machine is not running: its log is in the data directory, \
+                                  and `watchkeep check --machine` shows whether the disk is full";
+                    last =
+                        Some(anyhow!("{advice} ({})", anyhow!(error.without_url()).root_cause()));
+                }
                 Err(error) if error.is_connect() => {
                     last = Some(anyhow!(error.without_url()).context(format!("{base}: no answer")));
                 }

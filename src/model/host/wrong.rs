@@ -52,8 +52,10 @@ pub fn wrong(kept: &StoredHost, same: &[&str]) -> Vec<Wrong> {
         let message = format!("its agent cannot carry out its instructions: {trouble}");
         add(HostFault::Agent, trouble, None, message);
     }
-    for (name, _) in report.exporters.iter().filter(|(_, exporter)| exporter.is_down()) {
-        let message = format!("its exporter {name} is not running");
+    for (name, exporter) in report.exporters.iter().filter(|(_, exporter)| exporter.is_down()) {
+        let cause = exporter.error.as_deref().and_then(|error| error.lines().next());
+        let cause = cause.map(|cause| format!(": {cause}")).unwrap_or_default();
+        let message = format!("its exporter {name} is not running{cause}");
         add(HostFault::Exporter, name, None, message);
     }
     if let Some(twin) = &kept.twin {

@@ -3,6 +3,7 @@
 //! which the program's own checker judges; our own fields are snake_case.
 
 mod accounts;
+mod backups;
 pub mod channel;
 mod daily_summary;
 mod dashboard;
@@ -24,6 +25,7 @@ mod storage;
 mod tuning;
 
 pub use accounts::{Grant, NoWallPage, Role, RoleName, RoleRef, Token, User, Wall, WallPage};
+pub use backups::BackupSettings;
 pub use channel::{Channel, ChannelKind, MailTls};
 pub use daily_summary::DailySummary;
 pub use dashboard::Dashboard;

@@ -1,7 +1,7 @@
 //! The settings of the cluster.
 
-use super::{DailySummary, ScheduledReport, SignInSettings, StorageSettings};
-use crate::language::Language;
+use super::{BackupSettings, DailySummary, ScheduledReport, SignInSettings, StorageSettings};
+use crate::{Kind, cluster::DeclaredState, language::Language};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -53,12 +53,23 @@ pub struct Settings {
     pub outgoing: OutgoingSettings,
     /// Which bundles of components are taken.
     pub bundles: BundleSettings,
+    /// Backups on a schedule; none = only by hand.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub backups: Option<BackupSettings>,
     /// When a change undoes itself.
     pub safety: SafetySettings,
     /// How long the audit is kept.
     pub audit: AuditSettings,
     /// Who may sign in besides the accounts of this site. Only an admin can change it.
     pub sign_in: SignInSettings,
+}
+
+impl Settings {
+    /// Those of a cluster; the defaults where none are declared, or they cannot be read.
+    #[must_use]
+    pub fn of(state: &DeclaredState) -> Self {
+        state.get(Kind::Settings, "default").and_then(|it| it.spec_as().ok()).unwrap_or_default()
+    }
 }
 
 /// Part of [`Settings`].
@@ -188,6 +199,12 @@ pub struct BundleSettings {
     /// Public keys (`wkpub1.…`) whose bundles every node takes, besides the release keys and those
     /// of the node's own `--trust`.
     pub trusted_keys: Vec<String>,
+    /// Nodes download the programs that the cluster needs from their projects, as with `--online`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub online: bool,
+    /// Programs that are downloaded although nothing declared needs them: `grafana`, `thanos`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub download: Option<Vec<String>>,
 }
 
 /// Part of [`Settings`]: a change that a program refuses, or after which targets fall, is undone.

@@ -26,6 +26,28 @@ pub(super) const PAGES: &[Page] = &[
         "提示中写明了地址，以及哪些节点尝试过连接。在该机器上开放 8421 端口，或者用 `watchkeep up --advertise ADDRESS` 启动它：地址会保存在节点上。",
     ),
     p(
+        "WK-3003",
+        "No Prometheus is responding",
+        "All nodes that run this Prometheus are silent. Unless they only cannot be reached from here, its targets are not scraped and its rules are not evaluated.",
+        "With a quorum, another node starts one within a minute. Without one, bring a node back, or make a new cluster of what is left: `watchkeep recover`.",
+    )
+    .zh(
+        "没有 Prometheus 响应",
+        "运行这个 Prometheus 的节点全部没有响应。除非只是从本节点无法连接它们，否则它的目标不再被采集，规则也不再求值。",
+        "有法定多数时，另一个节点会在一分钟内启动一个。没有法定多数时，请恢复一个节点，或者用剩余的数据建立新集群：`watchkeep recover`。",
+    ),
+    p(
+        "WK-3004",
+        "Node has stopped: its storage failed",
+        "The node could not write to its data directory, usually because the disk is full, and has stopped. Nothing that it acknowledged is lost, and its programs keep running.",
+        "Make room on that disk, or repair it. As a service the node then starts by itself and catches up.",
+    )
+    .zh(
+        "节点因存储故障而停止",
+        "节点无法写入数据目录，通常是因为磁盘已满，因此已经停止。已确认的写入不会丢失，它运行的程序继续运行。",
+        "请清理或修复那块磁盘。作为服务运行的节点随后会自动启动并追上集群。",
+    ),
+    p(
         "WK-3011",
         "Configuration rejected by a node's checker",
         "The component's own checker (promtool, amtool) rejects the rendered files on this node. The last good configuration stays in use.",
@@ -61,13 +83,13 @@ pub(super) const PAGES: &[Page] = &[
     p(
         "WK-3014",
         "Component not installed",
-        "The component should run on this node, but no bundle contains a build of it.",
-        "Put the `.wkb` file into the node's data directory: it is found within half a minute. Or start the node with `--bundle FILE`.",
+        "The component should run on this node, but no bundle contains a build of it that can run there.",
+        "Put the `.wkb` file into the node's data directory: it is found within half a minute. Or start the node with `--online` or `--bundle FILE`.",
     )
     .zh(
         "组件未安装",
-        "此节点应当运行该组件，但没有组件包提供适用的程序。",
-        "把 `.wkb` 文件放进节点的数据目录，半分钟内就会被发现；或者用 `--bundle FILE` 启动节点。",
+        "此节点应当运行该组件，但没有组件包提供能在此运行的程序。",
+        "把 `.wkb` 文件放进节点的数据目录，半分钟内就会被发现；或者用 `--online` 或 `--bundle FILE` 启动节点。",
     ),
     p(
         "WK-3015",
@@ -137,14 +159,14 @@ pub(super) const PAGES: &[Page] = &[
     ),
     p(
         "WK-3021",
-        "Components come from upstream",
-        "Components that no bundle contains are being downloaded from their projects' sites (`--online`), or the download failed. The message shows the progress, or the reason and the next attempt.",
-        "Wait for the download. If the sites cannot be reached, build a bundle elsewhere (`watchkeep bundle build --from upstream`) and put it into the node's data directory.",
+        "A program cannot be downloaded",
+        "The cluster needs a program that no node has, and its download failed. The message has the reason and the next attempt, which continues where this one ended. Other downloads go on.",
+        "Set `mirror` or `proxy` under `[bundle]` in the conf file. Without any way out, build a bundle elsewhere (`watchkeep bundle build --from upstream`) and put it into the node's data directory.",
     )
     .zh(
-        "组件从上游下载",
-        "组件包中没有的组件正在从各项目的官方网站下载（`--online`），或者下载失败。提示中有进度，或者失败原因和下次重试的时间。",
-        "等待下载完成。如果无法访问这些网站，请在其他机器上制作组件包（`watchkeep bundle build --from upstream`），再放进节点的数据目录。",
+        "程序无法下载",
+        "集群需要的程序在所有节点上都没有，而且下载失败。提示中有失败原因和下次重试的时间，重试会从中断处继续。其他下载不受影响。",
+        "请在配置文件的 `[bundle]` 中设置 `mirror` 或 `proxy`。完全无法联网时，请在其他机器上制作组件包（`watchkeep bundle build --from upstream`），再放进节点的数据目录。",
     ),
     p(
         "WK-3022",
@@ -299,5 +321,16 @@ pub(super) const PAGES: &[Page] = &[
         "初始设置被拒绝",
         "配置文件中的 `[first]` 一节规定了新集群的初始内容。集群已经组建，但其中的设置或对象被拒绝。其余功能正常。",
         "提示中写明了问题所在。改正文件后重启节点，它会重试。也可以用 `watchkeep apply` 声明这些内容，再从数据目录中删除 `run/first.pending`。",
+    ),
+    p(
+        "WK-3070",
+        "Backup failed",
+        "The last backup could not be made, did not reach every responding node, or older ones could not be removed. Earlier backups are untouched.",
+        "Correct what the message names, then run `watchkeep snapshot now`. One that is due is retried every five minutes.",
+    )
+    .zh(
+        "备份失败",
+        "最近一次备份没有完成、没有保存到每个在线节点，或者较早的备份无法删除。之前的备份不受影响。",
+        "请按提示改正，然后运行 `watchkeep snapshot now`。到期的备份每五分钟重试一次。",
     ),
 ];

@@ -6,13 +6,13 @@ pub(super) const PAGES: &[Page] = &[
     p(
         "WK-2030",
         "No quorum",
-        "Fewer than half of the nodes can be reached, so nothing can be written. Reads still work and show how old the data is.",
-        "Bring the other nodes back: `watchkeep status` shows which are missing. You can repeat the same request; with the same Idempotency-Key it is carried out only once.",
+        "Fewer than half of the nodes can be reached, so nothing can be written. Reads still work and show how old the data is. A program can repeat a request with the same Idempotency-Key: it is carried out only once.",
+        "Bring the other nodes back: `watchkeep status` shows which are missing. Then try again.",
     )
     .zh(
         "没有法定多数",
-        "能连接的节点不足半数，因此无法写入。仍然可以读取，并会显示数据的时间。",
-        "恢复其他节点：`watchkeep status` 会显示缺少哪些。可以重复同一个请求；只要 Idempotency-Key 相同，就只会执行一次。",
+        "能连接的节点不足半数，因此无法写入。仍然可以读取，并会显示数据的时间。程序可以用相同的 Idempotency-Key 重复请求，它只会执行一次。",
+        "恢复其他节点：`watchkeep status` 会显示缺少哪些。然后重试。",
     ),
     p(
         "WK-2031",

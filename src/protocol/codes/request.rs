@@ -62,12 +62,12 @@ pub(super) const PAGES: &[Page] = &[
         "WK-2006",
         "No such object",
         "There is no object, node, component or revision of this name.",
-        "List what exists: GET on the path without the name, or `watchkeep get KIND`.",
+        "Check the name. `watchkeep get KIND`, `watchkeep members` and `watchkeep alert list` show what exists.",
     )
     .zh(
         "对象不存在",
         "没有使用这个名称的对象、节点、组件或版本。",
-        "查看现有的内容：对不带名称的路径发送 GET，或者运行 `watchkeep get KIND`。",
+        "请检查名称。`watchkeep get KIND`、`watchkeep members` 和 `watchkeep alert list` 会列出现有的内容。",
     ),
     p(
         "WK-2007",
@@ -84,12 +84,12 @@ pub(super) const PAGES: &[Page] = &[
         "WK-2008",
         "Already exists",
         "`If-None-Match: *` asks for a new object, and there is one of that name.",
-        "Choose another name, or omit the header to replace the object.",
+        "Choose another name, or change the object that exists.",
     )
     .zh(
         "已经存在",
         "`If-None-Match: *` 表示要新建对象，但同名的对象已经存在。",
-        "换一个名称；如果要替换原有对象，请去掉这个请求头。",
+        "请换一个名称，或者修改已有的对象。",
     ),
     p(
         "WK-2009",

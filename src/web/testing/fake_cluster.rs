@@ -70,6 +70,7 @@ impl FakeCluster {
             configs: Vec::new(),
             faults: Vec::new(),
             unreached: Vec::new(),
+            downloads: Default::default(),
         };
         self.nodes.lock().unwrap().push(ObservedNode { status, age_ms: node });
         self.says.lock().unwrap().insert((node, name.into()), says);

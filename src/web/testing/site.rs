@@ -101,6 +101,11 @@ pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
             local: LocalBlocks::open(dir.path().join("components")).unwrap(),
             transport: testing::MemoryNetwork::default().transport(NodeId(1)),
         },
+        backups: watchkeep_backup::copies::Copies {
+            me: NodeId(1),
+            local: watchkeep_backup::copies::LocalCopies::new(dir.path().join("backups")),
+            transport: testing::MemoryNetwork::default().transport(NodeId(1)),
+        },
         lookup: lookup(),
         regions: Arc::new(Regions::new(store.clone(), Arc::new(|_| Err(String::new())), lookup())),
         seen: Projects::All,

@@ -80,6 +80,24 @@ impl Story {
                 &self.canaries,
             ));
         }
+        found.extend(self.searches_the_support_archive());
         found
+    }
+
+    /// It leaves the site, so not even what is declared may be in it.
+    fn searches_the_support_archive(&self) -> Vec<Found> {
+        let (archive, folder) =
+            (self.dir.path().join("support.tar.gz"), self.dir.path().join("support"));
+        let output = self.run(&["support", "--out"], Some(&archive));
+        assert!(output.status.success(), "{output:?}");
+        let file = std::fs::File::open(archive).unwrap();
+        tar::Archive::new(flate2::read::GzDecoder::new(file)).unpack(&folder).unwrap();
+        let said = String::from_utf8_lossy(&output.stderr);
+        let n_files = said
+            .split(" with ")
+            .nth(1)
+            .and_then(|rest| rest.split(' ').next()?.parse::<usize>().ok());
+        assert!(n_files > Some(15), "documents, and the logs of three nodes: {said}");
+        search::files(&folder, &self.canaries)
     }
 }

@@ -90,6 +90,13 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     site.put("exporters/mysql", json!({"program": "mysqld_exporter", "hosts": ["db1"]})).await;
     site.fires("WatchkeepExporterDown", r#""exporter":"mysql""#).await;
 
+    // Its passphrase never gets a value.
+    site.put("secrets/passphrase", json!({})).await;
+    let mut settings = site.get("/api/v1/settings/default").await["spec"].take();
+    settings["backups"] = json!({"passphrase_secret": "passphrase"});
+    site.put("settings/default", settings).await;
+    site.fires("WatchkeepBackupOverdue", "").await;
+
     site.a_cmdb_forgets_all_hosts().await;
     site.fires("WatchkeepListHeld", r#""list":"hosts of cmdb""#).await;
 

@@ -2,14 +2,18 @@
 //! lines from a manual run on them as they stand. Nothing on the wire leads out, and nothing of it
 //! is left when they are dropped.
 
-use super::{needs, service};
+use super::{needs, program, service};
+use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
+use serde_json::Value;
 use std::{
     ffi::OsStr,
     fs::{self, File},
     io::{BufRead as _, BufReader},
+    os::{fd::AsFd as _, unix::fs::symlink},
     path::{Path, PathBuf},
     process::{Child, Command, Output, Stdio},
 };
+use tokio::runtime::{Builder, Runtime};
 
 /// The wire, in a network namespace of its own.
 pub struct Wire {
@@ -126,6 +130,20 @@ impl Machine {
         self.shell(programs, script).output().unwrap()
     }
 
+    /// Runs `script`, which must succeed; what it prints.
+    #[track_caller]
+    pub fn succeeds(&self, programs: &Path, script: &str) -> String {
+        let output = self.run(programs, &format!("set -e\n{script}"));
+        assert!(output.status.success(), "{script}\n{output:?}");
+        String::from_utf8_lossy(&output.stdout).into_owned()
+    }
+
+    /// What `watchkeep WORDS --output json` prints, whatever its exit code.
+    pub fn json(&self, programs: &Path, words: &str) -> Result<Value, String> {
+        let output = self.run(programs, &format!("watchkeep {words} --output json"));
+        serde_json::from_slice(&output.stdout).map_err(|_| format!("{output:?}\n{}", self.log()))
+    }
+
     /// Starts `script`, which goes on; what it says is in `log` of the home folder.
     pub fn start(&self, programs: &Path, script: &str) -> Running {
         let log = File::create(self.home.join("log")).unwrap();
@@ -155,6 +173,28 @@ impl Machine {
         );
         String::from_utf8_lossy(&self.run(programs, &script).stdout).trim().to_owned()
     }
+}
+
+/// Its threads are in the network of `machine`.
+pub fn runtime_on(machine: &Machine) -> Runtime {
+    let network = fs::File::open(format!("/proc/{}/ns/net", machine.pid())).unwrap();
+    let enter = move || {
+        move_into_link_name_space(network.as_fd(), Some(LinkNameSpaceType::Network)).unwrap();
+    };
+    Builder::new_multi_thread()
+        .worker_threads(1)
+        .on_thread_start(enter)
+        .enable_all()
+        .build()
+        .unwrap()
+}
+
+/// A folder in `dir` where the program under test is called `watchkeep`.
+pub fn programs(dir: &Path) -> PathBuf {
+    let programs = dir.join("bin");
+    fs::create_dir(&programs).unwrap();
+    symlink(program(), programs.join("watchkeep")).unwrap();
+    programs
 }
 
 /// A line that goes on; ended in order when dropped.

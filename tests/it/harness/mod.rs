@@ -6,6 +6,7 @@ pub mod demo;
 pub mod disk;
 pub mod grafana;
 pub mod machine;
+pub mod mirror;
 pub mod needs;
 pub mod node;
 pub mod nodes;

@@ -4,13 +4,12 @@
 use super::site::{NOTIFIED, PATIENCE, Site, run};
 use crate::harness::{
     bundle,
-    machine::Machine,
+    machine::runtime_on,
     needs,
     wait::{always, eventually},
 };
-use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
-use std::{fs, os::fd::AsFd as _, time::Duration};
-use tokio::runtime::{Builder, Runtime};
+use std::{fs, time::Duration};
+use tokio::runtime::Runtime;
 use watchkeep_channel::testing::faulty::{FakeResponse, Faulty};
 use watchkeep_demo::inbox::Inbox;
 
@@ -49,20 +48,6 @@ spec: {type: twilio-sms, url: "http://@PHONE@", account: AC000000000000000000000
 /// The exporter reads the mounts of process 1, and these machines have no process ids of their own.
 const DISK: &str = "truncate -s 24M disk; mkfs.ext4 -q -m 0 disk; mount -t tmpfs none /mnt; mkdir /mnt/data; \
                     mount -o loop disk /mnt/data; mount --bind /proc/@PID@ /proc/1";
-
-/// Its threads are in the network of `machine`.
-pub(super) fn runtime_on(machine: &Machine) -> Runtime {
-    let network = fs::File::open(format!("/proc/{}/ns/net", machine.pid())).unwrap();
-    let enter = move || {
-        move_into_link_name_space(network.as_fd(), Some(LinkNameSpaceType::Network)).unwrap();
-    };
-    Builder::new_multi_thread()
-        .worker_threads(1)
-        .on_thread_start(enter)
-        .enable_all()
-        .build()
-        .unwrap()
-}
 
 /// Panics unless the chat has the first of [`MESSAGES`]; an error while they are fewer than `n`.
 fn has(chat: &Inbox, n: usize) -> Result<(), String> {

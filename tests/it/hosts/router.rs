@@ -1,10 +1,8 @@
 //! A router with ten machines behind it, with real programs and real timers: maintenance keeps the chat quiet, and
 //! an outage of the router is one message, also when Alertmanager restarts meanwhile.
 
-use super::{
-    night::runtime_on,
-    site::{NOTIFIED, PATIENCE, Site, run},
-};
+use super::site::{NOTIFIED, PATIENCE, Site, run};
+use crate::harness::machine::runtime_on;
 use crate::harness::{
     bundle,
     machine::Machine,

@@ -98,6 +98,7 @@ fn facts(home: &Path) -> NodeFacts {
     };
     let file = |name: &str| home.join(name);
     NodeFacts {
+        obstacles: Default::default(),
         components_dir: home.to_owned(),
         builds: BTreeMap::from([("prometheus".to_owned(), build(&["prometheus", "promtool"]))]),
         off: BTreeSet::new(),

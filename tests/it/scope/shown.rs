@@ -5,7 +5,7 @@ use super::server::Server;
 use crate::harness::{component::Component, node::PATIENCE, wait::eventually};
 use axum::{Router, routing::get};
 use serde_json::{Value, json};
-use watchkeep_render::{ALERTMANAGER, Known, PROMETHEUS};
+use watchkeep_render::{ALERTMANAGER, ComponentKind, PROMETHEUS};
 use watchkeep_scope::{
     Projects, paths,
     request::{self, Call},
@@ -29,7 +29,7 @@ groups:
 "#;
 
 /// What of a path is shown to somebody who may see `a.b`; `None` = there is no such thing.
-async fn see(server: &Server, program: &Known, path: &str, query: &str) -> Option<Value> {
+async fn see(server: &Server, program: &ComponentKind, path: &str, query: &str) -> Option<Value> {
     let projects = Projects::only(["a.b"]);
     let entry = paths::find(program.api, path).unwrap();
     let call = Call { entry, path, query: Some(query), form: None };

@@ -99,6 +99,7 @@ const WRITERS: &[&str] = &[
     "app/first.rs",
     "app/restore.rs",
     "app/share.rs",
+    "backup/schedule.rs",
     "discovery/found.rs",
     "discovery/rows.rs",
     "membership/level.rs",

@@ -355,6 +355,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/backups": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The backups that are kept, and when the next one is made. */
+        get: operations["list_backups"];
+        put?: never;
+        /** Make a backup now, as the schedule would. It is stored and read back before the response. */
+        post: operations["back_up_now"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/bundles/back": {
         parameters: {
             query?: never;
@@ -4352,6 +4370,31 @@ export interface components {
         BTreeMap: {
             [key: string]: string;
         };
+        /** @description One that was stored and read back. */
+        BackupLine: {
+            /** @description When it was made, RFC 3339. */
+            at: string;
+            /**
+             * Format: int64
+             * @description Its size.
+             */
+            bytes: number;
+            /** @description Of its file. */
+            name: string;
+            /** @description Names of the nodes that have a copy; empty for a bucket. */
+            nodes: string[];
+        };
+        /** @description The backups on a schedule. */
+        Backups: {
+            /** @description Why the last attempt failed, or left something undone. */
+            failure?: string | null;
+            /** @description Those that are kept, the newest first. */
+            items: components["schemas"]["BackupLine"][];
+            /** @description When the next one is made, RFC 3339. */
+            next?: string | null;
+            /** @description `nodes`, the path of a folder on each node, or `s3://ENDPOINT/BUCKET/PREFIX`; none = there is no schedule. */
+            place?: string | null;
+        };
         /** @description What a client needs to know before it sends blocks. */
         BlockImportPlan: {
             /** @description Retention, free room, and the project labels for old series. */
@@ -4640,6 +4683,27 @@ export interface components {
         Dismissed: {
             /** @description What the fault is about: `scrape-job/web`. */
             object: string;
+        };
+        /** @description A program on its way from upstream. */
+        DownloadLine: {
+            /** @description `amd64` or `arm64` */
+            arch: string;
+            /**
+             * Format: int64
+             * @description So far.
+             */
+            bytes: number;
+            /** @description `prometheus`, `redis_exporter`, … */
+            name: string;
+            /** @description Id of the node that downloads it. */
+            node: string;
+            /**
+             * Format: int64
+             * @description None while it is not known.
+             */
+            total_bytes?: number | null;
+            /** @description Its version. */
+            version: string;
         };
         /** @description What was typed. */
         Draft: {
@@ -7073,10 +7137,14 @@ export interface components {
             components: components["schemas"]["ComponentLine"][];
             /** @description Which configuration is live where. */
             configs: components["schemas"]["ConfigLine"][];
+            /** @description Programs on their way from upstream; absent while there are none. */
+            downloads?: components["schemas"]["DownloadLine"][];
             /** @description What somebody should look at. */
             faults: components["schemas"]["FaultLine"][];
             /** @description Its members, by name. */
             nodes: components["schemas"]["NodeLine"][];
+            /** @description Optional programs that the nodes could download: `bundles.download` in the settings decides. */
+            offered?: string[];
         };
         /** @description Gaps and overlaps of the blocks in long-term storage. */
         StorageBlocks: {
@@ -10741,6 +10809,8 @@ export interface components {
              *     }
              */
             bundles: components["schemas"]["BundleSettings"];
+            /** @description Backups on a schedule; none = only by hand. */
+            backups?: components["schemas"]["BackupSettings"] | null;
             /**
              * @description When a change undoes itself.
              * @default {
@@ -10995,6 +11065,59 @@ export interface components {
              * @default []
              */
             trusted_keys: string[];
+            /** @description Nodes download the programs that the cluster needs from their projects, as with `--online`. */
+            online?: boolean;
+            /** @description Programs that are downloaded although nothing declared needs them: `grafana`, `thanos`. */
+            download?: string[] | null;
+        };
+        /** @description Part of [`super::Settings`]: backups on a schedule. Every node keeps a copy, unless they go to `s3`. */
+        BackupSettings: {
+            /** @description Name of the `secret` with the passphrase, of at least 12 characters. Keep a copy outside the cluster. */
+            passphrase_secret: string;
+            /**
+             * @description Time between two backups, as a Prometheus duration of at least a minute.
+             * @default 1d
+             */
+            every: string;
+            /**
+             * Format: uint16
+             * @description How many are kept: 1 to 365.
+             * @default 7
+             */
+            keep: number;
+            /** @description Absolute path of a folder, the same on every node; none = `backups` in the data directory. */
+            directory?: string | null;
+            /** @description A bucket instead of the nodes. */
+            s3?: components["schemas"]["S3Place"] | null;
+        };
+        /** @description A bucket. */
+        S3Place: {
+            /** @description `HOST` or `HOST:PORT` of the service. */
+            endpoint: string;
+            /** @description Its name. */
+            bucket: string;
+            /** @description Folder in the bucket, for one that is used for other things, too. */
+            prefix?: string;
+            /**
+             * @description Region of the bucket; services of one's own mostly take any.
+             * @default us-east-1
+             */
+            region: string;
+            /** @description Id of the access key. */
+            access_key: string;
+            /** @description Name of the `secret` with the secret access key. */
+            secret_key: string;
+            /** @description PEM of the authorities that the service's certificate may come from; none = the system's. */
+            ca?: string | null;
+            /** @description How the service encrypts what it keeps; none = as the bucket says. */
+            encryption?: components["schemas"]["S3Encryption"] | null;
+            /** @description Id of the key of `sse-kms`. */
+            kms_key?: string | null;
+            /**
+             * @description Plain HTTP: everybody on the way can read all series.
+             * @default false
+             */
+            insecure: boolean;
         };
         /** @description Part of [`Settings`]: a change that a program refuses, or after which targets fall, is undone. */
         SafetySettings: {
@@ -12543,6 +12666,82 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Availability"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    list_backups: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As recorded */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Backups"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    back_up_now: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is the first of the items */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Backups"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */

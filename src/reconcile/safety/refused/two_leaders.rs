@@ -146,6 +146,7 @@ fn refusing(node: NodeId, good: u64, bad: u64) -> NodeStatus {
         configs: vec![config],
         faults: Vec::new(),
         unreached: Vec::new(),
+        downloads: Default::default(),
     }
 }
 

@@ -98,7 +98,7 @@ function Input({ field, value, change }: { field: Field; value: string; change: 
         <Checkbox
           label={label}
           description={description}
-          checked={value !== "false"}
+          checked={(value || fallback) !== "false"}
           onChange={({ currentTarget }) => change(String(currentTarget.checked))}
         />
       );

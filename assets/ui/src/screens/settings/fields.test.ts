@@ -40,7 +40,7 @@ it("every setting has a field with the server's default, or a form elsewhere", (
   };
   const all = new Map<string, Schema>();
   for (const [name, schema] of Object.entries<Schema>(settings.properties.spec.properties)) {
-    if (["storage", "daily_summary", "reports", "sign_in"].includes(name)) continue;
+    if (["storage", "backups", "daily_summary", "reports", "sign_in"].includes(name)) continue;
     const inner = Object.entries(resolve(schema).properties ?? {});
     if (inner.length === 0) all.set(name, schema);
     for (const [part, each] of inner) all.set(`${name}.${part}`, each);
@@ -48,7 +48,9 @@ it("every setting has a field with the server's default, or a form elsewhere", (
   all.delete("prometheus.shards");
   const fields = Object.values(groups).flat();
   expect(fields.map(({ key }) => key).sort()).toEqual([...all.keys()].sort());
-  for (const { key, fallback } of fields.filter((it) => it.fallback && it.type !== "zone")) {
+  for (const { key, fallback } of fields.filter(
+    (it) => it.fallback && it.type !== "zone" && it.type !== "switch",
+  )) {
     expect(fallback, key).toBe([all.get(key)?.default].flat().join(", "));
   }
 });

@@ -56,6 +56,8 @@ export const groups: Record<keyof typeof texts.group, Field[]> = {
     field("outgoing.direct", "direct", "list"),
     field("outgoing.allow", "allow", "list"),
     field("outgoing.ca", "ca", "lines"),
+    field("bundles.online", "online", "switch", "false"),
+    field("bundles.download", "download", "list"),
   ],
   safety: [
     field("safety.undo", "undo", "switch"),

@@ -1,0 +1,202 @@
+//! Makes a backup, stores and records it; and does so on the leader whenever one is due.
+
+use crate::{
+    bucket::{self, Payload},
+    first_steps,
+};
+use futures_util::future::join_all;
+use std::{io, time::Duration};
+use tokio::sync::Mutex;
+use tokio_util::io::ReaderStream;
+use watchkeep_backup::{
+    copies::{CopyRequest, PartialFile},
+    file::{self, SHORTEST_PASSPHRASE},
+    schedule::{Backup, Schedule},
+};
+use watchkeep_base::{clock::now, error_chain::ErrorChain, redact::Secret, shutdown::Shutdown};
+use watchkeep_model::{
+    Revision,
+    audit::{Note, Verb},
+    cluster::Member,
+    spec::BackupSettings,
+};
+use watchkeep_store::command::Space;
+use watchkeep_telemetry::names::with_names;
+use watchkeep_web::deps::{Deps, WRITE_DEADLINE};
+
+const LOOK: Duration = Duration::from_secs(2);
+/// After an attempt that could not even be recorded.
+const PAUSE: Duration = Duration::from_secs(60);
+/// A node that is silent for longer gets no copy, and that is no failure of the backup.
+const SILENT_MS: u64 = 10_000;
+
+/// Runs on every node until shutdown; acts on the leader.
+pub async fn run(deps: Deps, shutdown: Shutdown) {
+    let schedule = async {
+        // What the last attempt was made with: once that is corrected, a failure is retried at once.
+        let (mut attempted, mut not_before) = (None, tokio::time::Instant::now());
+        loop {
+            tokio::time::sleep(LOOK).await;
+            if !deps.store.raft().borrow().is_leader {
+                continue;
+            }
+            let Ok(Some(schedule)) = Schedule::read(&deps.store) else { continue };
+            let inputs = Some(inputs(&deps, &schedule.settings));
+            let is_corrected = schedule.record.failure.is_some() && inputs != attempted;
+            let is_due = schedule.next_attempt(now()) <= now()
+                && (inputs != attempted || tokio::time::Instant::now() >= not_before);
+            if is_due || is_corrected {
+                attempted = inputs;
+                if let Err(reason) =
+                    back_up(&deps, Note::done(now(), "system", Verb::SnapshotSave)).await
+                {
+                    tracing::warn!(reason, "the scheduled backup failed");
+                    not_before = tokio::time::Instant::now() + PAUSE;
+                }
+            }
+        }
+    };
+    shutdown.run_until_cancelled(schedule).await;
+}
+
+fn inputs(deps: &Deps, settings: &BackupSettings) -> (BackupSettings, Vec<Option<Revision>>) {
+    let secrets = settings.s3.iter().map(|s3| &s3.secret_key).chain([&settings.passphrase_secret]);
+    let revision = |name: &String| Some(deps.store.row(Space::Secret, name.as_bytes()).ok()??.0);
+    (settings.clone(), secrets.map(revision).collect())
+}
+
+/// The schedule with the new backup, or why there is none. Both are recorded.
+pub(super) async fn back_up(deps: &Deps, note: Note) -> Result<Schedule, String> {
+    static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
+    let _running = ONE_AT_A_TIME.lock().await;
+    deps.store.barrier(WRITE_DEADLINE).await.map_err(text)?;
+    let mut schedule = read(deps)?;
+    let (backup, mut omissions) = match store(deps, &schedule.settings).await {
+        Ok(stored) => stored,
+        Err(reason) => {
+            let reason = with_names(&format!("the backup failed: {reason}"));
+            schedule.fail(now(), reason.clone());
+            record(deps, &schedule, None).await?;
+            return Err(reason);
+        }
+    };
+    tracing::info!(name = backup.name, bytes = backup.bytes, "backup stored and read back");
+    let note = note.about(backup.name.clone());
+    schedule.add(backup);
+    record(deps, &schedule, Some(note)).await?;
+    omissions.extend(prune(deps, &schedule).await.err().map(|it| format!("older ones stay: {it}")));
+    if !omissions.is_empty() {
+        deps.store.barrier(WRITE_DEADLINE).await.map_err(text)?;
+        schedule = read(deps)?;
+        schedule
+            .fail(now(), with_names(&format!("the backup was made, but {}", omissions.join("; "))));
+        record(deps, &schedule, None).await?;
+    }
+    Ok(schedule)
+}
+
+fn read(deps: &Deps) -> Result<Schedule, String> {
+    let none = "no backups are scheduled: set `backups.passphrase_secret` in the settings";
+    Schedule::read(&deps.store).map_err(text)?.ok_or_else(|| none.to_owned())
+}
+
+async fn record(deps: &Deps, schedule: &Schedule, made: Option<Note>) -> Result<(), String> {
+    let (unchanged, put) = schedule.write();
+    let mut changes = vec![put];
+    changes.extend(made.iter().flat_map(|note| [note.into(), first_steps::backed_up()]));
+    deps.write("system", "backup", vec![unchanged], changes).await.map(drop).map_err(text)
+}
+
+/// The backup, and the responding nodes that could not take a copy.
+async fn store(deps: &Deps, settings: &BackupSettings) -> Result<(Backup, Vec<String>), String> {
+    let at = now();
+    let name = file::name(&deps.whole().meta.cluster_id, at);
+    let (sealed, sha256, bytes) = seal(deps, &settings.passphrase_secret).await?;
+    let mut backup = Backup { name: name.clone(), at, bytes, nodes: Vec::new() };
+    if let Some(place) = &settings.s3 {
+        let bucket = bucket::open(deps, place)?;
+        let content = tokio::fs::File::open(&sealed.0).await.map_err(text)?;
+        let body = reqwest::Body::wrap_stream(ReaderStream::new(content));
+        bucket.put(&name, Payload { body, sha256: sha256.clone(), bytes }).await?;
+        if bucket.sha256(&name).await? != sha256 {
+            return Err("the object differs when it is read back".to_owned());
+        }
+        return Ok((backup, Vec::new()));
+    }
+    let request = CopyRequest { directory: settings.directory.clone(), name, sha256 };
+    let nodes = responding(deps);
+    let copies =
+        join_all(nodes.iter().map(|it| deps.backups.put(it.id, &request, &sealed.0))).await;
+    let mut omissions = Vec::new();
+    for (node, copy) in nodes.into_iter().zip(copies) {
+        match copy {
+            Ok(()) => backup.nodes.push(node.name),
+            Err(reason) => omissions.push(format!("{} has no copy: {reason}", node.name)),
+        }
+    }
+    if backup.nodes.is_empty() { Err(omissions.join("; ")) } else { Ok((backup, omissions)) }
+}
+
+/// The sealed file, which has been opened again, with its sum and size.
+async fn seal(deps: &Deps, secret: &str) -> Result<(PartialFile, String, u64), String> {
+    // As `snapshot restore` reads a file with it.
+    let passphrase = (deps.secret_value)(secret)?;
+    let passphrase = Secret::new(passphrase.expose().trim_end_matches(['\r', '\n']).to_owned());
+    if passphrase.expose().chars().count() < SHORTEST_PASSPHRASE {
+        return Err(format!(
+            "secret `{secret}` must have at least {SHORTEST_PASSPHRASE} characters"
+        ));
+    }
+    let snapshot = deps.store.backup().await.map_err(text)?;
+    let (local, data_key) = (deps.backups.local.clone(), deps.data_key.clone());
+    let work = move || -> io::Result<_> {
+        let (partial, to) = local.partial()?;
+        file::seal(snapshot, &data_key, &passphrase, &to)?;
+        file::verify(&partial.0, &passphrase)?;
+        let sha256 = file::sha256(&partial.0)?;
+        Ok((partial, sha256, to.metadata()?.len()))
+    };
+    tokio::task::spawn_blocking(work).await.map_err(text)?.map_err(text)
+}
+
+/// Removes what is older than all in the record. A node that misses this catches up at the next backup.
+async fn prune(deps: &Deps, schedule: &Schedule) -> Result<(), String> {
+    let backups = &schedule.record.backups;
+    // Until the record is full, older files may be from before a change of the place and back.
+    let is_full = backups.len() >= usize::from(schedule.settings.keep);
+    let (Some(newest), Some(oldest), true) = (backups.first(), backups.last(), is_full) else {
+        return Ok(());
+    };
+    if let Some(place) = &schedule.settings.s3 {
+        let bucket = bucket::open(deps, place)?;
+        let names = bucket.list(&file::prefix(&deps.whole().meta.cluster_id)).await?;
+        for name in names.iter().filter(|name| file::is_expired(name, &oldest.name)) {
+            bucket.delete(name).await?;
+        }
+        return Ok(());
+    }
+    let directory = schedule.settings.directory.clone();
+    let request = CopyRequest { directory, name: oldest.name.clone(), sha256: String::new() };
+    // One that could not take the newest keeps what it has.
+    let mut nodes = responding(deps);
+    nodes.retain(|node| newest.nodes.contains(&node.name));
+    join_all(nodes.iter().map(|node| deps.backups.prune(node.id, &request)))
+        .await
+        .into_iter()
+        .collect()
+}
+
+/// By name. One that has not been heard yet, as just after a start, is tried.
+fn responding(deps: &Deps) -> Vec<Member> {
+    let seen = deps.cluster.nodes();
+    let is_silent =
+        |member: &Member| seen.iter().any(|it| it.status.id == member.id && it.age_ms >= SILENT_MS);
+    let mut members: Vec<Member> = deps.whole().members.values().cloned().collect();
+    members.retain(|member| member.id == deps.node || !is_silent(member));
+    members.sort_by(|a, b| a.name.cmp(&b.name));
+    members
+}
+
+fn text(error: impl std::error::Error + 'static) -> String {
+    ErrorChain(&error).to_string()
+}

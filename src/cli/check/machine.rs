@@ -1,0 +1,73 @@
+//! `watchkeep check --machine`.
+
+use crate::{
+    Common, Programs,
+    client::{self, Client},
+    exit::{Exit, Outcome, Stop},
+    output::{self, Format},
+    up::UpArgs,
+};
+use serde::Serialize;
+use serde_json::json;
+use std::path::PathBuf;
+
+/// The outcome of one check of a machine.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Finding {
+    /// `disk`, `systemd`, `ports` or `clock`.
+    pub check: &'static str,
+    /// Nothing has to be done.
+    #[serde(rename = "good")]
+    pub is_good: bool,
+    /// What was found; for a problem also what to do.
+    pub message: String,
+}
+
+impl Finding {
+    /// Nothing has to be done.
+    #[must_use]
+    pub const fn good(check: &'static str, message: String) -> Self {
+        Self { check, is_good: true, message }
+    }
+
+    /// `message` says what to do.
+    #[must_use]
+    pub const fn problem(check: &'static str, message: String) -> Self {
+        Self { check, is_good: false, message }
+    }
+}
+
+pub(crate) fn findings(
+    common: &Common,
+    conf: Option<PathBuf>,
+    cluster: &[String],
+    programs: &Programs,
+) -> Result<Vec<Finding>, Stop> {
+    let conf = conf.or_else(|| std::env::var_os("WATCHKEEP_CONF").map(PathBuf::from));
+    let flags = UpArgs { conf, data_dir: common.data_dir.clone(), ..UpArgs::default() };
+    let others = if cluster.is_empty() { members(common) } else { cluster.to_vec() };
+    (programs.preflight)(flags, &others)
+}
+
+/// Their addresses, where a node runs here.
+fn members(common: &Common) -> Vec<String> {
+    let Some(client) = Client::of_node(&client::data_dir(common)) else { return Vec::new() };
+    let status = client::run(client.get("/api/v1/status", &[])).unwrap_or_default();
+    let nodes = status["nodes"].as_array().into_iter().flatten();
+    nodes.filter_map(|node| Some(node["address"].as_str()?.to_owned())).collect()
+}
+
+pub(super) fn print(common: &Common, findings: &[Finding]) -> Outcome {
+    let row = |finding: &Finding| {
+        let result = if finding.is_good { "good" } else { "PROBLEM" };
+        vec![finding.check.to_owned(), result.to_owned(), finding.message.clone()]
+    };
+    match common.output {
+        Format::Json => output::json(&json!({ "findings": findings }))?,
+        Format::Table => {
+            let rows: Vec<_> = findings.iter().map(row).collect();
+            output::line(&output::table(&["check", "result", "message"], &rows))?;
+        }
+    }
+    Ok(if findings.iter().all(|finding| finding.is_good) { Exit::Done } else { Exit::Problems })
+}

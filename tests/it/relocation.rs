@@ -1,0 +1,68 @@
+//! A node loses its data disk: it refuses to start, its Prometheus moves, and both return.
+
+use crate::harness::{
+    home,
+    node::{Node, PATIENCE, Plan, admin_token},
+    wait::eventually,
+};
+use serde_json::Value;
+use std::fs;
+
+/// Addresses of the responding nodes on which a Prometheus is placed. They have no programs, and say so.
+async fn with_prometheus(node: &Node, token: &str) -> Result<Vec<String>, String> {
+    let (_, status) = node.call(token, "GET", "/api/v1/status", Value::Null).await?;
+    let list = |field: &str| status[field].as_array().cloned().unwrap_or_default();
+    let has_one = |node: &Value| {
+        let is_responding = node["state"] == "degraded" || node["state"] == "ready";
+        is_responding
+            && list("configs")
+                .iter()
+                .any(|it| it["component"] == "prometheus" && it["node"] == node["id"])
+    };
+    let nodes = list("nodes").into_iter().filter(has_one);
+    let found: Vec<String> =
+        nodes.map(|node| node["address"].as_str().unwrap().to_owned()).collect();
+    if found.len() == 2 { Ok(found) } else { Err(status.to_string()) }
+}
+
+async fn says(node: &Node, token: &str, words: &str) {
+    eventually(words, PATIENCE, || async {
+        let faults = Value::from(node.faults(token, "WK-3001").await?).to_string();
+        if faults.contains(words) { Ok(()) } else { Err(faults) }
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_member_without_its_disk_forms_no_cluster_and_its_prometheus_moves_until_it_is_back() {
+    let dir = home();
+    let start = |plan: Plan| Plan { timings: "replica_moves=18", ..plan }.start();
+    let mut nodes = Vec::from(Plan::three(dir.path(), "127.0.77").map(start));
+    let token = admin_token(&nodes.iter().collect::<Vec<_>>()).await;
+    let at_home = eventually("a pair", PATIENCE, || with_prometheus(&nodes[0], &token)).await;
+    let lost = nodes.iter().position(|node| node.plan.address == at_home[0]).unwrap();
+    // As the service starts it: without the list and the token.
+    let plan = Plan { conf: String::new(), ..nodes.remove(lost).stop() };
+    let (data, unmounted) = (plan.data(), plan.home.join("unmounted"));
+    fs::rename(&data, &unmounted).unwrap();
+    let mut refusing = plan.start();
+    assert!(!refusing.ended().await.success());
+    assert!(
+        refusing.plan.log().contains("Is its disk mounted?") && !data.exists(),
+        "{}",
+        refusing.plan.log()
+    );
+
+    says(&nodes[0], &token, "Its Prometheus moves to another node within a minute").await;
+    says(&nodes[0], &token, "Its Prometheus has moved").await;
+    let moved = eventually("a pair again", PATIENCE, || with_prometheus(&nodes[0], &token)).await;
+    assert!(!moved.contains(&at_home[0]), "{moved:?}");
+
+    fs::rename(&unmounted, &data).unwrap();
+    let _back = refusing.stop().start();
+    eventually("the pair at home", PATIENCE, || async {
+        let now = with_prometheus(&nodes[0], &token).await?;
+        if now == at_home { Ok(()) } else { Err(format!("{now:?}")) }
+    })
+    .await;
+}
