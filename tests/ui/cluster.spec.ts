@@ -1,4 +1,5 @@
 /** The cluster's members: who they are, letting a machine in, and what a removal would cost. */
+import { statSync } from "node:fs";
 import { expect, expectAccessible, LONG, picture, test } from "./portal";
 
 test("every member says its part, how far it is, and the same state as the others", async ({ page, api }) => {
@@ -146,4 +147,69 @@ test("an upgrade says how far every node is and what it waits for, and can be st
   const dialog = page.getByRole("dialog", { name: "Return to 9.8.6?" });
   await expect(dialog.getByRole("button", { name: "Cancel" })).toBeFocused();
   await expectAccessible(page);
+});
+
+test("an upgrade starts from a file, and one that is no program is refused", async ({ page, tolerated }) => {
+  tolerated.push(/upgrade\/file/, /status of 4\d\d/);
+  await page.goto("/system/cluster");
+  await page.getByRole("button", { name: "Upgrade", exact: true }).click();
+  const dialog = page.getByRole("dialog", { name: "Upgrade" });
+  await dialog.locator("input[type=file]").setInputFiles({ name: "notes.txt", mimeType: "text/plain", buffer: Buffer.from("no program") });
+  await dialog.getByRole("button", { name: "Start" }).click();
+  await expect(dialog.getByRole("alert")).toContainText("WK-2041");
+  await expectAccessible(page);
+  await picture(page, "upgrade-start");
+
+  // The binary has hundreds of megabytes; the system tests send it.
+  const sha256 = "2".repeat(64);
+  await page.route("**/api/v1/upgrade/file?*", (route) => route.fulfill({ json: { binary: { version: "9.8.7", sha256 } } }));
+  await page.route("**/api/v1/upgrade", (route) => route.fulfill({ json: {} }));
+  await dialog.getByLabel(/^Only test the file/).check();
+  const started = page.waitForRequest((request) => request.method() === "POST" && request.url().endsWith("/upgrade"));
+  await dialog.getByRole("button", { name: "Start" }).click();
+  expect((await started).postDataJSON()).toEqual({ sha256, rehearsal: true });
+  await expect(dialog).toBeHidden();
+});
+
+test("backups are set up, made at once and downloaded", async ({ page, api, tolerated }) => {
+  tolerated.push(/api\/v1\/apply/, /status of 4\d\d/);
+  await page.goto("/system/cluster");
+  await expect(page.getByText("No backups are scheduled.")).toBeVisible();
+  await page.getByRole("button", { name: "Set up backups" }).click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByRole("textbox", { name: "Passphrase" }).fill("correct horse battery");
+  await dialog.getByLabel("Interval").fill("5s");
+  await dialog.getByRole("button", { name: "Save" }).click();
+  await expect(dialog.getByRole("alert")).toContainText("every");
+  await expectAccessible(page);
+  await picture(page, "backup-schedule");
+  await dialog.getByLabel("Interval").fill("12h");
+  await dialog.getByRole("button", { name: "Save" }).click();
+  await expect(page.getByText("1 kept")).toBeVisible();
+  await page.getByRole("button", { name: "Back up now" }).click();
+  await expect(page.getByText("2 kept")).toBeVisible();
+  await picture(page, "backups");
+
+  await page.getByRole("button", { name: "Download", exact: true }).click();
+  await dialog.getByRole("textbox", { name: "Passphrase" }).fill("口令至少需要十二个字符才可以");
+  const download = page.waitForEvent("download");
+  await dialog.getByRole("button", { name: "Download" }).click();
+  expect((await download).suggestedFilename()).toMatch(/^watchkeep-[\d-]+\.wkbackup$/);
+  expect(statSync(await (await download).path()).size).toBeGreaterThan(1000);
+
+  const { spec, revision } = await (await api.get("/api/v1/settings/default")).json();
+  const data = { spec: { ...spec, backups: undefined } };
+  await expect(await api.put("/api/v1/settings/default", { data, headers: { "If-Match": `"${revision}"` } })).toBeOK();
+});
+
+test("downloads show their progress, and optional programs are offered", async ({ page, api }) => {
+  const status = await (await api.get("/api/v1/status")).json();
+  const download = { node: "1", name: "thanos", version: "0.42.4", arch: "amd64", bytes: 2 ** 24, total_bytes: 2 ** 26 };
+  await page.route("**/api/v1/status", (route) => route.fulfill({ json: { ...status, downloads: [download], offered: ["grafana"] } }));
+  await page.goto("/system/cluster");
+  await expect(page.getByRole("progressbar", { name: "thanos" })).toHaveAttribute("aria-valuenow", "25");
+  await expectAccessible(page);
+  await picture(page, "downloads");
+  await page.getByRole("button", { name: "Add Grafana" }).click();
+  await expect(page.getByRole("dialog", { name: "Add Grafana" })).toContainText("grafana");
 });

@@ -66,8 +66,8 @@ export function address(path: string, params: Params = {}): string {
 export interface Call {
   params?: Params;
   body?: unknown;
-  /** Instead of `body`: a text as it is. */
-  text?: { type: string; body: string };
+  /** Instead of `body`: a text or a file as it is. */
+  text?: { type: string; body: string | Blob };
   headers?: Record<string, string>;
   signal?: AbortSignal | undefined;
   /** A refused session is this call's own business (signing in, asking who we are). */
@@ -80,11 +80,11 @@ export interface Call {
 
 /** One exchange in JSON. Throws `Problem`; an abandoned call throws what `fetch` throws. */
 export async function call<Answer>(method: string, path: string, options: Call = {}): Promise<Answer> {
-  const body = await exchange(method, path, options);
+  const body = await (await exchange(method, path, options)).text();
   return (body === "" ? undefined : JSON.parse(body)) as Answer;
 }
 
-async function exchange(method: string, path: string, options: Call): Promise<string> {
+export async function exchange(method: string, path: string, options: Call): Promise<Response> {
   const headers: Record<string, string> = {
     Accept: "application/json",
     // What the page speaks, which the browser may not.
@@ -106,7 +106,7 @@ async function exchange(method: string, path: string, options: Call): Promise<st
   const response = await reach(address(path, options.params), init);
   if (response.ok) {
     options.seen?.(response.headers);
-    return response.text();
+    return response;
   }
   if (response.status === 401 && options.quiet !== true) for (const listener of signedOut) listener();
   throw await problemOf(response);
@@ -141,4 +141,6 @@ export const get = <Answer>(path: string, params?: Params, signal?: AbortSignal)
   call<Answer>("GET", path, { ...(params ? { params } : {}), signal });
 
 export const text = (path: string, params?: Params, signal?: AbortSignal) =>
-  exchange("GET", path, { ...(params ? { params } : {}), signal, headers: { Accept: "text/plain" } });
+  exchange("GET", path, { ...(params ? { params } : {}), signal, headers: { Accept: "text/plain" } }).then(
+    (response) => response.text(),
+  );

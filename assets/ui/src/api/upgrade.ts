@@ -1,6 +1,7 @@
 /** Upgrades of all nodes: how far they are, ending one, and the way back. */
 import { queryOptions } from "@tanstack/react-query";
 import { call, get } from "./http";
+import type { Schemas } from "./types";
 
 export interface UpgradeBuild {
   version: string;
@@ -55,4 +56,16 @@ export function stopUpgrade(): Promise<Upgrades> {
 /** Exchanges the binary of all nodes for the one that ran before. */
 export function returnToBefore(): Promise<Upgrades> {
   return call("POST", "/api/v1/upgrade", { body: { back: true } });
+}
+
+/** Sends a binary or a bundle. The programs of a bundle are replaced from then on; a binary waits for `startUpgrade`. */
+export function sendUpgradeFile(file: Blob, rehearsal: boolean): Promise<Schemas["UpgradeFile"]> {
+  return call("POST", "/api/v1/upgrade/file", {
+    params: { rehearsal },
+    text: { type: "application/octet-stream", body: file },
+  });
+}
+
+export function startUpgrade(sha256: string, rehearsal: boolean): Promise<Upgrades> {
+  return call("POST", "/api/v1/upgrade", { body: { sha256, rehearsal } });
 }

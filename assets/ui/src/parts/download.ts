@@ -1,5 +1,5 @@
-/** Gives the user a text as a file. */
-export function download(name: string, content: string, type = "application/yaml"): void {
+/** Gives the user a file. */
+export function download(name: string, content: string | Blob, type = "application/yaml"): void {
   const url = URL.createObjectURL(new Blob([content], { type }));
   const link = document.createElement("a");
   link.href = url;

@@ -1,8 +1,8 @@
 /** What differs between versions of a dashboard, and two changes of the same version as one. */
 import { idOf } from "./edit";
 import { type Fields, items } from "./json";
-import { allPanels, partsOf, withParts } from "./parts";
 import { arranged, placeOf, put } from "./layout";
+import { allPanels, partsOf, withParts } from "./parts";
 
 export interface Difference {
   what: "added" | "removed" | "changed" | "moved" | "settings";

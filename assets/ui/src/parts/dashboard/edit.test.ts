@@ -13,8 +13,8 @@ import {
   withPanel,
 } from "./edit";
 import type { Fields } from "./json";
-import { partsOf } from "./parts";
 import { placeOf } from "./layout";
+import { partsOf } from "./parts";
 
 const panel = (id: number, x: number, y: number, w = 12, h = 4) => ({
   id,

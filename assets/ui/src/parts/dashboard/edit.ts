@@ -1,7 +1,7 @@
 /** Changes of a dashboard: each gives the model as it is after one step. */
 import { type Fields, number, text } from "./json";
-import { allPanels, isFolded, isRow, type Part, partsOf, withParts } from "./parts";
 import { allowed, arranged, COLUMNS, endOf, type Place, placeOf, put } from "./layout";
+import { allPanels, isFolded, isRow, type Part, partsOf, withParts } from "./parts";
 
 export const idOf = (panel: Fields) => number(panel.id);
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Chosens } from "./interpolate";
 import type { Fields } from "./json";
-import { allPanels, partsOf, withParts } from "./parts";
 import { arranged, type Place, placeOf } from "./layout";
+import { allPanels, partsOf, withParts } from "./parts";
 import { sectionsOf } from "./sections";
 import { clockOf, ofClock, panelTime, timeOf } from "./spans";
 

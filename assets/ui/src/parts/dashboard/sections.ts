@@ -1,8 +1,8 @@
 /** What is on the page: parts and panels, each as often as its variable has values. */
 import { type Chosen, type Chosens, inText } from "./interpolate";
 import { type Fields, number, text } from "./json";
-import { type Part, partsOf } from "./parts";
 import { COLUMNS, type Place, placeOf, risen } from "./layout";
+import { type Part, partsOf } from "./parts";
 
 export interface Shown {
   /** Unique on the page. */

@@ -11,13 +11,16 @@ import { Card } from "../../parts/Card";
 import { Loading } from "../../parts/Loading";
 import { Page } from "../../parts/Page";
 import { Stale } from "../../parts/Stale";
+import { Backups } from "./Backups";
 import { Components } from "./Components";
 import { Configs } from "./Configs";
+import { Downloads, OptionalPrograms } from "./Downloads";
 import { Faults } from "./Faults";
 import { Level } from "./Level";
 import { Members } from "./Members";
 import { Nodes } from "./Nodes";
 import { Risk } from "./Risk";
+import { StartUpgrade } from "./StartUpgrade";
 import { Storage } from "./Storage";
 import { Upgrade } from "./Upgrade";
 
@@ -36,7 +39,7 @@ export function Cluster() {
   // The server withholds addresses and logs from those who see only some projects.
   const seesAll = useMayEverywhere("viewer");
   return (
-    <Page title={t("cluster.title")} lead={t("cluster.lead")}>
+    <Page title={t("cluster.title")} lead={t("cluster.lead")} actions={<StartUpgrade />}>
       <Stale query={query} title={t("cluster.failed")} />
       {query.data === undefined ? (
         query.error ? null : (
@@ -53,6 +56,7 @@ export function Cluster() {
         <>
           <Risk status={query.data} />
           <Nodes status={query.data} />
+          <Downloads status={query.data} />
           <Upgrade />
           <Level />
           <Faults faults={query.data.faults} />
@@ -75,8 +79,10 @@ export function Cluster() {
           >
             <Shards />
           </Suspense>
+          <Backups />
           <Storage />
           <Components status={query.data} />
+          <OptionalPrograms status={query.data} />
           <Configs status={query.data} />
         </>
       )}

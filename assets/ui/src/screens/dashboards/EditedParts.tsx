@@ -22,8 +22,8 @@ import {
 } from "../../parts/dashboard/edit";
 import { type Chosens, inText } from "../../parts/dashboard/interpolate";
 import type { Fields } from "../../parts/dashboard/json";
-import { type Part, partsOf } from "../../parts/dashboard/parts";
 import { allowed, arranged, endOf, type Place, placeOf } from "../../parts/dashboard/layout";
+import { type Part, partsOf } from "../../parts/dashboard/parts";
 import board from "./Board.module.css";
 import style from "./Editing.module.css";
 import { Panel } from "./Panel";

@@ -11,8 +11,8 @@ import { CopyButton } from "../../parts/Copy";
 import { TimeRange } from "../../parts/graphs/TimeRange";
 import { Page } from "../../parts/Page";
 import style from "./Explore.module.css";
-import { keepPast, readPast, remember } from "./queryHistory";
 import { Query } from "./Query";
+import { keepPast, readPast, remember } from "./queryHistory";
 import { added, ask, askedOf, follow, type Row, rowOf } from "./rows";
 import { type ExploreSearch, MOST_QUERIES } from "./search";
 
