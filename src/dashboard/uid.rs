@@ -44,7 +44,8 @@ pub fn is_one(text: &str) -> bool {
 }
 
 /// One for a name that is none itself.
-fn of_name(name: &str) -> String {
+#[must_use]
+pub fn of_name(name: &str) -> String {
     let digest = data_encoding::HEXLOWER.encode(&Sha256::digest(name));
     format!("wk-{}", &digest[..32])
 }

@@ -31,6 +31,10 @@ struct Grafana {
     http: reqwest::Client,
     /// What people have of their own, by login.
     own: Mutex<BTreeMap<String, Own>>,
+    /// By login, as of each user's last request.
+    roles: Mutex<BTreeMap<String, String>>,
+    /// Those that were created through the API.
+    created_folders: Mutex<Vec<Value>>,
 }
 
 #[derive(Default)]
@@ -50,13 +54,22 @@ pub async fn run(settings: Settings, provisioned: Provisioned) -> Result<(), Str
         settings.get("server", "http_port")?
     );
     let http = reqwest::Client::builder().no_proxy().build().map_err(|error| error.to_string())?;
-    let grafana = Arc::new(Grafana { provisioned, header, role, http, own: Mutex::default() });
+    let grafana = Arc::new(Grafana {
+        provisioned,
+        header,
+        role,
+        http,
+        own: Mutex::default(),
+        roles: Mutex::default(),
+        created_folders: Mutex::default(),
+    });
     let known = Router::new()
         .route("/api/user", get(user))
         .route("/api/user/preferences", get(preferences).put(prefer))
         .route("/api/user/stars/dashboard/uid/{uid}", post(star).delete(unstar))
         .route("/d/{uid}", get(async || Html("<!doctype html><title>Grafana</title>")))
         .route("/api/search", get(search))
+        .route("/api/folders", get(list_folders).post(create_folder))
         .route("/api/folders/{uid}", get(folder))
         .route("/api/dashboards/uid/{uid}", get(dashboard))
         .route("/api/dashboards/db", post(save))
@@ -72,7 +85,7 @@ pub async fn run(settings: Settings, provisioned: Provisioned) -> Result<(), Str
 }
 
 async fn signed_in(State(grafana): State<Arc<Grafana>>, request: Request, next: Next) -> Response {
-    if request.headers().contains_key(&grafana.header) {
+    if request.headers().contains_key(&grafana.header) && grafana.syncs_role(request.headers()) {
         return next.run(request).await;
     }
     (StatusCode::UNAUTHORIZED, Json(json!({"message": "Unauthorized"}))).into_response()
@@ -128,7 +141,7 @@ async fn search(
     headers: HeaderMap,
 ) -> Json<Value> {
     let all = dashboards(&grafana.provisioned.providers);
-    let mut found = folders(&all);
+    let mut found = grafana.folders();
     found.iter_mut().for_each(|folder| folder["type"] = "dash-folder".into());
     found.extend(all.iter().map(|it| {
         json!({"type": "dash-db", "uid": it.uid(), "title": it.model["title"], "folderTitle": it.folder})
@@ -140,9 +153,20 @@ async fn search(
     Json(found.into())
 }
 
+async fn list_folders(State(grafana): State<Arc<Grafana>>) -> Json<Value> {
+    Json(grafana.folders().into())
+}
+
+async fn create_folder(
+    State(grafana): State<Arc<Grafana>>,
+    Json(folder): Json<Value>,
+) -> Json<Value> {
+    grafana.created_folders.lock().unwrap().push(folder.clone());
+    Json(folder)
+}
+
 async fn folder(State(grafana): State<Arc<Grafana>>, Path(uid): Path<String>) -> Answer {
-    let all = folders(&dashboards(&grafana.provisioned.providers));
-    let found = all.into_iter().find(|folder| folder["uid"] == uid.as_str());
+    let found = grafana.folders().into_iter().find(|folder| folder["uid"] == uid.as_str());
     found.map(Json).ok_or((StatusCode::NOT_FOUND, "folder not found".into()))
 }
 
@@ -200,6 +224,27 @@ async fn proxied(
 }
 
 impl Grafana {
+    /// As in Grafana, a role changes only if the organisation has an admin afterwards.
+    fn syncs_role(&self, headers: &HeaderMap) -> bool {
+        let (login, role) = (text(headers, &self.header), text(headers, &self.role));
+        let mut roles = self.roles.lock().unwrap();
+        let has_admin =
+            role == "Admin" || roles.iter().any(|(other, role)| other != login && role == "Admin");
+        let is_accepted = has_admin || roles.get(login).is_none_or(|before| before == role);
+        if is_accepted {
+            roles.insert(login.to_owned(), role.to_owned());
+        }
+        is_accepted
+    }
+
+    /// Files use a folder that has their title already.
+    fn folders(&self) -> Vec<Value> {
+        let created = self.created_folders.lock().unwrap().clone();
+        let mut of_files = folders(&dashboards(&self.provisioned.providers));
+        of_files.retain(|folder| created.iter().all(|it| it["title"] != folder["title"]));
+        [created, of_files].concat()
+    }
+
     /// What whoever asks has of their own.
     fn own<T>(&self, headers: &HeaderMap, of: impl FnOnce(&mut Own) -> T) -> T {
         let login = text(headers, &self.header).to_owned();

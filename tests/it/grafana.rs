@@ -49,9 +49,11 @@ async fn people_go_on_with_their_dashboards_when_the_node_of_grafana_dies() {
     site.goes_on_without_its_database(home).await;
     let others = site.loses(home);
     site.starts_it_on(&others).await;
+    // Before any admin has opened this Grafana.
+    site.still_has_the_star(others[0], &ann).await;
+    site.has_a_folder_for_a_new_project_after_a_new_role(others[0], &ann).await;
     site.shows("night-shift", "shop", &others).await;
     assert!(others.contains(&site.home()));
-    site.still_has_the_star(others[0], &ann).await;
 }
 
 struct Site {
@@ -219,6 +221,16 @@ impl Site {
             if found.contains("\"web\"") { Ok(()) } else { Err(found) }
         })
         .await;
+    }
+
+    async fn has_a_folder_for_a_new_project_after_a_new_role(&self, n: usize, cookie: &str) {
+        self.nodes[n].put(&self.admin, "projects/fresh", json!({})).await;
+        self.nodes[n].put(&self.admin, "users/ann", json!({"role": "operator"})).await;
+        for _ in 0..2 {
+            self.opens(n, cookie, "GET", "/d/web").await.unwrap();
+        }
+        let folders = self.opens(n, cookie, "GET", "/api/folders").await.unwrap();
+        assert_eq!(folders.matches("\"fresh\"").count(), 1, "{folders}");
     }
 
     /// As a browser does.

@@ -16,6 +16,9 @@ use watchkeep_render::grafana::{NAME, PERSON_COOKIE, ROLE_HEADER, TITLE_HEADER};
 use watchkeep_scope::Access;
 use watchkeep_web::{AppState, auth::delegation, error::Problem, extract::Raw};
 
+/// No account and no token can have this name.
+const SERVICE_LOGIN: &str = "(watchkeep)";
+
 /// What Grafana learns of a request besides who it is from.
 const PASS_IN: [HeaderName; 6] = [
     header::ACCEPT,
@@ -128,6 +131,24 @@ impl FromRequest<AppState> for Call {
 impl Call {
     pub(super) fn path(&self) -> &str {
         self.parts.uri.path()
+    }
+
+    /// A new request of the same user.
+    pub(super) fn anew(&self) -> Self {
+        let mut parts = self.parts.clone();
+        let json = HeaderValue::from_static("application/json");
+        parts.headers = HeaderMap::from_iter([(header::CONTENT_TYPE, json)]);
+        Self { visitor: self.visitor.clone(), parts, body: Bytes::new() }
+    }
+
+    /// A new request of Watchkeep's own admin account. It has no cookie, and so reads no metrics.
+    pub(super) fn as_service(&self, front: &AppState) -> Result<Self, Problem> {
+        let mut call = self.anew();
+        call.visitor.headers = HeaderMap::from_iter([
+            (keys::user_header(&front.deps()?.key()?)?, HeaderValue::from_static(SERVICE_LOGIN)),
+            (HeaderName::from_static(ROLE_HEADER), HeaderValue::from_static("Admin")),
+        ]);
+        Ok(call)
     }
 
     /// Path and query.

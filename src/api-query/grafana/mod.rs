@@ -3,18 +3,20 @@
 //!
 //! ```text
 //! 8430 ─► gate (signed in? same origin?) ─► paths (may they?) ─┬► call ─► Grafana, as that person
-//!                                                              ├► seen (what of a list is theirs)
+//!                                                              ├► visibility (what of a list is theirs)
 //!                                                              ├► save (a declared object first)
-//!                                                              └► own (stars and preferences outlive a node)
+//!                                                              └► user_state (stars and preferences outlive a node)
 //! Grafana ─► 8423 /query ─► query (for whom?) ─► Prometheus
 //! ```
 //! An origin of its own, so that nothing in a dashboard can speak to our API as whoever looks at it.
 
+mod annotations;
 mod call;
 mod gate;
 mod keys;
 mod link;
 mod paths;
+mod prepare;
 mod query;
 mod save;
 mod user_state;

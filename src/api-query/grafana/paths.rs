@@ -2,8 +2,9 @@
 //! is not named here is for admins. Nobody writes dashboards and folders past us.
 
 use super::{
+    annotations,
     call::{Call, outward},
-    gate, link, save, user_state,
+    gate, link, prepare, save, user_state,
     visibility::{self, Visibility},
 };
 use axum::{
@@ -37,6 +38,7 @@ const OWN: &[&str] = &[
     "/apis/shorturl.grafana.app/{*rest}",
     "/apis/userstorage.grafana.app/{*rest}",
     "/log-grafana-javascript-agent",
+    "/ofrep/{*rest}",
 ];
 
 /// What is the same for everybody.
@@ -122,7 +124,7 @@ pub(super) fn router(front: &AppState) -> Router {
     let mut router = Router::new()
         .route(&format!("{PORTAL}/{{*page}}"), get(portal))
         .route("/api/ds/query", post(queries))
-        .route("/api/annotations", get(annotations))
+        .route("/api/annotations", get(annotations::list).post(annotations::create))
         .route("/api/dashboards/db", post(save::form))
         .route(resources, post(save::resource))
         .route(&format!("{resources}/{{uid}}"), put(save::resource).get(dashboard));
@@ -184,6 +186,7 @@ async fn others(State(front): State<AppState>, call: Call) -> Result<Response, P
     }
     let is_page = is_reading && !is_api && !path.starts_with("/render");
     if is_page && gate::is_page(&call.parts) {
+        prepare::for_page(&front, &call).await;
         user_state::give_back(&front, &call).await;
     }
     if is_page || call.visitor.is_admin() {
@@ -287,25 +290,21 @@ async fn folder(
 }
 
 async fn of_all(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
-    if matches!(seen_by(&front, &call)?, Visibility::All) {
+    let seen = seen_by(&front, &call)?;
+    if matches!(seen, Visibility::All) || history_of(&call).is_some_and(|uid| seen.has(&uid)) {
         return call.pass(&front).await;
     }
     Err(Problem::forbidden(format!("{} shows more than your projects", call.path())))
 }
 
-/// What people noted in graphs: of one dashboard, for those who do not see all.
-async fn annotations(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
-    let seen = seen_by(&front, &call)?;
-    if !matches!(seen, Visibility::All) {
-        let query = call.parts.uri.query().unwrap_or_default();
-        let asked = params::read("the address", query.as_bytes())
-            .map_err(|refused| Problem::bad_query(refused.to_string()))?;
-        let mut of = asked.iter().filter(|(name, _)| name == "dashboardUID");
-        let (first, second) = (of.next(), of.next());
-        if second.is_some() || !first.is_some_and(|(_, uid)| seen.has(uid)) {
-            let detail = "annotations are shown with the dashboard that they belong to";
-            return Err(Problem::forbidden(detail));
-        }
-    }
-    call.pass(&front).await
+/// The dashboard whose versions are requested: the newer API has them as a selection from the list of all.
+fn history_of(call: &Call) -> Option<String> {
+    let query = call.parts.uri.query().filter(|_| call.path().ends_with("/dashboards"))?;
+    let mut params = params::read("the address", query.as_bytes()).ok()?;
+    params.retain(|(name, _)| !["limit", "continue"].contains(&name.as_str()));
+    params.sort();
+    let [(by_field, field), (by_label, label)] = &params[..] else { return None };
+    let is_history = [by_field, by_label, label]
+        == ["fieldSelector", "labelSelector", "grafana.app/get-history=true"];
+    field.strip_prefix("metadata.name=").filter(|_| is_history).map(str::to_owned)
 }

@@ -3,7 +3,7 @@
 //! page that they open there Grafana gets back what it does not have.
 
 use super::call::Call;
-use axum::http::{self, HeaderMap, HeaderValue, Method, header};
+use axum::http::{self, Method};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -215,17 +215,6 @@ fn said(answer: &http::Response<Bytes>) -> Result<Value, Problem> {
         return extract::json(answer.body());
     }
     Err(Problem::internal(format!("Grafana answers with status {}", answer.status())))
-}
-
-impl Call {
-    /// Somebody's next request, with nothing of this one but who they are.
-    fn anew(&self) -> Self {
-        let mut parts = self.parts.clone();
-        let json = HeaderValue::from_static("application/json");
-        parts.headers = HeaderMap::new();
-        parts.headers.insert(header::CONTENT_TYPE, json);
-        Self { visitor: self.visitor.clone(), parts, body: Bytes::new() }
-    }
 }
 
 #[cfg(test)]

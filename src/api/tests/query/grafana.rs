@@ -119,7 +119,8 @@ async fn stars_and_preferences_outlive_the_node_that_grafana_ran_on() {
     assert_eq!(send(&olga.gate, page).await.status, StatusCode::OK);
     let asked = site.cluster.asked.lock().unwrap().clone();
     let asked: Vec<&str> = asked.iter().map(|(_, target)| target.as_str()).collect();
-    assert_eq!(asked[2..], [star, chosen, "/d/n1"], "{asked:?}");
+    assert_eq!(asked[0], "/api/folders?limit=5000");
+    assert_eq!(asked[3..], [star, chosen, "/d/n1"], "{asked:?}");
 }
 
 #[tokio::test]
@@ -144,7 +145,7 @@ async fn what_was_starred_through_an_older_node_stays() {
         let page = page.header("cookie", &cookie).body(Body::empty()).unwrap();
         assert_eq!(send(&olga.gate, page).await.status, StatusCode::OK);
         let asked = site.cluster.asked.lock().unwrap().clone();
-        asked.into_iter().skip(2).map(|(_, target)| target).collect::<Vec<String>>()
+        asked.into_iter().skip(3).map(|(_, target)| target).collect::<Vec<String>>()
     };
     // Then the last node is exchanged.
     has(&["n1", "n2"]);
@@ -181,6 +182,8 @@ async fn somebody_with_a_scope_finds_nothing_of_the_other_tenant() {
     let tags = dev.ask("GET", "/api/dashboards/tags", Value::Null).await.json();
     assert_eq!(tags, json!([{"term": mine, "count": 1}]));
     site.cluster.answer(1, "grafana", "/api/folders/f-bank", &folder("bank"));
+    let history = "/apis/dashboard.grafana.app/v1/namespaces/default/dashboards\
+                   ?labelSelector=grafana.app/get-history=true&fieldSelector=metadata.name=";
     let of = |uid: &str| json!({"queries": [{"datasource": {"uid": uid}, "expr": "up"}]});
     for (method, path, body, status) in [
         ("GET", format!("/api/dashboards/uid/{mine}"), Value::Null, 200),
@@ -190,6 +193,13 @@ async fn somebody_with_a_scope_finds_nothing_of_the_other_tenant() {
         ("GET", "/api/library-elements".into(), Value::Null, 403),
         ("GET", format!("/api/annotations?dashboardUID={mine}"), Value::Null, 200),
         ("GET", "/api/annotations".into(), Value::Null, 403),
+        ("POST", "/api/annotations".into(), json!({"dashboardUID": mine, "text": "deployed"}), 200),
+        ("POST", "/api/annotations".into(), json!({"dashboardUID": theirs, "text": "x"}), 403),
+        ("POST", "/api/annotations".into(), json!({"dashboardId": 1, "text": "x"}), 403),
+        ("GET", format!("{history}{mine}&limit=10"), Value::Null, 200),
+        ("GET", format!("{history}{theirs}"), Value::Null, 403),
+        ("GET", format!("{history}{mine}&fieldSelector=metadata.name={theirs}"), Value::Null, 403),
+        ("POST", "/ofrep/v1/evaluate/flags".into(), json!({}), 200),
         ("GET", "/api/anything/else".into(), Value::Null, 403),
         ("GET", "/api/user/../search".into(), Value::Null, 400),
         ("GET", "/api/user/%2e%2e/search".into(), Value::Null, 400),

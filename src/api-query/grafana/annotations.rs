@@ -1,0 +1,64 @@
+//! Notes in graphs. For all but admins they belong to one dashboard, whose project decides who reads and writes them.
+
+use super::{call::Call, visibility::Visibility};
+use axum::{extract::State, response::Response};
+use serde::{Deserialize, Serialize};
+use watchkeep_access::policy::{self, Belonging};
+use watchkeep_dashboard::uid::uids;
+use watchkeep_model::Kind;
+use watchkeep_scope::params;
+use watchkeep_web::{AppState, error::Problem, extract};
+
+pub(super) async fn list(State(front): State<AppState>, call: Call) -> Result<Response, Problem> {
+    let visible = Visibility::by(&call.visitor.identity, front.deps()?);
+    if !matches!(visible, Visibility::All) {
+        let query = call.parts.uri.query().unwrap_or_default();
+        let params = params::read("the address", query.as_bytes())
+            .map_err(|refused| Problem::bad_query(refused.to_string()))?;
+        let mut of = params.iter().filter(|(name, _)| name == "dashboardUID");
+        let (first, second) = (of.next(), of.next());
+        if second.is_some() || !first.is_some_and(|(_, uid)| visible.has(uid)) {
+            let detail = "annotations are shown with the dashboard that they belong to";
+            return Err(Problem::forbidden(detail));
+        }
+    }
+    call.pass(&front).await
+}
+
+#[derive(Default, Deserialize, Serialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Annotation {
+    #[serde(rename = "dashboardUID")]
+    dashboard: String,
+    panel_id: Option<i64>,
+    time: Option<i64>,
+    time_end: Option<i64>,
+    tags: Option<Vec<String>>,
+    text: String,
+}
+
+pub(super) async fn create(
+    State(front): State<AppState>,
+    mut call: Call,
+) -> Result<Response, Problem> {
+    if call.visitor.is_admin() {
+        return call.pass(&front).await;
+    }
+    let annotation: Annotation = extract::json(&call.body)?;
+    let state = front.deps()?.whole();
+    let name = uids(state.of(Kind::Dashboard)).remove(&annotation.dashboard);
+    let dashboard = name.and_then(|name| state.get(Kind::Dashboard, name.as_str()));
+    let writable = |whose| policy::writable(&call.visitor.identity.access, Kind::Dashboard, whose);
+    let may_write = match dashboard.and_then(|it| it.spec.get("project")?.as_str()) {
+        Some(project) => writable(Belonging::Projects).holds(project),
+        None => writable(Belonging::Shared).is_all(),
+    };
+    if !may_write {
+        return Err(Problem::forbidden("you can annotate the dashboards that you may change"));
+    }
+    // Written anew: Grafana would also take `dashboardId` or `DashboardUid`, beside what was checked.
+    let body =
+        serde_json::to_vec(&annotation).map_err(|error| Problem::internal(error.to_string()))?;
+    call.body = body.into();
+    call.pass(&front).await
+}
