@@ -225,15 +225,20 @@ impl From<&region::Node> for RegionNode {
     }
 }
 
-/// Regions that this node cannot ask.
+/// Regions that this node cannot query, or that lack rules or dashboards.
 pub(super) fn faults(deps: &Deps) -> impl Iterator<Item = FaultLine> {
     deps.regions.seen().into_iter().filter_map(|(name, seen)| {
-        let lost = seen.lost?;
+        let (code, message, since) = if let Some(lost) = seen.lost {
+            (region::CODE, format!("cannot be queried: {}", lost.trouble), lost.since)
+        } else {
+            let handed = deps.regions.handed(&name).filter(|it| !it.trouble.is_empty())?;
+            ("WK-3051", format!("lacks rules or dashboards: {}", handed.trouble), handed.since)
+        };
         Some(FaultLine {
-            code: region::CODE.to_owned(),
+            code: code.to_owned(),
             object: format!("region/{name}"),
-            message: format!("region {name} cannot be asked: {}", lost.trouble),
-            since: lost.since.to_string(),
+            message: format!("region {name} {message}"),
+            since: since.to_string(),
         })
     })
 }

@@ -43,7 +43,7 @@ enum RegionCommand {
     #[command(after_help = "Example:
   watchkeep region list
 
-Exit code 3 when one does not answer.")]
+Exit code 3 when one does not respond, or refuses rules or dashboards.")]
     List,
     /// Forget a region; nothing changes there
     #[command(after_help = "Example:
@@ -201,7 +201,15 @@ async fn forget(client: &Client, name: &str) -> Result<Option<String>, Stop> {
 
 fn said(regions: &Value) -> Exit {
     let mut regions = regions.as_array().into_iter().flatten();
-    if regions.any(|region| region["state"] == "lost") { Exit::Problems } else { Exit::Done }
+    if regions.any(|region| region["state"] == "lost" || !why(region).is_empty()) {
+        Exit::Problems
+    } else {
+        Exit::Done
+    }
+}
+
+fn why(region: &Value) -> &str {
+    region["lost"]["text"].as_str().or(region["handed"]["trouble"].as_str()).unwrap_or_default()
 }
 
 fn table(regions: &Value) -> String {
@@ -216,9 +224,16 @@ fn table(regions: &Value) -> String {
         let version = versions.filter(|version| !version.is_empty()).min().unwrap_or_default();
         let age = last["age_seconds"].as_u64().map_or_else(String::new, |age| format!("{age}s"));
         let nodes = if n_nodes == 0 { String::new() } else { format!("{ready}/{n_nodes}") };
-        let why = text(&region["lost"]["text"]);
         let (name, state) = (text(&region["name"]), text(&region["state"]));
-        vec![name, state, nodes, version, number(&last["alerts"]["total"]), age, why]
+        vec![
+            name,
+            state,
+            nodes,
+            version,
+            number(&last["alerts"]["total"]),
+            age,
+            why(region).to_owned(),
+        ]
     };
     let rows: Vec<Vec<String>> = regions.as_array().into_iter().flatten().map(row).collect();
     output::table(&["region", "state", "ready", "version", "firing", "last heard", "why"], &rows)

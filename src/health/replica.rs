@@ -72,10 +72,12 @@ pub async fn ask(
     if let Some(answer) = query::ask(replicas, state, request).await {
         return Ok(answer);
     }
-    if Shard::count(state) > 1 {
-        if request.uri().path() == federated::PATH {
-            return federated::ask(replicas, state, request).await;
-        }
+    let is_sharded = Shard::count(state) > 1;
+    let has_thanos = || !sorted(replicas, Shard::FIRST.sidecar()).is_empty();
+    if request.uri().path() == federated::PATH && (is_sharded || has_thanos()) {
+        return federated::ask(replicas, state, request).await;
+    }
+    if is_sharded {
         return sharded::ask(replicas, state, request).await;
     }
     if let Some(answer) = unbroken::ask(replicas, state, request).await {

@@ -32,6 +32,7 @@ const TOO_LOW: &str = "the role of the token is too low there: for rules and das
                        `operator`, everywhere";
 /// Names of what a region keeps that are remembered.
 const KEPT: usize = 100;
+const KEPT_REFUSALS: usize = 5;
 /// Rows of regions that are looked at.
 const REGIONS: usize = 1_000;
 
@@ -45,7 +46,7 @@ pub struct Handed {
     pub n_objects: usize,
     /// What the region keeps as it is: `rule-group/disks`, `rule-group/disks/spec/rules`. Level 4.
     pub stays: Vec<String>,
-    /// Why it took nothing; empty = it did. Level 4.
+    /// What it did not take, and why; empty = it took all. Level 4.
     pub trouble: String,
 }
 
@@ -194,7 +195,7 @@ impl Regions {
 
     async fn hand(&self, region: &str, list: &List, line: &Line) -> SendOutcome {
         let (stays, trouble, end) = match self.send(list, line).await {
-            Ok(stays) => (stays, String::new(), SendOutcome::Settled),
+            Ok((stays, refusals)) => (stays, refusals.join("; "), SendOutcome::Settled),
             Err(Trouble { meaning: Meaning::Role, .. }) => {
                 (Vec::new(), TOO_LOW.to_owned(), SendOutcome::Settled)
             }
@@ -217,20 +218,44 @@ impl Regions {
         end
     }
 
-    /// What the region keeps as it is.
-    async fn send(&self, list: &List, line: &Line) -> Result<Vec<String>, Trouble> {
+    /// What the region keeps as it is, and what it refuses. A list is taken whole or not at all, so it is sent again
+    /// without the refused objects; nothing is pruned then, or their earlier versions would go.
+    async fn send(&self, list: &List, line: &Line) -> Result<(Vec<String>, Vec<String>), Trouble> {
         // A region may have several centres, each with its own list.
         let centre: String = self.store.state().meta.cluster_id.chars().take(12).collect();
-        let query = format!("source=centre-{centre}&prune=true&max_removed=100");
-        let mut stays = Vec::new();
-        for (kind, items) in &list.0 {
+        let (mut stays, mut refusals) = (Vec::new(), Vec::new());
+        for (kind, all) in &list.0 {
             let path = format!("/api/v1/{}", kind.plural());
-            let items: Vec<Value> = items.iter().map(|it| item(it)).collect();
-            let taken: Taken = line.put(&path, &query, &json!({ "items": items })).await?;
+            let mut rest: Vec<&Resource> = all.iter().map(AsRef::as_ref).collect();
+            let taken: Taken = loop {
+                let n_sent = rest.len();
+                let query =
+                    format!("source=centre-{centre}&prune={}&max_removed=100", n_sent == all.len());
+                let items: Vec<Value> = rest.iter().map(|it| item(it)).collect();
+                let trouble = match line.put(&path, &query, &json!({ "items": items })).await {
+                    Ok(taken) => break taken,
+                    Err(trouble) => trouble,
+                };
+                rest.retain(|it| {
+                    let prefix = format!("{}/", it.key());
+                    let mistake = trouble
+                        .mistakes
+                        .iter()
+                        .find(|(path, _)| format!("{path}/").starts_with(&prefix));
+                    refusals.extend(
+                        mistake.map(|(path, message)| format!("it refuses {path}: {message}")),
+                    );
+                    mistake.is_none()
+                });
+                if rest.len() == n_sent {
+                    return Err(trouble);
+                }
+            };
             stays.extend(taken.stays);
         }
         stays.truncate(KEPT);
-        Ok(stays)
+        refusals.truncate(KEPT_REFUSALS);
+        Ok((stays, refusals))
     }
 
     async fn note(&self, region: &str, handed: Option<Handed>) -> Result<(), String> {

@@ -126,7 +126,7 @@ impl Line {
         let answer = answer.map_err(|error| Trouble::of_error(&server.base, error))?;
         match Trouble::of_status(&server.base, answer.status()) {
             None => Ok(answer),
-            Some(trouble) => Err(trouble.explained(&words(answer).await)),
+            Some(trouble) => Err(with_problem(trouble, answer).await),
         }
     }
 
@@ -153,10 +153,13 @@ async fn read<T: DeserializeOwned>(path: &str, mut answer: Response) -> Result<T
 }
 
 /// What the region says is wrong, if it says so as Watchkeep does.
-async fn words(mut answer: Response) -> String {
-    let first = answer.chunk().await.ok().flatten().unwrap_or_default();
-    let problem: Value = serde_json::from_slice(&first).unwrap_or_default();
-    problem["detail"].as_str().unwrap_or_default().chars().take(WORDS).collect()
+async fn with_problem(trouble: Trouble, response: Response) -> Trouble {
+    let problem: Value = read("", response).await.unwrap_or_default();
+    let text =
+        |value: &Value| value.as_str().unwrap_or_default().chars().take(WORDS).collect::<String>();
+    let errors = problem["errors"].as_array().into_iter().flatten();
+    let mistakes = errors.map(|error| (text(&error["path"]), text(&error["message"]))).collect();
+    Trouble { mistakes, ..trouble.explained(&text(&problem["detail"])) }
 }
 
 impl Server {

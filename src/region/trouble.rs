@@ -83,6 +83,8 @@ pub struct Trouble {
     pub meaning: Meaning,
     /// What was seen, and where.
     pub said: String,
+    /// Where it has refused a change: the path and the message of each mistake.
+    pub mistakes: Vec<(String, String)>,
 }
 
 impl fmt::Display for Trouble {
@@ -96,7 +98,7 @@ impl fmt::Display for Trouble {
 
 impl Trouble {
     pub(super) fn new(meaning: Meaning, said: impl Into<String>) -> Self {
-        Self { meaning, said: said.into() }
+        Self { meaning, said: said.into(), mistakes: Vec::new() }
     }
 
     /// Of a server that gave no answer.

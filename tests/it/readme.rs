@@ -117,6 +117,10 @@ async fn thanos_and_grafana_answer(machine: &Machine, programs: &Path) {
             "https://10.0.0.1:8420/thanos/api/v1/query?query=count(up%7Bjob=%22watchkeep%22%7D)",
             r#","3"]"#,
         ),
+        (
+            "https://10.0.0.1:8420/prometheus/federate?match%5B%5D=up",
+            r#"up{cluster="watchkeep",instance="#,
+        ),
         ("https://10.0.0.1:8430/api/user/preferences", "theme"),
     ] {
         eventually(url, PATIENCE, || async {

@@ -12,7 +12,7 @@ use std::{
     fs,
     path::{Path, PathBuf},
     process::{Command, Output},
-    time::{Duration, Instant},
+    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
 };
 use watchkeep_demo::inbox::Inbox;
 
@@ -56,6 +56,7 @@ async fn a_centre_sees_its_regions_and_says_when_one_is_lost() {
     }
     site.has_totals_of_both().await;
     site.hands_rules_down_to_whoever_takes_them(&us).await;
+    site.keeps_the_series_and_sends_the_other_rules_when_a_region_gets_shards(&us).await;
 
     let (plan, began) = (eu.stop(), Instant::now());
     let lost = site.sees("its loss", "eu", |it| it["lost"]["meaning"] == "silent").await;
@@ -215,6 +216,52 @@ impl Site {
         .await;
         let there = watchkeep(us, &["get", "rule-group", "shared"]);
         assert!(there.status.success(), "{there:?}");
+    }
+
+    async fn keeps_the_series_and_sends_the_other_rules_when_a_region_gets_shards(
+        &self,
+        us: &Node,
+    ) {
+        let sharded = watchkeep(us, &["settings", "set", "prometheus.shards=2"]);
+        assert!(sharded.status.success(), "{sharded:?}");
+        let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
+        for (name, expr) in [("refused", "absent(up)"), ("second", "up > 1")] {
+            let rules = json!([{"alert": "Shared", "expr": expr}]);
+            let group = json!({"labels": {"regions": "us"}, "spec": {"rules": rules}});
+            self.call("PUT", &format!("/api/v1/rule-groups/{name}"), group).await.unwrap();
+        }
+        eventually("the other rule, and the refusal as a fault", PATIENCE, || async {
+            let faults = json!(self.centre.faults(&self.admin, "WK-3051").await?).to_string();
+            let has_other = watchkeep(us, &["get", "rule-group", "second"]).status.success();
+            if has_other && faults.contains("rule-group/refused") { Ok(()) } else { Err(faults) }
+        })
+        .await;
+        let list = watchkeep(&self.centre, &["region", "list"]);
+        assert!(
+            list.status.code() == Some(3)
+                && String::from_utf8_lossy(&list.stdout).contains("absent"),
+            "{list:?}"
+        );
+        self.call("DELETE", "/api/v1/rule-groups/refused", Value::Null).await.unwrap();
+
+        let query = async |query: String| {
+            let path = format!(
+                "/prometheus/api/v1/query?query={}",
+                query.replace(' ', "%20").replace('"', "%22")
+            );
+            let response = self.call("GET", &path, Value::Null).await?;
+            response["data"]["result"].as_array().cloned().ok_or_else(|| response.to_string())
+        };
+        let totals = r#"region:targets:count{region="us"}"#;
+        eventually("totals from the shards", PATIENCE, || async {
+            let fresh = query(format!("timestamp({totals}) %3E {}", since + 2)).await?;
+            if fresh.is_empty() { Err("none".to_owned()) } else { Ok(()) }
+        })
+        .await;
+        let twice = query(format!("count by (project) (last_over_time({totals}[1h])) %3E 1"))
+            .await
+            .unwrap();
+        assert_eq!(twice, Vec::<Value>::new());
     }
 
     /// Each under the name that the centre knows it by.

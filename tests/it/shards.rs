@@ -264,7 +264,7 @@ impl Site {
 
     /// No shard has them: each would have a part.
     pub async fn gives_a_centre_its_totals(&self) {
-        let wanted = format!("region:targets:count{{project=\"shop\"}} {N_TARGETS}\n");
+        let wanted = format!(",instance=\"\",project=\"shop\"}} {N_TARGETS}\n");
         eventually("totals over both shards", PATIENCE, || async {
             let path = "/prometheus/federate?match%5B%5D=region:targets:count";
             let said = self.asks(1, path).await?;

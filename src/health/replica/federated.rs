@@ -1,10 +1,11 @@
-//! `/federate` where there are several shards. No program answers it for all of them, so series are asked of
-//! whoever sees all, and written as Prometheus writes them.
+//! `/federate` with several shards, which no program answers for, or with Thanos, whose external labels are
+//! internal. Series are queried from the merged view, and written with the labels that a plain Prometheus gives them:
+//! a client would count a series twice for some minutes if its labels changed with the topology.
 //!
 //! What a centre copies of this cluster is recorded by no shard, which would have a part of each total: it is
 //! worked out here. A total without one of the shards would look whole, so there is none then.
 
-use super::{super::replicas::Replicas, QueryError, get, query, sharded};
+use super::{super::replicas::Replicas, QueryError, get, one, query, sharded};
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use http::{HeaderValue, Request, Response, StatusCode, header::CONTENT_TYPE};
@@ -91,7 +92,7 @@ pub(super) async fn ask(
             is_asked.then_some((labels, value))
         }));
     }
-    Ok((replicas.me, answer(StatusCode::OK, written(&series))))
+    Ok((replicas.me, answer(StatusCode::OK, written(series, &state.meta.name))))
 }
 
 fn selectors(query: &str) -> Result<Vec<Selector>, String> {
@@ -132,7 +133,8 @@ async fn instant(
     let request = get(&format!("/api/v1/query?{}", form(&[("query", expression)])));
     let (node, answer) = match query::ask(replicas, state, &request).await {
         Some(answer) => answer,
-        None => sharded::ask(replicas, state, &request).await?,
+        None if Shard::count(state) > 1 => sharded::ask(replicas, state, &request).await?,
+        None => one(replicas, "prometheus", &request).await?,
     };
     if answer.status() != StatusCode::OK {
         return Err(QueryError::Silent(format!("{node} answered {}", answer.status())));
@@ -167,8 +169,11 @@ fn answer(status: StatusCode, text: String) -> Response<Bytes> {
 }
 
 /// In Prometheus' text format.
-fn written(series: &BTreeMap<Labels, String>) -> String {
-    let lines = series.iter().filter_map(|(labels, value)| {
+fn written(series: BTreeMap<Labels, String>, cluster: &str) -> String {
+    let lines = series.into_iter().filter_map(|(mut labels, value)| {
+        labels.entry("cluster".to_owned()).or_insert_with(|| cluster.to_owned());
+        // An empty one keeps the scraper from adding its own.
+        labels.entry("instance".to_owned()).or_default();
         let name = plain(labels.get(NAME)?);
         let others = labels.iter().filter(|(label, _)| *label != NAME);
         let others =
@@ -223,12 +228,21 @@ mod tests {
     #[test]
     fn series_are_written_so_that_any_prometheus_reads_them() {
         let series = BTreeMap::from([
-            (labels(&[(NAME, "up"), ("path", "C:\\\"x\"\n")]), "1".to_owned()),
+            (
+                labels(&[
+                    (NAME, "up"),
+                    ("cluster", "own"),
+                    ("instance", "a"),
+                    ("path", "C:\\\"x\"\n"),
+                ]),
+                "1".to_owned(),
+            ),
             (labels(&[(NAME, "9.lives"), ("a.b", "c")]), "NaN".to_owned()),
             (labels(&[("project", "without a name")]), "2".to_owned()),
         ]);
-        let text = "__lives{a_b=\"c\"} NaN\nup{path=\"C:\\\\\\\"x\\\"\\n\"} 1\n";
-        assert_eq!(written(&series), text);
+        let text = "__lives{a_b=\"c\",cluster=\"lab\",instance=\"\"} NaN\n\
+                    up{cluster=\"own\",instance=\"a\",path=\"C:\\\\\\\"x\\\"\\n\"} 1\n";
+        assert_eq!(written(series, "lab"), text);
     }
 
     #[test]

@@ -312,6 +312,17 @@ pub(super) const PAGES: &[Page] = &[
         "提示中写明了原因。如果连接不上，请检查网络和该区域自己的门户。如果令牌被拒绝，请在该区域用 `watchkeep token new --name centre --role viewer` 创建新令牌，再在这里用 `watchkeep secret set` 设置。",
     ),
     p(
+        "WK-3051",
+        "A region lacks rules or dashboards",
+        "A region has not taken everything that has the label `regions`. If it refuses single objects, it gets the others, and keeps its earlier versions of those; nothing is removed there meanwhile.",
+        "The message names the object and the region's reason. Correct the object, or take that region out of its label `regions`. The token of the region needs the role `operator`.",
+    )
+    .zh(
+        "区域缺少规则或仪表盘",
+        "某个区域没有接受所有带 `regions` 标签的对象。如果它只拒绝了个别对象，其余对象照常下发，被拒绝的对象保留旧版本；在此期间不会从该区域删除任何内容。",
+        "提示中写明了对象和区域给出的原因。请修正该对象，或者把该区域从它的 `regions` 标签中去掉。区域的令牌需要 `operator` 角色。",
+    ),
+    p(
         "WK-3060",
         "The first settings were refused",
         "The section `[first]` of the conf file says what a new cluster begins with. The cluster was formed, but its settings or resources were refused. Everything else works.",

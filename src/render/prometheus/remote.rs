@@ -170,6 +170,9 @@ mod tests {
         let rules = &config["remote_write"][0]["write_relabel_configs"];
         let set: Vec<&Value> = (0..2).map(|n| &rules[n]["target_label"]).collect();
         assert_eq!(set, ["cluster", "replica"]);
-        assert_eq!(rules[2], json!({"action": "labeldrop", "regex": "watchkeep_replica"}));
+        assert_eq!(
+            rules[2],
+            json!({"action": "labeldrop", "regex": "watchkeep_replica|watchkeep_origin"})
+        );
     }
 }

@@ -76,7 +76,7 @@ pub(crate) fn sent_relabeling(context: &Context<'_>) -> Vec<Value> {
         cluster(context),
         json!({"source_labels": ["replica", REPLICA], "regex": ";(.+)", "target_label": "replica",
             "replacement": "$1"}),
-        json!({"action": "labeldrop", "regex": REPLICA}),
+        json!({"action": "labeldrop", "regex": format!("{REPLICA}|{ORIGIN}")}),
     ]
 }
 
