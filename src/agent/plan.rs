@@ -12,6 +12,8 @@ use watchkeep_model::spec::HOST_EXPORTER;
 pub(super) const PLAN: &str = "/host/v1/plan";
 /// `POST` with the public key: a new certificate for it.
 pub(super) const CERTIFICATE: &str = "/host/v1/certificate";
+/// In responses: the id of the cluster, which a restore changes.
+pub(super) const CLUSTER_HEADER: &str = "x-wk-cluster";
 /// `POST` of a [`Report`](watchkeep_model::host::Report): how the host is.
 pub(super) const REPORT: &str = "/host/v1/report";
 /// `GET`: the time of the node that answers, for comparing clocks.

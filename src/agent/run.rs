@@ -237,10 +237,7 @@ impl Agent {
     /// Asks for the plan once, and follows what is new.
     async fn sync(&mut self, session: &mut Session) -> anyhow::Result<()> {
         if self.kept.papers.as_ref().is_some_and(HostCertificates::is_due) {
-            let papers = self.renew_certificate(&session.nodes).await?;
-            let identity = papers.identity(&self.kept.key)?;
-            session.port.set_identity(&identity)?;
-            session.nodes = self.connect(&identity, &session.ca_hash)?;
+            self.renew_identity(session).await?;
         }
         let tries_again = session.is_incomplete && !session.tag.is_empty();
         let patience = tries_again.then(|| session.wait.next_wait());
@@ -259,6 +256,7 @@ impl Agent {
                     tracing::warn!(error, "the plan cannot be followed, trying again");
                 }
             }
+            PlanAnswer::NewCluster => self.renew_identity(session).await?,
             PlanAnswer::Gone => {
                 self.apply(Plan::nothing(), &session.nodes).await?;
                 bail!(
@@ -268,6 +266,13 @@ impl Agent {
                 )
             }
         }
+        Ok(())
+    }
+
+    async fn renew_identity(&mut self, session: &mut Session) -> anyhow::Result<()> {
+        let identity = self.renew_certificate(&session.nodes).await?.identity(&self.kept.key)?;
+        session.port.set_identity(&identity)?;
+        session.nodes = self.connect(&identity, &session.ca_hash)?;
         Ok(())
     }
 

@@ -57,12 +57,16 @@ pub fn identify(der: &CertificateDer<'_>, cluster_id: &str) -> Option<Holder> {
 }
 
 fn holder(dns: &str, cluster_id: &str) -> Option<Holder> {
-    let local = dns.strip_suffix(".wk")?.strip_suffix(cluster_id)?.strip_suffix('.')?;
-    if let Some(id) = local.strip_prefix("node-") {
-        return id.parse().ok().map(Holder::Node);
+    let (local, cluster) = dns.strip_suffix(".wk")?.split_once('.')?;
+    // A restored cluster has a new id and the old CA: its hosts stay its own, and the old nodes do not.
+    if let Some(id) = local.strip_prefix("host-") {
+        return id.parse().ok().map(Holder::Host);
     }
-    match local.strip_prefix("host-") {
-        Some(id) => id.parse().ok().map(Holder::Host),
+    if cluster != cluster_id {
+        return None;
+    }
+    match local.strip_prefix("node-") {
+        Some(id) => id.parse().ok().map(Holder::Node),
         None => (local == "component").then_some(Holder::Component),
     }
 }

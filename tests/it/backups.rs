@@ -81,6 +81,10 @@ async fn all_nodes_are_lost_and_the_last_scheduled_backup_brings_the_cluster_and
     let stopped = watchkeep_base::clock::now().to_string();
     let _agent = host.start(programs, "watchkeep agent --server 10.0.0.4");
     once(&new, programs, "get host", |hosts| reported(hosts).filter(|at| *at > stopped)).await;
+    eventually("a certificate of the new cluster", PATIENCE, || async {
+        if host.log().contains("certificate was renewed") { Ok(()) } else { Err(host.log()) }
+    })
+    .await;
     // The schedule goes on, and claims none of the old cluster's files.
     let names = |list: &Value| {
         (list["items"][0]["nodes"] == json!(["10.0.0.4"])).then(|| list["items"].clone())

@@ -2,7 +2,7 @@
 
 use super::Agent;
 use crate::{
-    plan::{PLAN, Plan},
+    plan::{CLUSTER_HEADER, PLAN, Plan},
     talk,
 };
 use axum::body::Body;
@@ -19,6 +19,8 @@ pub(super) enum PlanAnswer {
     Unchanged,
     /// The host is not declared any more.
     Gone,
+    /// The cluster was restored since the host got its certificate, with which it would refuse the scrapes.
+    NewCluster,
 }
 
 impl Agent {
@@ -30,6 +32,7 @@ impl Agent {
         known: &str,
         patience: Option<Duration>,
     ) -> anyhow::Result<PlanAnswer> {
+        let cluster = self.kept.papers.as_ref().map(|papers| papers.cluster_id.as_str());
         let mut processes = self.programs.supervisor.statuses();
         let displaced = async {
             let lost = processes.wait_for(|now| !self.displaced(now).is_empty()).await;
@@ -42,7 +45,7 @@ impl Agent {
             }
         };
         let names = tokio::select! {
-            answer = Self::ask(nodes, known) => return answer,
+            answer = Self::ask(nodes, known, cluster) => return answer,
             Ok(names) = displaced => names,
             () = over => return Ok(PlanAnswer::Unchanged),
         };
@@ -52,13 +55,25 @@ impl Agent {
     }
 
     /// Asks for a plan that is another than the one `known`; held back until there is one.
-    async fn ask(nodes: &HostClient, known: &str) -> anyhow::Result<PlanAnswer> {
+    async fn ask(
+        nodes: &HostClient,
+        known: &str,
+        cluster: Option<&str>,
+    ) -> anyhow::Result<PlanAnswer> {
         let mut request = Request::new(Body::empty());
         *request.uri_mut() = format!("{PLAN}?arch={}&declared=true", Arch::current()).parse()?;
         if !known.is_empty() {
             request.headers_mut().insert(header::IF_NONE_MATCH, known.parse()?);
         }
         let answer = nodes.send(request).await.map_err(anyhow::Error::msg)?;
+        if answer
+            .headers()
+            .get(CLUSTER_HEADER)
+            .zip(cluster)
+            .is_some_and(|(theirs, own)| theirs != own)
+        {
+            return Ok(PlanAnswer::NewCluster);
+        }
         match answer.status() {
             StatusCode::NOT_MODIFIED => return Ok(PlanAnswer::Unchanged),
             StatusCode::GONE => return Ok(PlanAnswer::Gone),

@@ -1,7 +1,7 @@
 //! The routes for hosts that have enrolled.
 
 use super::{Registry, Roll, reports, roster};
-use crate::plan::{CERTIFICATE, CLOCK, PLAN, Plan, REPORT};
+use crate::plan::{CERTIFICATE, CLOCK, CLUSTER_HEADER, PLAN, Plan, REPORT};
 use axum::{
     Extension, Json, Router,
     extract::{DefaultBodyLimit, Query, Request, State},
@@ -61,10 +61,11 @@ async fn declared(
     request: Request,
     next: Next,
 ) -> Response {
-    match service.is_gone(host).await {
-        None => next.run(request).await,
-        Some(refusal) => refusal.into_response(),
+    if let Some(refusal) = service.is_gone(host).await {
+        return refusal.into_response();
     }
+    let cluster = service.store.state().meta.cluster_id.clone();
+    ([(CLUSTER_HEADER, cluster)], next.run(request).await).into_response()
 }
 
 impl HostService {
