@@ -2,6 +2,7 @@
 
 mod federated;
 mod joined;
+mod probe;
 mod query;
 mod sharded;
 pub(crate) mod unbroken;
@@ -108,8 +109,17 @@ async fn one(
     let candidates = candidates(replicas, component);
     let mut reasons = Vec::new();
     let mut unwell = None;
-    for node in candidates {
-        match replicas.cluster.forward(node, component, copy(request)).await {
+    // A write that may have arrived must not be sent to another instance, too.
+    let is_read = Shard::any().any(|shard| shard.prometheus() == component);
+    for &node in &candidates {
+        let probed = [(node, component)];
+        let response = tokio::select! {
+            response = replicas.cluster.forward(node, component, copy(request)) => response,
+            _ = probe::unreachable(replicas, &probed), if is_read && candidates.last() != Some(&node) => {
+                Err(ReachError::Unreachable(format!("{node} is not responding")))
+            }
+        };
+        match response {
             Ok(answer) if cannot_now(answer.status()) => {
                 reasons.push(format!("{node} answered {}", answer.status()));
                 unwell.get_or_insert((node, answer));

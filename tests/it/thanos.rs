@@ -9,6 +9,7 @@ use crate::harness::{
     processes::pids,
     wait::eventually,
 };
+use rustix::process::{Pid, Signal, kill_process};
 use rustls::{
     AlertDescription, ClientConfig, RootCertStore,
     pki_types::{CertificateDer, ServerName, pem::PemObject as _},
@@ -19,7 +20,7 @@ use std::{
     os::unix::fs::PermissionsExt as _,
     path::Path,
     sync::Arc,
-    time::{SystemTime, UNIX_EPOCH},
+    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
 };
 use tokio::{io::AsyncReadExt as _, net::TcpStream};
 use tokio_rustls::TlsConnector;
@@ -83,6 +84,7 @@ async fn a_graph_has_no_hole_where_one_prometheus_was_down() {
         site.shows_the_tenant_its_own(n, &tenant).await;
     }
     site.shows_the_tenant_nothing_else(&tenant).await;
+    site.does_not_wait_for_a_machine_that_hangs(gone).await;
 }
 
 pub fn now() -> f64 {
@@ -255,6 +257,34 @@ impl Site {
             (200, answer) => Ok(answer),
             (status, answer) => Err(format!("{path}: {status} {answer}")),
         }
+    }
+
+    /// As after a power cut, nobody closes its connections.
+    async fn does_not_wait_for_a_machine_that_hangs(&self, dead: usize) {
+        let signal = |signal| {
+            for pid in pids(&self.nodes[dead].plan.home, "") {
+                kill_process(Pid::from_raw(pid.cast_signed()).unwrap(), signal).unwrap();
+            }
+        };
+        let query =
+            || self.asks((dead + 1) % 3, &self.admin, "/prometheus/api/v1/query?query=count(up)");
+        let whole = query().await.unwrap();
+        signal(Signal::STOP);
+        let began = Instant::now();
+        // Less than Query's own time-out for a sidecar.
+        let response = tokio::time::timeout(Duration::from_secs(9), query()).await;
+        eprintln!("the query took {:?}", began.elapsed());
+        signal(Signal::CONT);
+        let response = response.expect("it waits for the dead machine").unwrap();
+        assert_eq!(
+            response["missing"],
+            json!([format!("{}.{}", self.net, dead + 1)]),
+            "{response}"
+        );
+        assert_eq!(
+            response["data"]["result"][0]["value"][1],
+            whole["data"]["result"][0]["value"][1]
+        );
     }
 
     async fn names_what_is_missing(&self, gone: usize) {

@@ -5,13 +5,14 @@
 //! so in its `warnings`, by the name of the node and not by its address, and lists these nodes as
 //! `missing`.
 
-use super::{super::replicas::Replicas, copy, ready};
+use super::{super::replicas::Replicas, copy, probe, ready};
 use bytes::Bytes;
 use http::{Request, Response};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 use watchkeep_model::{NodeId, cluster::DeclaredState, shard::Shard};
-use watchkeep_render::thanos;
+use watchkeep_observe::prometheus::form;
+use watchkeep_render::{Placement, thanos};
 
 /// What begins the last part of an answer, after its data.
 const WARNINGS: &[u8] = br#","warnings":["#;
@@ -29,13 +30,68 @@ pub(super) async fn ask(
     }
     Shard::all(state).find_map(|shard| ready(replicas, shard.sidecar()))?;
     let node = ready(replicas, thanos::QUERY)?;
-    let answer = replicas.cluster.forward(node, thanos::QUERY, copy(request)).await.ok()?;
+    let (answer, left_out) = tokio::select! {
+        response = replicas.cluster.forward(node, thanos::QUERY, copy(request)) => (response.ok()?, Vec::new()),
+        Some(hedged) = without_dead_nodes(replicas, state, node, request) => hedged,
+    };
     if answer.status().is_server_error() {
         return None;
     }
     let (parts, body) = answer.into_parts();
-    let body = in_words(body, &sidecars(state), store(state, node).as_deref())?;
+    let body =
+        in_words(with_warnings(body, &left_out), &sidecars(state), store(state, node).as_deref())?;
     Some((node, Response::from_parts(parts, body)))
+}
+
+/// The same query without the sidecars on dead machines, for each of which Query would wait 10 s; and how it names
+/// those. A shorter time-out there would also cut off the slow queries of long-term storage.
+async fn without_dead_nodes(
+    replicas: &Replicas,
+    state: &DeclaredState,
+    query: NodeId,
+    request: &Request<Bytes>,
+) -> Option<(Response<Bytes>, Vec<String>)> {
+    let placement = Placement::of(state).prometheus;
+    let programs: Vec<_> =
+        placement.iter().map(|((shard, _), node)| (*node, shard.prometheus())).collect();
+    let dead = probe::unreachable(replicas, &programs).await;
+    // Only their control planes may be down, so a whole shard is never left out.
+    let is_alive =
+        |shard| placement.iter().any(|((of, _), node)| *of == shard && !dead.contains(node));
+    placement.keys().all(|(shard, _)| is_alive(*shard)).then_some(())?;
+    let sidecars = thanos::sidecars(state).filter(|(_, member)| dead.contains(&member.id));
+    let addresses: Vec<_> = sidecars.map(|(address, _)| address).collect();
+    let matchers: Vec<String> =
+        addresses.iter().map(|address| format!("__address__!=\"{address}\"")).collect();
+    let selection = form(&[("storeMatch[]", &format!("{{{}}}", matchers.join(",")))]);
+    let (path, params) = (request.uri().path(), request.uri().query().unwrap_or_default());
+    let mut request = copy(request);
+    *request.uri_mut() = format!("{path}?{selection}&{params}").parse().ok()?;
+    let response = replicas.cluster.forward(query, thanos::QUERY, request).await.ok()?;
+    let names = addresses.iter().map(|address| format!("Addr: {address} ")).collect();
+    response.status().is_success().then_some((response, names))
+}
+
+/// Where the warnings of a response begin, and its fields from there on.
+fn last_fields(body: &[u8]) -> Option<(usize, Map<String, Value>)> {
+    let last_part = body.len().saturating_sub(LAST_PART);
+    let at =
+        last_part + body[last_part..].windows(WARNINGS.len()).rposition(|part| part == WARNINGS)?;
+    // A label may be called so, too: then more follows than one object.
+    Some((at, serde_json::from_slice(&[&b"{"[..], &body[at + 1..]].concat()).ok()?))
+}
+
+fn with_warnings(body: Bytes, more: &[String]) -> Bytes {
+    let end = body.iter().rposition(|byte| *byte == b'}').filter(|_| !more.is_empty());
+    let Some(end) = end else { return body };
+    let list = Value::from(more).to_string();
+    let items = &list.as_bytes()[1..list.len() - 1];
+    match last_fields(&body).map(|(at, _)| at + WARNINGS.len()) {
+        Some(at) => [&body[..at], items, if body[at] == b']' { b"" } else { b"," }, &body[at..]]
+            .concat()
+            .into(),
+        None => [&body[..end], WARNINGS, items, b"]}"].concat().into(),
+    }
 }
 
 /// Query passes over the `limit` of an expression, and answers more than was asked for: only where no
@@ -69,14 +125,7 @@ pub(super) fn in_words(
     replicas: &[(String, String)],
     store: Option<&str>,
 ) -> Option<Bytes> {
-    let last_part = body.len().saturating_sub(LAST_PART);
-    let found = body[last_part..].windows(WARNINGS.len()).rposition(|part| part == WARNINGS);
-    let Some(at) = found.map(|found| last_part + found) else { return Some(body) };
-    let rest = [&b"{"[..], &body[at + 1..]].concat();
-    // A label may be called so, too: then more follows than one object.
-    let Ok(mut rest) = serde_json::from_slice::<Map<String, Value>>(&rest) else {
-        return Some(body);
-    };
+    let Some((at, mut rest)) = last_fields(&body) else { return Some(body) };
     let Some(Value::Array(warnings)) = rest.get_mut("warnings") else { return Some(body) };
     let about =
         |warning: &Value, called: &str| warning.as_str().is_some_and(|it| it.contains(called));
@@ -115,6 +164,18 @@ mod tests {
         let body = format!(r#"{{"status":"success","data":{{"result":[]}}{warnings}}}"#);
         let told = in_words(body.into(), &replicas, Some("Addr: 127.0.0.1:10905 "))?;
         Some(String::from_utf8(told.to_vec()).unwrap())
+    }
+
+    #[test]
+    fn a_replica_that_was_left_out_becomes_a_warning_beside_any_others() {
+        for (fields, expected) in
+            [("", "a"), (r#","warnings":[]"#, "a"), (r#","warnings":["b"],"infos":[]"#, "a b")]
+        {
+            let body = format!("{{\"data\":{{\"x\":1,\"warnings\":[\"label\"]}}{fields}}}\n");
+            let read: Value =
+                serde_json::from_slice(&with_warnings(body.into(), &["a".to_owned()])).unwrap();
+            assert_eq!(read["warnings"], expected.split(' ').collect::<Value>(), "{fields}");
+        }
     }
 
     #[test]

@@ -25,6 +25,8 @@ pub struct FakeCluster {
     /// By path, before what the component says to everything.
     answers: Mutex<BTreeMap<(u64, String, String), String>>,
     pub asked: Mutex<Vec<(u64, String)>>,
+    /// Requests of whose node and target this holds never end.
+    pub hangs: Mutex<Option<fn(u64, &str) -> bool>>,
     /// By path: the last `Accept-Encoding`.
     pub encodings: Mutex<BTreeMap<String, http::HeaderValue>>,
     /// The last question, whole.
@@ -95,6 +97,10 @@ impl Cluster for FakeCluster {
         request: http::Request<Bytes>,
     ) -> BoxFuture<'_, Result<http::Response<Bytes>, ReachError>> {
         self.asked.lock().unwrap().push((node.0, request.uri().to_string()));
+        if self.hangs.lock().unwrap().is_some_and(|hangs| hangs(node.0, &request.uri().to_string()))
+        {
+            return std::future::pending().boxed();
+        }
         let says = self.says.lock().unwrap().get(&(node.0, component.to_owned())).cloned();
         let key = (node.0, component.to_owned(), request.uri().path().to_owned());
         let answer = self.answers.lock().unwrap().get(&key).cloned();

@@ -103,3 +103,23 @@ async fn a_centre_gets_totals_over_all_shards_or_none() {
         }
     }
 }
+
+#[tokio::test]
+async fn a_query_does_not_wait_for_a_dead_machine_that_still_counts_as_ready() {
+    let site = site().await;
+    site.is_member().await;
+    let vera = site.cookie("vera").await;
+    let response = json!({"status": "success", "data": {"result": []}}).to_string();
+    for node in [2, 3] {
+        site.cluster.component(
+            node,
+            "prometheus",
+            ProcessState::Ready,
+            Some((200, response.clone())),
+        );
+    }
+    *site.cluster.hangs.lock().unwrap() = Some(|node, _| node == 2);
+    let response = site.call(&vera, "GET", "/prometheus/api/v1/targets", Value::Null).await;
+    assert_eq!(response.json()["status"], "success");
+    assert_eq!(site.cluster.asked.lock().unwrap().last().unwrap().0, 3);
+}
