@@ -104,12 +104,25 @@ fn component(
     component.checks.extend([check(frame), web_config::check(frame)]);
     web_config::guard(context, frame, &mut component)?;
     component.reload = Some(Reload::at(&listen, "prometheus"));
-    component.state = Some(ProgramState::Prometheus { url: format!("http://{listen}") });
+    component.state = Some(ProgramState::Prometheus {
+        url: format!("http://{listen}"),
+        min_uptime: min_uptime(context),
+    });
     // Else alerts with a `for` below ten minutes are pending once more after a restart, for all of
     // that time, and count as resolved meanwhile.
     component.process.start_args = vec!["--rules.alert.for-grace-period=0s".to_owned()];
     component.process.start_args.extend(remote::flush_deadline(context));
     Ok(component)
+}
+
+/// After a gap in one replica, Thanos Query skips the samples of the other for twice that gap: up to nine scrapes from
+/// its beginning. A change of shards restarts both, and the second restart within that time would be a hole in graphs.
+fn min_uptime(context: &Context<'_>) -> Duration {
+    let is_changing =
+        thanos::runs(context) && watchkeep_model::shard::Spread::of(context.state).before.is_some();
+    let interval =
+        watchkeep_model::duration::duration_ms(&context.settings.prometheus.scrape_interval);
+    Duration::from_millis(interval.filter(|_| is_changing).unwrap_or(0)) * 10
 }
 
 /// promtool parses each rule file for itself, which is nearly all it has to do.

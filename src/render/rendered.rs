@@ -76,6 +76,8 @@ pub enum ProgramState {
     Prometheus {
         /// `http://address:port`
         url: String,
+        /// It does not stand in for its partner any sooner after a start.
+        min_uptime: std::time::Duration,
     },
     /// Alertmanager: the alerts themselves, and its peers.
     Alertmanager {

@@ -117,7 +117,9 @@ async fn catch_up(http: &LocalHttp, state: Option<&ProgramState>, given: impl Fn
     let catching_up = async {
         match state {
             None => {}
-            Some(ProgramState::Prometheus { url }) => prometheus::catch_up(http, url).await,
+            Some(ProgramState::Prometheus { url, min_uptime }) => {
+                tokio::join!(sleep(*min_uptime), prometheus::catch_up(http, url));
+            }
             Some(ProgramState::Alertmanager { url }) => {
                 alertmanager::catch_up(http, url, given).await;
             }
