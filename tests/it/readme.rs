@@ -99,7 +99,7 @@ async fn are_ready(machine: &Machine, programs: &Path, wanted: &[(&str, usize)])
 const PAIR_AND_THANOS: [(&str, usize); 4] =
     [("prometheus", 2), ("alertmanager", 3), ("thanos_sidecar", 2), ("thanos_query", 3)];
 
-/// Thanos answers a query with the series of both sidecars merged, and Grafana answers at its port.
+/// Thanos answers a query, which only it does with an `analysis`; `/federate` has none of its labels; and Grafana answers at its port.
 async fn thanos_and_grafana_answer(machine: &Machine, programs: &Path) {
     are_ready(machine, programs, &[("grafana", 1)]).await;
     let token = run(machine, programs, "watchkeep token new --role admin --name test");
@@ -114,14 +114,14 @@ async fn thanos_and_grafana_answer(machine: &Machine, programs: &Path) {
     };
     for (url, expected) in [
         (
-            "https://10.0.0.1:8420/thanos/api/v1/query?query=count(up%7Bjob=%22watchkeep%22%7D)",
-            r#","3"]"#,
+            "https://10.0.0.1:8420/prometheus/api/v1/query?query=count(watchkeep_data_disk_size_bytes)",
+            r#","3"]}],"analysis""#,
         ),
         (
             "https://10.0.0.1:8420/prometheus/federate?match%5B%5D=up",
-            r#"up{cluster="watchkeep",instance="#,
+            r#"up{cluster="watchkeep",component="#,
         ),
-        ("https://10.0.0.1:8430/api/user/preferences", "theme"),
+        ("https://10.0.0.1:8430/api/user", "orgRole"),
     ] {
         eventually(url, PATIENCE, || async {
             let response = get(url);

@@ -112,11 +112,13 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
         return Ok(Exit::Done);
     }
     let fields = ["severity", "state", "name", "project", "starts_at", "fingerprint"];
-    let heads = [&fields[..], &["acknowledged", "monitor"]].concat();
+    let heads = [&fields[..], &["acknowledged", "monitor", "summary"]].concat();
     let mut lines = rows(&alerts["items"], &fields);
     for (line, alert) in lines.iter_mut().zip(alerts["items"].as_array().into_iter().flatten()) {
         let name = |field: &str| alert[field]["name"].as_str().unwrap_or_default().to_owned();
         line.extend(["acknowledged", "monitor"].map(name));
+        let summary = alert["annotations"]["summary"].as_str().unwrap_or_default();
+        line.push(summary.lines().next().unwrap_or_default().to_owned());
     }
     output::line(&output::table(&heads, &lines))?;
     for id in alerts["missing"].as_array().into_iter().flatten() {
