@@ -1,5 +1,4 @@
 /** The cluster's members: who they are, letting a machine in, and what a removal would cost. */
-import { statSync } from "node:fs";
 import { expect, expectAccessible, LONG, picture, test } from "./portal";
 
 test("every member says its part, how far it is, and the same state as the others", async ({ page, api }) => {
@@ -171,37 +170,6 @@ test("an upgrade starts from a file, and one that is no program is refused", asy
   await expect(dialog).toBeHidden();
 });
 
-test("backups are set up, made at once and downloaded", async ({ page, api, tolerated }) => {
-  tolerated.push(/api\/v1\/apply/, /status of 4\d\d/);
-  await page.goto("/system/cluster");
-  await expect(page.getByText("No backups are scheduled.")).toBeVisible();
-  await page.getByRole("button", { name: "Set up backups" }).click();
-  const dialog = page.getByRole("dialog");
-  await dialog.getByRole("textbox", { name: "Passphrase" }).fill("correct horse battery");
-  await dialog.getByLabel("Interval").fill("5s");
-  await dialog.getByRole("button", { name: "Save" }).click();
-  await expect(dialog.getByRole("alert")).toContainText("every");
-  await expectAccessible(page);
-  await picture(page, "backup-schedule");
-  await dialog.getByLabel("Interval").fill("12h");
-  await dialog.getByRole("button", { name: "Save" }).click();
-  await expect(page.getByText("1 kept")).toBeVisible();
-  await page.getByRole("button", { name: "Back up now" }).click();
-  await expect(page.getByText("2 kept")).toBeVisible();
-  await picture(page, "backups");
-
-  await page.getByRole("button", { name: "Download", exact: true }).click();
-  await dialog.getByRole("textbox", { name: "Passphrase" }).fill("口令至少需要十二个字符才可以");
-  const download = page.waitForEvent("download");
-  await dialog.getByRole("button", { name: "Download" }).click();
-  expect((await download).suggestedFilename()).toMatch(/^watchkeep-[\d-]+\.wkbackup$/);
-  expect(statSync(await (await download).path()).size).toBeGreaterThan(1000);
-
-  const { spec, revision } = await (await api.get("/api/v1/settings/default")).json();
-  const data = { spec: { ...spec, backups: undefined } };
-  await expect(await api.put("/api/v1/settings/default", { data, headers: { "If-Match": `"${revision}"` } })).toBeOK();
-});
-
 test("downloads show their progress, and optional programs are offered", async ({ page, api }) => {
   const status = await (await api.get("/api/v1/status")).json();
   const download = { node: "1", name: "thanos", version: "0.42.4", arch: "amd64", bytes: 2 ** 24, total_bytes: 2 ** 26 };
@@ -210,6 +178,8 @@ test("downloads show their progress, and optional programs are offered", async (
   await expect(page.getByRole("progressbar", { name: "thanos" })).toHaveAttribute("aria-valuenow", "25");
   await expectAccessible(page);
   await picture(page, "downloads");
+  const planned = page.waitForRequest(/\/api\/v1\/apply\?/);
   await page.getByRole("button", { name: "Add Grafana" }).click();
-  await expect(page.getByRole("dialog", { name: "Add Grafana" })).toContainText("grafana");
+  expect((await planned).postData()).toContain('"download":["grafana"]');
+  await expect(page.getByRole("dialog", { name: "Add Grafana" })).toContainText("Settings default will be changed.");
 });

@@ -4,6 +4,7 @@ import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { apply, plan } from "../../api/changes";
+import { Problem } from "../../api/http";
 import { setSecret } from "../../api/notifications";
 import { type Objects, objects } from "../../api/objects";
 import { Dialog } from "../../parts/Dialog";
@@ -62,11 +63,14 @@ function Form({ existing, close }: { existing: Objects["settings"] | undefined; 
     event.preventDefault();
     save.mutate();
   };
+  const mistakes = save.error instanceof Problem ? save.error.errors : [];
+  const mistakeOf = (name: string) => mistakes.find(({ path }) => path.endsWith(`/backups/${name}`))?.message;
   const field = (name: keyof typeof draft) => (
     <TextInput
       label={t(`cluster.backups.${name}`)}
       description={t(`cluster.backups.${name}_help`)}
       value={draft[name]}
+      error={mistakeOf(name)}
       onChange={({ currentTarget }) => setDraft({ ...draft, [name]: currentTarget.value })}
     />
   );
@@ -74,7 +78,7 @@ function Form({ existing, close }: { existing: Objects["settings"] | undefined; 
   return (
     <form onSubmit={submit} noValidate>
       <Stack gap="md">
-        {save.error ? <ProblemBox error={save.error} /> : null}
+        {save.error && !Object.keys(draft).some(mistakeOf) ? <ProblemBox error={save.error} /> : null}
         <PassphraseField
           value={passphrase}
           change={setPassphrase}
