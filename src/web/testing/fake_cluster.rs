@@ -25,8 +25,8 @@ pub struct FakeCluster {
     /// By path, before what the component says to everything.
     answers: Mutex<BTreeMap<(u64, String, String), String>>,
     pub asked: Mutex<Vec<(u64, String)>>,
-    /// Requests of whose node and target this holds never end.
-    pub hangs: Mutex<Option<fn(u64, &str) -> bool>>,
+    /// Requests to this node never end.
+    pub hanging_node: Mutex<Option<u64>>,
     /// By path: the last `Accept-Encoding`.
     pub encodings: Mutex<BTreeMap<String, http::HeaderValue>>,
     /// The last question, whole.
@@ -97,8 +97,7 @@ impl Cluster for FakeCluster {
         request: http::Request<Bytes>,
     ) -> BoxFuture<'_, Result<http::Response<Bytes>, ReachError>> {
         self.asked.lock().unwrap().push((node.0, request.uri().to_string()));
-        if self.hangs.lock().unwrap().is_some_and(|hangs| hangs(node.0, &request.uri().to_string()))
-        {
+        if *self.hanging_node.lock().unwrap() == Some(node.0) {
             return std::future::pending().boxed();
         }
         let says = self.says.lock().unwrap().get(&(node.0, component.to_owned())).cloned();

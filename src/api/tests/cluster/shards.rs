@@ -118,7 +118,7 @@ async fn a_query_does_not_wait_for_a_dead_machine_that_still_counts_as_ready() {
             Some((200, response.clone())),
         );
     }
-    *site.cluster.hangs.lock().unwrap() = Some(|node, _| node == 2);
+    *site.cluster.hanging_node.lock().unwrap() = Some(2);
     let response = site.call(&vera, "GET", "/prometheus/api/v1/targets", Value::Null).await;
     assert_eq!(response.json()["status"], "success");
     assert_eq!(site.cluster.asked.lock().unwrap().last().unwrap().0, 3);
