@@ -33,6 +33,8 @@ pub(super) struct StateWriter {
     pub(super) position: Position,
     /// Since when something is applied but not on disk.
     dirty: Option<Instant>,
+    /// Why a sync in the background has failed. After that redb only says that there was an earlier error.
+    sync_error: Option<String>,
 }
 
 impl StateWriter {
@@ -44,7 +46,7 @@ impl StateWriter {
         let (position, state) = load(&file)?;
         let view = Arc::new(View::new(state));
         view.digests().reset(position.digest);
-        Ok((Self { file, view: view.clone(), position, dirty: None }, view))
+        Ok((Self { file, view: view.clone(), position, dirty: None, sync_error: None }, view))
     }
 
     /// When [`Self::sync_late`] is due; `None` = there is nothing to sync.
@@ -55,10 +57,15 @@ impl StateWriter {
     /// Syncs because it is time to, not because somebody waits for it.
     pub(super) fn sync_late(&mut self) {
         if let Err(error) = self.sync() {
-            // The next batch meets the same error and reports it; the log has all.
+            // The next batch fails, too, and reports it; the log has all.
             tracing::error!(%error, "state file cannot be synced");
             self.dirty = Some(Instant::now());
+            self.sync_error = Some(error.to_string());
         }
+    }
+
+    fn first_cause(&self, error: io::Error) -> io::Error {
+        self.sync_error.clone().map_or(error, io::Error::other)
     }
 
     pub(super) fn end(&mut self) {
@@ -69,13 +76,18 @@ impl StateWriter {
 
     pub(super) fn sync(&mut self) -> io::Result<()> {
         if self.dirty.is_some() {
-            self.file.write(true)?.commit().map_err(io_error)?;
-            self.dirty = None;
+            let synced = self.file.write(true).and_then(|txn| txn.commit().map_err(io_error));
+            synced.map_err(|error| self.first_cause(error))?;
+            (self.dirty, self.sync_error) = (None, None);
         }
         Ok(())
     }
 
     pub(super) fn apply(&mut self, items: Vec<Item>) -> io::Result<()> {
+        self.apply_batch(items).map_err(|error| self.first_cause(error))
+    }
+
+    fn apply_batch(&mut self, items: Vec<Item>) -> io::Result<()> {
         let due = self.dirty.is_some_and(|since| since.elapsed() >= SYNC_EVERY);
         let txn = self.file.write(due)?;
         let mut state = DeclaredState::clone(&self.view.state());
