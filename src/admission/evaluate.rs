@@ -13,7 +13,12 @@ use super::{
     rule_checks, settings, shards, site_storage,
 };
 use std::{collections::BTreeSet, sync::Arc};
-use watchkeep_model::{Kind, Name, NodeId, cluster::DeclaredState, resource::Key};
+use watchkeep_model::{
+    Kind, Name, NodeId,
+    cluster::DeclaredState,
+    resource::Key,
+    shard::{Shard, Spread},
+};
 use watchkeep_render::{
     NOT_READ, NodeFacts, Placement, RenderError, Rendered, render, surely_same,
 };
@@ -74,10 +79,11 @@ impl Admission {
             if outcome.plan.command.is_none() {
                 return Ok(outcome);
             }
-            let (mut blamed, mut errors) = match self.lacks_something(state, &outcome) {
-                Some((key, error)) => (vec![key], vec![error]),
-                None => self.deep_check(state, &mut outcome).await?,
-            };
+            let (mut blamed, mut errors): (Vec<_>, Vec<_>) =
+                self.unmet(state, &outcome).into_iter().unzip();
+            if errors.is_empty() {
+                (blamed, errors) = self.deep_check(state, &mut outcome).await?;
+            }
             if errors.is_empty() {
                 (blamed, errors) = self.run_due_tests(&mut outcome).await?;
             }
@@ -149,20 +155,17 @@ impl Admission {
         })
     }
 
-    /// What keeps the cluster from having more shards or an object store, where that is planned.
-    fn lacks_something(
-        &self,
-        state: &DeclaredState,
-        outcome: &Outcome,
-    ) -> Option<(Key, FieldError)> {
-        if let Some(refused) = site_storage::without_nodes(state, &outcome.plan.candidate) {
-            return Some(refused);
+    /// What the cluster lacks for the shards or the object store that are planned.
+    fn unmet(&self, state: &DeclaredState, outcome: &Outcome) -> Vec<(Key, FieldError)> {
+        let candidate = &outcome.plan.candidate;
+        if let Some(refused) = site_storage::without_nodes(state, candidate) {
+            return vec![refused];
         }
-        if !shards::grow(state, &outcome.plan.candidate) {
-            return None;
+        if Spread::of(candidate).scraping() < 2 {
+            return Vec::new();
         }
         let facts = self.checker().ground().map(|(_, facts)| facts);
-        shards::without_entry(state, facts.as_ref())
+        shards::unmet(state, &outcome.plan, facts.as_ref())
     }
 
     /// Renders both states and has those components checked whose files change. Gives the
@@ -263,7 +266,7 @@ fn both(
     Ok(NodeCandidate { node, before, after, affected })
 }
 
-/// This node's rendering, or that of the node with the first Prometheus where this one has none:
+/// This node's rendering, or that of the node with the first Prometheus where this one has none of the first shard:
 /// rules must be checked wherever the request arrives. The builds are this node's.
 fn render_most(
     state: &DeclaredState,
@@ -271,9 +274,7 @@ fn render_most(
     facts: &NodeFacts,
 ) -> (NodeId, Result<Rendered, RenderError>) {
     let placement = Placement::of(state);
-    let stand_in = match placement.on(node).next() {
-        Some(_) => node,
-        None => placement.prometheus.values().next().copied().unwrap_or(node),
-    };
+    let first = placement.prometheus.values().next().copied();
+    let stand_in = first.filter(|_| !placement.has(node, Shard::FIRST)).unwrap_or(node);
     (stand_in, render(state, stand_in, facts))
 }

@@ -1,39 +1,25 @@
-//! What more than one shard needs: somebody who sees all of them, and rules that each shard can evaluate by
-//! itself. Pure.
+//! What more than one shard needs: a program that sees all of them, and Thanos Rule for rules across
+//! targets. Pure.
 
 use super::{
     code::Code,
     field_error::{FieldError, Findings},
-    rules::apart,
+    plan::{Action, Plan},
 };
+use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
     resource::Key,
-    shard::{MOST, Shard, Spread},
+    shard::{MOST, Shard},
     spec::{RuleGroup, Settings, Target},
 };
-use watchkeep_render::{NodeFacts, entry, thanos};
+use watchkeep_render::{NodeFacts, cross_target, entry, thanos};
 
 /// The setting, below the spec of the settings object.
 const SETTING: &str = "prometheus/shards";
 
-/// Refuses rules of a group that would go wrong on the shards of `state`.
-pub(super) fn check_group(group: &RuleGroup, state: &DeclaredState, findings: &mut Findings) {
-    let n_shards = Spread::of(state).scraping();
-    if n_shards < 2 {
-        return;
-    }
-    for (position, part) in needing_all(group) {
-        let message = format!(
-            "{part}: each of the {n_shards} shards evaluates rules only over its own targets; keep \
-             the label `instance`, or use one shard (`{SETTING}` in the settings)"
-        );
-        findings.spec(format_args!("rules/{position}/expr"), Code::NeedsAllShards, message);
-    }
-}
-
-/// Refuses a number of shards that cannot be, or on which rules of `state` would go wrong.
+/// Refuses a number of shards that cannot be.
 pub(super) fn check_settings(settings: &Settings, state: &DeclaredState, findings: &mut Findings) {
     let n_shards = settings.prometheus.shards;
     if !(1..=MOST).contains(&n_shards) {
@@ -51,20 +37,6 @@ pub(super) fn check_settings(settings: &Settings, state: &DeclaredState, finding
             findings.spec(SETTING, Code::BadValue, message);
         }
     }
-    if n_shards < 2 {
-        return;
-    }
-    for resource in state.of(Kind::RuleGroup) {
-        let Ok(group) = resource.spec_as::<RuleGroup>() else { continue };
-        for (position, part) in needing_all(&group) {
-            let message = format!(
-                "each shard would evaluate rules only over its own targets, and \
-                 {}/rules/{position} has {part}: change or disable it first, or in the same batch",
-                resource.key()
-            );
-            findings.spec(SETTING, Code::NeedsAllShards, message);
-        }
-    }
 }
 
 /// Refuses a target that names a shard that there is not.
@@ -79,15 +51,58 @@ pub(super) fn check_target(target: &Target, state: &DeclaredState, findings: &mu
     }
 }
 
+/// Refuses what a change of `state` needs for several shards, and the cluster lacks. `facts` are this node's.
+pub(super) fn unmet(
+    state: &DeclaredState,
+    plan: &Plan,
+    facts: Option<&NodeFacts>,
+) -> Vec<(Key, FieldError)> {
+    let grows = Shard::wanted(&plan.candidate) > Shard::wanted(state);
+    if let Some(refused) = without_entry(state, facts).filter(|_| grows) {
+        return vec![refused];
+    }
+    let remedy = match (has_thanos(facts), state.meta.feature_level >= cross_target::LEVEL) {
+        (true, true) => return Vec::new(),
+        (true, false) => {
+            "Thanos lifts this once all nodes are upgraded (`watchkeep members level`)"
+        }
+        (false, _) => "Thanos lifts this: import a bundle with it (`watchkeep bundle import FILE`)",
+    };
+    let changed: BTreeSet<&Key> =
+        plan.objects.iter().filter(|it| it.action != Action::Unchanged).map(|it| &it.key).collect();
+    let mut errors = Vec::new();
+    for resource in plan.candidate.of(Kind::RuleGroup) {
+        let key = resource.key();
+        let is_changed = changed.contains(&key);
+        let group = (is_changed || grows).then(|| resource.spec_as::<RuleGroup>().ok()).flatten();
+        for (position, part) in group.iter().flat_map(needing_all) {
+            let (blamed, path, subject) = match settings_key().filter(|_| !is_changed) {
+                Some(settings) => (settings, SETTING.to_owned(), format!("{key}/rules/{position}")),
+                None => (key.clone(), format!("rules/{position}/expr"), "this rule".to_owned()),
+            };
+            let message = format!(
+                "{subject} has {part}, and each shard evaluates rules only over its own targets. {remedy}"
+            );
+            let error =
+                FieldError::new(format!("{blamed}/spec/{path}"), Code::NeedsAllShards, message);
+            errors.push((blamed, error));
+        }
+    }
+    errors
+}
+
 /// The rules that run and need the targets of all shards, and what in them does.
 fn needing_all(group: &RuleGroup) -> impl Iterator<Item = (usize, String)> {
     let rules = group.rules.iter().enumerate().filter(|(_, rule)| !rule.disabled);
-    rules.filter_map(|(position, rule)| Some((position, apart::needs_all(&rule.expr)?)))
+    rules.filter_map(|(position, rule)| Some((position, cross_target::needs_all(&rule.expr)?)))
 }
 
-/// Whether there are more shards after a change than before.
-pub(super) fn grow(before: &DeclaredState, after: &DeclaredState) -> bool {
-    Shard::wanted(after) > Shard::wanted(before)
+fn has_thanos(facts: Option<&NodeFacts>) -> bool {
+    facts.is_some_and(|facts| facts.builds.contains_key(thanos::BUILD))
+}
+
+fn settings_key() -> Option<Key> {
+    Some(Key { kind: Kind::Settings, name: "default".parse().ok()? })
 }
 
 /// Refuses more shards where some node may run nothing that sees all of them: it has an older version, and
@@ -96,11 +111,10 @@ pub(super) fn without_entry(
     state: &DeclaredState,
     facts: Option<&NodeFacts>,
 ) -> Option<(Key, FieldError)> {
-    let has_thanos = facts.is_some_and(|facts| facts.builds.contains_key(thanos::BUILD));
-    if has_thanos || state.meta.feature_level >= entry::LEVEL {
+    if has_thanos(facts) || state.meta.feature_level >= entry::LEVEL {
         return None;
     }
-    let key = Key { kind: Kind::Settings, name: "default".parse().ok()? };
+    let key = settings_key()?;
     let message = format!(
         "below feature level {}, more than one shard requires Thanos, and this node has none: take \
          the step (`watchkeep members level`), or import a bundle with it (`watchkeep bundle import \

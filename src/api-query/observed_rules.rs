@@ -241,8 +241,14 @@ impl Observation {
 }
 
 async fn fetch(deps: &Deps) -> Result<Observation, Problem> {
-    let external = ExternalLabels::of(&deps.whole());
-    let rules = observed::rules(&deps.replicas(), "", &external, PATIENCE).await;
+    let state = deps.whole();
+    let external = ExternalLabels::of(&state);
+    let mut rules = observed::rules(&deps.replicas(), "", &external, PATIENCE).await;
+    for name in watchkeep_render::cross_target::Groups::evaluated(&state).names() {
+        let group =
+            state.get(Kind::RuleGroup, name).and_then(|it| it.spec_as::<spec::RuleGroup>().ok());
+        rules.reorder(name, &group.map(|it| it.rules).unwrap_or_default());
+    }
     let as_of = (!rules.answered.is_empty()).then(now);
     let fired = fired(deps).await?;
     Ok(Observation { rules, fired, as_of })

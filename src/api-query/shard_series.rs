@@ -1,4 +1,5 @@
-//! `POST /shards/SHARD/read` on the loopback port: series of one shard, for the Prometheus that reads all.
+//! Routes of the loopback port for programs that read several shards: the series of one shard for the Prometheus that
+//! reads all, and queries over all of them for Thanos Rule.
 
 use axum::{
     Router,
@@ -8,16 +9,31 @@ use axum::{
     routing::post,
 };
 use bytes::Bytes;
-use http::StatusCode;
+use http::{HeaderValue, Method, StatusCode, header};
 use watchkeep_health::{
     Replicas,
     read::{self, ReadError},
+    replica,
 };
 use watchkeep_store::Store;
 
 /// What stands below `/shards`.
 pub fn router(replicas: Replicas, store: Store) -> Router {
-    Router::new().route("/{shard}/read", post(series)).with_state((replicas, store))
+    Router::new()
+        .route("/{shard}/read", post(series))
+        .route("/all/api/v1/query", post(query))
+        .with_state((replicas, store))
+}
+
+async fn query(State((replicas, store)): State<(Replicas, Store)>, form: Bytes) -> Response {
+    let mut request = replica::get("/api/v1/query").map(|_| form);
+    *request.method_mut() = Method::POST;
+    let content_type = HeaderValue::from_static("application/x-www-form-urlencoded");
+    request.headers_mut().insert(header::CONTENT_TYPE, content_type);
+    match replica::complete::query(&replicas, &store.state(), &request).await {
+        Ok(response) => response.map(Body::from),
+        Err(why) => (StatusCode::SERVICE_UNAVAILABLE, why.to_string()).into_response(),
+    }
 }
 
 async fn series(

@@ -1,5 +1,6 @@
 //! Which instance of a component answers: the own one first, then any other that is ready.
 
+pub mod complete;
 mod federated;
 mod joined;
 mod probe;

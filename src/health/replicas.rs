@@ -12,7 +12,7 @@ use watchkeep_peer::cluster::Cluster;
 use watchkeep_render::{entry, thanos};
 
 /// A node not heard of for so long may have lost its Prometheus since.
-const RECENT_MS: u64 = 10_000;
+pub(crate) const RECENT_MS: u64 = 10_000;
 
 /// The way to the replicas from a node.
 #[derive(Clone)]
@@ -44,8 +44,9 @@ impl Prometheus for Replicas {
     fn replicas(&self) -> Vec<Replica> {
         let nodes = self.cluster.nodes();
         let all = || nodes.iter().flat_map(|node| &node.status.components);
-        let runs = |shard: &Shard| all().any(|component| component.name == shard.prometheus());
-        Shard::any().filter(runs).flat_map(|shard| self.of_one(shard.prometheus())).collect()
+        let runs = |name: &&str| all().any(|component| component.name == *name);
+        let names = Shard::any().map(Shard::prometheus).chain([thanos::RULE]);
+        names.filter(runs).flat_map(|name| self.of_one(name)).collect()
     }
 
     fn entries(&self) -> Vec<Replica> {

@@ -113,7 +113,7 @@ impl Topology {
             Self::Alerting => "A receiver with a channel.",
             Self::Ha => "Three machines; every target is scraped twice.",
             Self::Sharded => {
-                "Memory for two Prometheus instances per shard. Rules that need all targets at once cannot run."
+                "Memory for two Prometheus instances per shard. Rules across targets need Thanos."
             }
             Self::Federated => "Another cluster at each site.",
             Self::Distributed => "Thanos in the bundle, and an S3 bucket or a shared directory.",

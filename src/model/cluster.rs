@@ -47,6 +47,10 @@ pub struct Ports {
     pub thanos_compact: u16,
     /// The Prometheus that reads all shards where there is no Thanos, loopback. Level 4.
     pub prometheus_query: u16,
+    /// Thanos Rule, loopback. Level 5.
+    pub thanos_rule: u16,
+    /// Thanos Rule for the other nodes: gRPC, mTLS. Level 5.
+    pub thanos_rule_grpc: u16,
     /// First of a row of ports for the programs of further [shards](super::shard).
     pub shards: u16,
     /// Grafana for people, behind our sign-in.
@@ -80,6 +84,8 @@ impl Default for Ports {
             thanos_store: 10906,
             thanos_compact: 10907,
             prometheus_query: 10908,
+            thanos_rule: 10909,
+            thanos_rule_grpc: 10910,
             shards: 10911,
             grafana: 8430,
             grafana_local: 3000,

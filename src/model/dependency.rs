@@ -86,7 +86,7 @@ impl Graph {
     #[must_use]
     pub fn of(state: &DeclaredState) -> Arc<Self> {
         let kinds = [&monitor::SOURCES[..], &[Kind::Dependency]].concat();
-        state.derived.dependencies.get(state, &kinds, |_| {
+        state.cached(&kinds, |_| {
             let (all, mut by_parent) = (monitor::all(state), BTreeMap::<_, Vec<_>>::new());
             let edges = state.of(Kind::Dependency);
             for edge in edges.filter_map(|it| Edge::new(&it.name, it.spec_as().ok()?, &all)) {

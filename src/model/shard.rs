@@ -36,6 +36,13 @@ pub const SIDECARS: [&str; 8] = [
     "thanos_sidecar_7",
 ];
 
+/// Thanos Rule, as a component. It evaluates what no single shard can.
+pub const RULE: &str = "thanos_rule";
+/// The external label with the number of the shard, or [`OF_RULE`].
+pub const LABEL: &str = "watchkeep_shard";
+/// The value of [`LABEL`] in the series of Thanos Rule.
+pub const OF_RULE: &str = "rules";
+
 /// Ports that each shard but the first takes of the row that begins at [`Ports::shards`].
 const PORTS_EACH: u16 = 3;
 /// Length of that row.

@@ -12,7 +12,7 @@ use watchkeep_model::{NodeId, UnixMs};
 /// Prometheus' own words are cut to this many characters.
 const MAX_WORDS: usize = 2_000;
 
-/// One Prometheus of a pair.
+/// One Prometheus of a pair, or one Thanos Rule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Replica {
     /// Where it runs.

@@ -7,6 +7,7 @@
 //! | `/alertmanager/NODE/PATH`, `/prometheus/NODE/PATH` | that component of that node, by its list |
 //! | `/region/NAME/federate` | series of another cluster |
 //! | `POST /shards/SHARD/read` | series of one shard |
+//! | `POST /shards/all/api/v1/query` | a query that sees every shard, or fails |
 //! | `/query/PATH` | Prometheus, as far as somebody may see it |
 
 use super::{

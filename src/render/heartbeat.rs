@@ -7,7 +7,7 @@
 use super::{
     ALERTMANAGER, Context, File, RenderError,
     routing::{Branch, Timing},
-    rules, yaml,
+    rules, thanos, yaml,
 };
 use serde_json::{Value, json};
 use watchkeep_model::duration::duration_ms;
@@ -19,7 +19,7 @@ use watchkeep_model::{
 /// How often an Alertmanager looks whether there is something to send.
 const FLUSH: &str = "10s";
 
-/// The rule file of this node's Prometheus that is called `component`; `None` while there are nodes
+/// The rule file of this node's Prometheus or Thanos Rule that is called `component`; `None` while there are nodes
 /// whose Alertmanager has no route for it.
 pub(super) fn rule_file(
     context: &Context<'_>,
@@ -31,11 +31,13 @@ pub(super) fn rule_file(
     let declared = duration_ms(&context.settings.prometheus.evaluation_interval);
     let interval = declared.unwrap_or(EVERY_MS).clamp(1, EVERY_MS);
     let source = format!("{}/{component}", context.member.id);
+    // With a selector the query reaches the shards, and fails like those of the other rules when one is missing.
+    let probe = if component == thanos::RULE { " unless watchkeep_no_such_series" } else { "" };
     let half = |half: &str, when: &str| -> Value {
         let turn = format!("vector(time() * 1000 % {})", 2 * interval);
         json!({
             "alert": ALERT,
-            "expr": format!("vector(time()) and {turn} {when} {interval}"),
+            "expr": format!("vector(time()) and {turn} {when} {interval}{probe}"),
             "labels": {SOURCE: source, "half": half},
             "annotations": {AT: "{{ $value }}"},
         })

@@ -11,8 +11,8 @@ use super::{
     node_exporter::NODE_EXPORTER,
     prometheus::{PROMETHEUS, entry::PROMETHEUS_QUERY},
     thanos::{
-        self, compact::THANOS_COMPACT, query::THANOS_QUERY, sidecar::THANOS_SIDECAR,
-        store::THANOS_STORE,
+        self, compact::THANOS_COMPACT, query::THANOS_QUERY, rule::THANOS_RULE,
+        sidecar::THANOS_SIDECAR, store::THANOS_STORE,
     },
 };
 use http::Method;
@@ -75,7 +75,7 @@ pub struct ControlRequest {
 }
 
 /// All components, those first that are worth having first. What is made of one build stands together.
-pub static ALL: [&ComponentKind; 11] = [
+pub static ALL: [&ComponentKind; 12] = [
     &PROMETHEUS,
     &PROMETHEUS_QUERY,
     &ALERTMANAGER,
@@ -83,6 +83,7 @@ pub static ALL: [&ComponentKind; 11] = [
     &BLACKBOX_EXPORTER,
     &THANOS_SIDECAR,
     &THANOS_QUERY,
+    &THANOS_RULE,
     &THANOS_STORE,
     &THANOS_COMPACT,
     &GRAFANA,
@@ -106,7 +107,11 @@ pub fn builds() -> Vec<&'static str> {
 /// Whether anything is declared that a component is there for.
 #[must_use]
 pub fn is_wanted(component: &str, state: &DeclaredState) -> bool {
-    component != thanos::COMPACT || thanos::has_storage(state)
+    match component {
+        thanos::COMPACT => thanos::has_storage(state),
+        thanos::RULE => crate::cross_target::has_evaluator(state),
+        _ => true,
+    }
 }
 
 /// Whether nodes and their programs may call `path`, as it is written, of a component. Never `/-/`,
@@ -140,7 +145,8 @@ impl ComponentKind {
             self.build,
             declared.join(", ")
         );
-        (!declared.is_empty()).then(|| Missing { name: self.name().to_owned(), reason })
+        (!declared.is_empty() && is_wanted(self.name(), state))
+            .then(|| Missing { name: self.name().to_owned(), reason })
     }
 
     /// Each that a node may run, by its shard.

@@ -12,6 +12,7 @@
 
 #[cfg(any(test, feature = "test-util"))]
 pub mod checkers;
+pub mod cross_target;
 pub mod facts;
 #[cfg(any(test, feature = "test-util"))]
 pub mod fixture;

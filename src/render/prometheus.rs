@@ -1,6 +1,6 @@
 //! Prometheus: one replica of a shard's pair. Both replicas get the same scrape configuration and
 //! rules and differ in the external label `replica` only, which alerts drop, so that the two
-//! are one alert to Alertmanager. All shards get the same rules.
+//! are one alert to Alertmanager. All shards get the same rules, except those that Thanos Rule evaluates.
 
 pub(super) mod api;
 mod config;
@@ -10,9 +10,11 @@ mod remote;
 mod retention;
 pub(super) mod scraping;
 
+pub(super) use config::{FILE as CONFIG, alertmanagers};
+
 use super::{
     Alone, Check, CheckArgument, Component, Context, File, ProgramState, Reload, RenderError,
-    Rendered, Replica, dependencies, heartbeat,
+    Rendered, Replica, cross_target, dependencies, heartbeat,
     known::{ComponentKind, ControlRequest, Port},
     placement::most_on_one,
     process::{Frame, MIB, Process, socket},
@@ -89,7 +91,8 @@ fn component(
         order: 40,
     });
     if which.0.scrapes(context.state) {
-        component.files = rules::files(context, version)?;
+        let elsewhere = cross_target::Groups::evaluated(context.state);
+        component.files = rules::files(context, version, |name| !elsewhere.contains(name))?;
         component.files.extend(region_rules::rule_file(context)?);
         component.files.extend(dependencies::rule_file(context, version)?);
     }
@@ -126,7 +129,7 @@ fn min_uptime(context: &Context<'_>) -> Duration {
 }
 
 /// promtool parses each rule file for itself, which is nearly all it has to do.
-fn check(frame: &Frame<'_>) -> Check {
+pub(super) fn check(frame: &Frame<'_>) -> Check {
     let check = frame.check(
         "promtool check config",
         "promtool",

@@ -79,6 +79,11 @@ pub enum ProgramState {
         /// It does not stand in for its partner any sooner after a start.
         min_uptime: std::time::Duration,
     },
+    /// Thanos Rule: its alerts.
+    Rules {
+        /// `http://address:port`
+        url: String,
+    },
     /// Alertmanager: the alerts themselves, and its peers.
     Alertmanager {
         /// `http://address:port`

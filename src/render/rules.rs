@@ -50,8 +50,9 @@ pub(super) enum Which<'a> {
 pub(super) fn files(
     context: &Context<'_>,
     version: (u32, u32),
+    is_wanted: impl Fn(&str) -> bool,
 ) -> Result<BTreeMap<String, File>, RenderError> {
-    let groups = context.state.of(Kind::RuleGroup);
+    let groups = context.state.of(Kind::RuleGroup).filter(|it| is_wanted(it.name.as_str()));
     let thresholds = Thresholds::of(context.state);
     groups.map(|resource| file(context, resource, version, Which::Enabled(&thresholds))).collect()
 }

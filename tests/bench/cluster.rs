@@ -9,6 +9,7 @@
 
 mod agent;
 mod alerts;
+mod changes;
 mod cmdb;
 mod etcd;
 mod graphs;
@@ -81,9 +82,9 @@ async fn is_done(stage: &str) -> bool {
 }
 
 /// `growth` takes half an hour, `shards` all of the machine: they run only when named.
-const STAGES: [&str; 18] = [
+const STAGES: [&str; 19] = [
     "start", "nodes", "alerts", "demo", "reads", "programs", "graphs", "scale", "scale10",
-    "overview", "keys", "etcd", "agent", "hosts", "cmdb", "sign-in", "growth", "shards",
+    "overview", "changes", "keys", "etcd", "agent", "hosts", "cmdb", "sign-in", "growth", "shards",
 ];
 
 async fn run(stage: &str) {
@@ -98,6 +99,7 @@ async fn run(stage: &str) {
         "programs" => programs::programs().await,
         "graphs" => graphs::graphs().await,
         "overview" => overview::overview().await,
+        "changes" => changes::changes().await,
         "keys" => keys::keys().await,
         "agent" => agent::agent().await,
         "hosts" => hosts::hosts().await,

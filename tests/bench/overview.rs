@@ -53,21 +53,21 @@ pub async fn overview() {
     }
 }
 
-/// Nothing listens there: a refused scrape every five minutes is all they cost.
-async fn declare(demo: &Demo) {
+/// Nothing listens at the targets: a refused scrape every five minutes is all they cost.
+pub fn documents(n_projects: usize) -> Vec<Value> {
     let job = json!({"kind": "scrape-job", "name": "bench", "spec": {"scrape_interval": "5m", "scrape_timeout": "2s"}});
-    let projects = (0..PROJECTS).map(|number| {
+    let projects = (0..n_projects).map(|number| {
         json!({"kind": "project", "name": format!("bench-{number}"), "spec": {
             "title": format!("Project {number}"), "environment": "production",
         }})
     });
-    let targets = (0..PROJECTS * TARGETS_A_PROJECT).map(|number| {
+    let targets = (0..n_projects * TARGETS_A_PROJECT).map(|number| {
         let address = format!("127.1.{}.{}:9", number / 250, number % 250 + 1);
         json!({"kind": "target", "name": format!("bench-{number}"), "spec": {
-            "job": "bench", "project": format!("bench-{}", number % PROJECTS), "targets": [address],
+            "job": "bench", "project": format!("bench-{}", number % n_projects), "targets": [address],
         }})
     });
-    let groups = (0..PROJECTS).map(|number| {
+    let groups = (0..n_projects).map(|number| {
         let rule = |name: &str| {
             json!({"alert": format!("{name}{number}"), "expr": "up < 0", "labels": {"severity": "warning"}})
         };
@@ -75,9 +75,11 @@ async fn declare(demo: &Demo) {
             "project": format!("bench-{number}"), "interval": "1m", "rules": [rule("One"), rule("Two")],
         }})
     });
-    let all: Vec<Value> =
-        std::iter::once(job).chain(projects).chain(targets).chain(groups).collect();
-    for batch in all.chunks(BATCH) {
+    std::iter::once(job).chain(projects).chain(targets).chain(groups).collect()
+}
+
+async fn declare(demo: &Demo) {
+    for batch in documents(PROJECTS).chunks(BATCH) {
         let (status, answer) =
             demo.call(0, "POST", "/api/v1/apply", Some(json!(batch))).await.unwrap();
         assert!(status < 300, "{status} {answer}");

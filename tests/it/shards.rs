@@ -2,6 +2,8 @@
 //! each is scraped by two Prometheus on different nodes then, and whoever asks at any node sees all
 //! targets, also without one of the nodes.
 
+mod rules;
+
 use crate::harness::{
     ask,
     demo::kill,
@@ -40,7 +42,7 @@ async fn two_shards_are_scraped_in_pairs_and_seen_as_one() {
     let began = seconds() + 1;
     eventually("two shards to be taken", PATIENCE, || async { site.applies(&two) }).await;
     let pairs = site.scrapes_each_target_twice().await;
-    site.has_settled().await;
+    site.has_settled(2).await;
     site.has_no_hole(began).await;
     site.gives_a_centre_its_totals().await;
     site.moves_one_by_name(dir.path(), &pairs).await;
@@ -218,13 +220,13 @@ impl Site {
     }
 
     /// Nothing is scraped by two shards any more.
-    async fn has_settled(&self) {
+    async fn has_settled(&self, n_shards: usize) {
         eventually("the new number of shards to count", PATIENCE * 3, || async {
             let shards = self.asks(0, "/api/v1/shards").await?;
             let scrape = shards["items"].as_array().into_iter().flatten();
             let n_filled = scrape.filter(|it| it["series"].as_f64() > Some(0.0)).count();
-            let is_settled = shards["before"].is_null() && shards["wanted"] == 2;
-            if is_settled && n_filled == 2 { Ok(()) } else { Err(shards.to_string()) }
+            let is_settled = shards["before"].is_null() && shards["wanted"] == n_shards;
+            if is_settled && n_filled == n_shards { Ok(()) } else { Err(shards.to_string()) }
         })
         .await;
     }

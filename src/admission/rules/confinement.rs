@@ -3,7 +3,6 @@
 //! The project's matcher is put into the stored expressions. A group that an earlier release stored
 //! without it stays as it is until its spec changes.
 
-use super::reach;
 use crate::{
     code::Code,
     field_error::{FieldError, Findings},
@@ -153,7 +152,7 @@ fn narrowing(key: Key, stored: &Value, group: &RuleGroup) -> Option<Narrowing> {
 }
 
 fn selectors(expression: &str) -> Vec<VectorSelector> {
-    promql::read(expression).map(|tree| reach::selectors(&tree)).unwrap_or_default()
+    promql::read(expression).map(|tree| promql::selectors(&tree)).unwrap_or_default()
 }
 
 /// Paths of the labels and annotations that call `query`.

@@ -9,7 +9,6 @@ pub mod export;
 pub mod import;
 pub mod unit_test;
 
-pub(super) mod apart;
 pub mod home;
 pub(super) mod lint;
 pub(super) mod whose;

@@ -1,8 +1,11 @@
 //! More than one shard: what stands in the way is named, from whichever side it comes.
 
 use super::{messages, request, shop};
-use crate::{plan, shards::without_entry};
-use watchkeep_render::{entry, fixture};
+use crate::{
+    plan,
+    shards::{unmet, without_entry},
+};
+use watchkeep_render::{cross_target, entry, fixture};
 
 const TWO: &str = "kind: settings\nname: default\nspec: {prometheus: {shards: 2}}\n---\n";
 const OF_EACH: &str =
@@ -11,16 +14,27 @@ const OF_ALL: &str =
     "kind: rule-group\nname: all\nspec: {project: web, rules: [{alert: Many, expr: sum(x) > 9}]}\n";
 
 #[test]
-fn rules_about_several_targets_and_several_shards_exclude_each_other() {
-    let state = shop();
-    let kept = plan(&state, &request(TWO));
-    assert_eq!(messages(&kept), ["settings/default/spec/prometheus/shards: WK-1032"; 2]);
-    assert!(kept.errors[0].message.contains("rule-group/web/rules/0"), "{:?}", kept.errors);
-    let both = plan(&state, &request(&format!("{TWO}{OF_EACH}")));
-    assert_eq!(both.errors, []);
-    let later = plan(&both.candidate, &request(OF_ALL));
-    assert_eq!(messages(&later), ["rule-group/all/spec/rules/0/expr: WK-1032"]);
-    assert_eq!(plan(&state, &request(OF_ALL)).errors, [], "one shard has all targets");
+fn rules_across_targets_need_thanos_with_several_shards() {
+    let mut state = shop();
+    state.meta.feature_level = cross_target::LEVEL;
+    let refusals = |state: &_, yaml: &str, facts| -> Vec<String> {
+        let errors = unmet(state, &plan(state, &request(yaml)), Some(&facts)).into_iter();
+        errors.map(|(_, it)| format!("{} {} {}", it.path, it.code.as_str(), it.message)).collect()
+    };
+    let kept = refusals(&state, TWO, fixture::facts());
+    assert_eq!(kept.len(), 2);
+    let expected = "settings/default/spec/prometheus/shards WK-1032 rule-group/web/rules/0 has";
+    assert!(kept[0].starts_with(expected) && kept[0].contains("Thanos lifts this"), "{kept:?}");
+    assert_eq!(refusals(&state, TWO, fixture::with_thanos()), [""; 0]);
+
+    let both = format!("{TWO}{OF_EACH}");
+    assert_eq!(refusals(&state, &both, fixture::facts()), [""; 0]);
+    let mut sharded = plan(&state, &request(&both)).candidate;
+    let later = refusals(&sharded, OF_ALL, fixture::facts());
+    assert!(later[0].starts_with("rule-group/all/spec/rules/0/expr WK-1032"), "{later:?}");
+    assert_eq!(refusals(&sharded, OF_ALL, fixture::with_thanos()), [""; 0]);
+    sharded.meta.feature_level -= 1;
+    assert!(refusals(&sharded, OF_ALL, fixture::with_thanos())[0].contains("members level"));
     for odd in ["0", "9"] {
         let odd = plan(&state, &request(&TWO.replace('2', odd)));
         assert!(messages(&odd)[0].ends_with("shards: WK-1005"), "{:?}", odd.errors);

@@ -1,7 +1,6 @@
 //! Rule groups.
 
 use super::{Code, Findings, duration, labels, template};
-use crate::shards;
 use std::time::Duration;
 use watchkeep_model::duration::parse_duration;
 use watchkeep_model::{
@@ -21,7 +20,6 @@ pub(super) fn check(group: &RuleGroup, state: &DeclaredState, findings: &mut Fin
     for (position, rule) in group.rules.iter().enumerate() {
         check_rule(&format!("rules/{position}"), rule, &project, findings);
     }
-    shards::check_group(group, state, findings);
 }
 
 pub(super) fn test(test: &RuleTest, findings: &mut Findings) {

@@ -3,8 +3,10 @@
 use super::{FaultLine, has_quorum};
 use std::time::Duration;
 use watchkeep_base::clock::now;
+use watchkeep_health::replica::complete;
 use watchkeep_membership::relocation;
 use watchkeep_model::{NodeId, cluster::DeclaredState, shard::Shard};
+use watchkeep_render::{cross_target, thanos};
 use watchkeep_web::deps::{Deps, ObservedNode};
 
 /// Adds to the fault of each silent node when its Prometheus moves, and a fault for shards that have none left.
@@ -53,6 +55,23 @@ pub(super) fn explain(
         ),
         since: now().to_string(),
     }));
+    faults.extend(unevaluated_rules(deps, state));
+}
+
+fn unevaluated_rules(deps: &Deps, state: &DeclaredState) -> Option<FaultLine> {
+    if !cross_target::has_evaluator(state) {
+        return None;
+    }
+    let missing = complete::missing(&deps.replicas(), state);
+    (!missing.is_empty()).then(|| FaultLine {
+        code: "WK-3052".into(),
+        object: format!("component/{}", thanos::RULE),
+        message: format!(
+            "rules across targets are not evaluated, and their alerts neither fire nor resolve: no replica of {} is ready",
+            missing.join(" or ")
+        ),
+        since: now().to_string(),
+    })
 }
 
 fn in_words(wait: Duration) -> String {

@@ -5,14 +5,15 @@
 
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use watchkeep_model::{UnixMs, shard::PROMETHEUS};
+use watchkeep_model::{
+    UnixMs,
+    shard::{LABEL as SHARD, OF_RULE, PROMETHEUS, RULE},
+};
 use watchkeep_render::thanos::ORIGIN;
 
 /// What a Store answers there with the blocks that it reads: without those that were merged into others.
 pub(super) const PATH: &str = "/api/v1/blocks?view=loaded";
 
-/// The label that tells the blocks of one shard from those of another.
-const SHARD: &str = "watchkeep_shard";
 /// A block begins with its first sample, which may come a little after the end of the one before.
 const SHORTEST_GAP_MS: i64 = 10 * 60 * 1000;
 /// So many of each are told.
@@ -126,6 +127,7 @@ fn span((from, to): (i64, i64), shard: Option<&str>, blocks: Vec<String>) -> Sto
     let time = |ms: i64| UnixMs(u64::try_from(ms).unwrap_or_default()).to_string();
     let number = shard.and_then(|shard| shard.parse::<usize>().ok());
     let program = number.and_then(|number| PROMETHEUS.get(number).copied());
+    let program = program.or((shard == Some(OF_RULE)).then_some(RULE));
     StorageSpan { from: time(from), to: time(to), program, blocks }
 }
 

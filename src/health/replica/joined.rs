@@ -5,12 +5,13 @@ use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 const RULES: &str = "/api/v1/rules";
+const ALERTS: &str = "/api/v1/alerts";
 const TARGETS: &str = "/api/v1/targets";
 /// What can be joined: each shard knows its part of it, and the parts make the whole.
 const PATHS: [&str; 9] = [
     RULES,
     TARGETS,
-    "/api/v1/alerts",
+    ALERTS,
     "/api/v1/labels",
     "/api/v1/metadata",
     "/api/v1/query_exemplars",
@@ -21,6 +22,11 @@ const PATHS: [&str; 9] = [
 
 pub(super) fn can_be(path: &str) -> bool {
     PATHS.contains(&path) || path.starts_with("/api/v1/label/")
+}
+
+/// Whether Thanos Rule has a part of it, too.
+pub(super) fn is_about_rules(path: &str) -> bool {
+    path == RULES || path == ALERTS
 }
 
 /// One answer to `path` out of the good `answers` of one or more shards; `missing` are further warnings.
@@ -48,6 +54,7 @@ pub(super) fn join<'a>(
 fn whole(path: &str, parts: Vec<Value>) -> Value {
     match path {
         RULES => rules(parts),
+        ALERTS => parts.into_iter().map(alerts).reduce(union).unwrap_or_default(),
         TARGETS => targets(parts),
         _ => parts.into_iter().reduce(union).unwrap_or_default(),
     }
@@ -111,13 +118,29 @@ fn targets(parts: Vec<Value>) -> Value {
     json!({"activeTargets": active, "droppedTargets": dropped, "droppedTargetCounts": counts})
 }
 
+/// Thanos Rule capitalises the field, and has `null` for an empty list.
+fn alerts(mut part: Value) -> Value {
+    let list =
+        ["alerts", "Alerts"].into_iter().find_map(|name| part.get_mut(name).map(Value::take));
+    json!({"alerts": list.filter(Value::is_array).unwrap_or_else(|| json!([]))})
+}
+
+/// Thanos Rule shows its external labels as those of each rule.
+fn drop_external_labels(group: &mut Value) {
+    let rules = group.get_mut("rules").and_then(Value::as_array_mut).into_iter().flatten();
+    for labels in rules.filter_map(|rule| rule.get_mut("labels")?.as_object_mut()) {
+        labels.retain(|name, _| watchkeep_render::entry::taken_away().all(|it| it != name));
+    }
+}
+
 /// All shards have the same rules, and each the alerts of its own targets.
 fn rules(parts: Vec<Value>) -> Value {
     let mut groups: Vec<Value> = Vec::new();
     let mut known: BTreeMap<String, usize> = BTreeMap::new();
     for mut part in parts {
         let Some(Value::Array(theirs)) = part.get_mut("groups").map(Value::take) else { continue };
-        for group in theirs {
+        for mut group in theirs {
+            drop_external_labels(&mut group);
             match known.get(&group["name"].to_string()) {
                 Some(position) => group_of_both(&mut groups[*position], &group),
                 None => {

@@ -9,15 +9,16 @@ use super::{super::replicas::Replicas, copy, probe, ready};
 use bytes::Bytes;
 use http::{Request, Response};
 use serde_json::{Map, Value};
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, net::SocketAddr};
 use watchkeep_model::{NodeId, cluster::DeclaredState, shard::Shard};
 use watchkeep_observe::prometheus::form;
-use watchkeep_render::{Placement, thanos};
+use watchkeep_render::thanos::{self, Source};
 
 /// What begins the last part of an answer, after its data.
 const WARNINGS: &[u8] = br#","warnings":["#;
 /// No answer has more to say than that after its data.
 const LAST_PART: usize = 64 << 10;
+const NOT_RESPONDING: &str = "is not responding: data that only it has is missing here";
 
 /// `None`: a Prometheus is to be asked.
 pub(super) async fn ask(
@@ -30,46 +31,73 @@ pub(super) async fn ask(
     }
     Shard::all(state).find_map(|shard| ready(replicas, shard.sidecar()))?;
     let node = ready(replicas, thanos::QUERY)?;
-    let (answer, left_out) = tokio::select! {
-        response = replicas.cluster.forward(node, thanos::QUERY, copy(request)) => (response.ok()?, Vec::new()),
-        Some(hedged) = without_dead_nodes(replicas, state, node, request) => hedged,
-    };
+    let answer = hedged(replicas, state, node, request, &[]).await?;
     if answer.status().is_server_error() {
         return None;
     }
     let (parts, body) = answer.into_parts();
-    let body =
-        in_words(with_warnings(body, &left_out), &sidecars(state), store(state, node).as_deref())?;
+    let body = in_words(body, &sidecars(state), &other_sources(state, node))?;
     Some((node, Response::from_parts(parts, body)))
 }
 
-/// The same query without the sidecars on dead machines, for each of which Query would wait 10 s; and how it names
-/// those. A shorter time-out there would also cut off the slow queries of long-term storage.
-async fn without_dead_nodes(
+/// Asks the Query of a node. It would wait 10 s for each source on a dead machine, so the query is repeated without
+/// them; a shorter time-out there would also cut off the slow queries of long-term storage. Sources that were left out
+/// are named in the warnings, like those that failed.
+pub(super) async fn hedged(
     replicas: &Replicas,
     state: &DeclaredState,
-    query: NodeId,
+    node: NodeId,
     request: &Request<Bytes>,
-) -> Option<(Response<Bytes>, Vec<String>)> {
-    let placement = Placement::of(state).prometheus;
-    let programs: Vec<_> =
-        placement.iter().map(|((shard, _), node)| (*node, shard.prometheus())).collect();
-    let dead = probe::unreachable(replicas, &programs).await;
-    // Only their control planes may be down, so a whole shard is never left out.
-    let is_alive =
-        |shard| placement.iter().any(|((of, _), node)| *of == shard && !dead.contains(node));
-    placement.keys().all(|(shard, _)| is_alive(*shard)).then_some(())?;
-    let sidecars = thanos::sidecars(state).filter(|(_, member)| dead.contains(&member.id));
-    let addresses: Vec<_> = sidecars.map(|(address, _)| address).collect();
-    let matchers: Vec<String> =
-        addresses.iter().map(|address| format!("__address__!=\"{address}\"")).collect();
-    let selection = form(&[("storeMatch[]", &format!("{{{}}}", matchers.join(",")))]);
-    let (path, params) = (request.uri().path(), request.uri().query().unwrap_or_default());
+    skipped: &[Source<'_>],
+) -> Option<Response<Bytes>> {
+    let without_dead_nodes = async {
+        let sources = thanos::sources(state);
+        let programs = sources.iter().filter(|it| it.component != thanos::RULE);
+        let programs: Vec<_> = programs.map(|it| (it.member.id, it.component)).collect();
+        let dead = probe::unreachable(replicas, &programs).await;
+        let (dead, alive): (Vec<Source<'_>>, Vec<_>) =
+            sources.iter().partition(|it| dead.contains(&it.member.id));
+        // Only their control planes may be down, so a whole shard is never left out.
+        dead.iter()
+            .all(|it| alive.iter().any(|other| other.component == it.component))
+            .then_some(())?;
+        without(replicas, node, request, &dead).await.filter(|it| it.status().is_success())
+    };
+    tokio::select! {
+        response = without(replicas, node, request, skipped) => response,
+        Some(response) = without_dead_nodes => Some(response),
+    }
+}
+
+async fn without(
+    replicas: &Replicas,
+    node: NodeId,
+    request: &Request<Bytes>,
+    skipped: &[Source<'_>],
+) -> Option<Response<Bytes>> {
     let mut request = copy(request);
-    *request.uri_mut() = format!("{path}?{selection}&{params}").parse().ok()?;
-    let response = replicas.cluster.forward(query, thanos::QUERY, request).await.ok()?;
-    let names = addresses.iter().map(|address| format!("Addr: {address} ")).collect();
-    response.status().is_success().then_some((response, names))
+    if !skipped.is_empty() {
+        let matchers: Vec<String> =
+            skipped.iter().map(|it| format!("__address__!=\"{}\"", it.address)).collect();
+        let selection = form(&[("storeMatch[]", &format!("{{{}}}", matchers.join(",")))]);
+        let (path, params) = (request.uri().path(), request.uri().query().unwrap_or_default());
+        *request.uri_mut() = format!("{path}?{selection}&{params}").parse().ok()?;
+    }
+    let response = replicas.cluster.forward(node, thanos::QUERY, request).await.ok()?;
+    let names: Vec<String> = skipped.iter().map(|it| name_in_warnings(it.address)).collect();
+    Some(response.map(|body| with_warnings(body, &names)))
+}
+
+/// How Query names a source that has failed.
+pub(super) fn name_in_warnings(address: SocketAddr) -> String {
+    format!("Addr: {address} ")
+}
+
+/// The warnings of a response, and the response up to them.
+pub(super) fn take_warnings(body: &Bytes) -> (Vec<String>, Bytes) {
+    let Some((at, mut fields)) = last_fields(body) else { return (Vec::new(), body.clone()) };
+    let warnings = fields.remove("warnings").and_then(|it| serde_json::from_value(it).ok());
+    (warnings.unwrap_or_default(), [&body[..at], b"}"].concat().into())
 }
 
 /// Where the warnings of a response begin, and its fields from there on.
@@ -108,14 +136,21 @@ fn is_for_query(request: &Request<Bytes>, n_shards: u16) -> bool {
 
 /// How Query calls each replica, and the name of its node.
 fn sidecars(state: &DeclaredState) -> Vec<(String, String)> {
-    let sidecars = thanos::sidecars(state);
-    sidecars.map(|(address, member)| (format!("Addr: {address} "), member.name.clone())).collect()
+    let sidecars = thanos::sources(state).into_iter().filter(|it| it.component != thanos::RULE);
+    sidecars.map(|it| (name_in_warnings(it.address), it.member.name.clone())).collect()
 }
 
-/// How the Query of a node calls the object store.
-fn store(state: &DeclaredState, node: NodeId) -> Option<String> {
-    let member = state.members.get(&node).filter(|_| thanos::has_storage(state))?;
-    Some(format!("Addr: {} ", thanos::store_of(member)))
+/// How the Query of a node calls the object store and Rule, and how people do.
+fn other_sources(state: &DeclaredState, node: NodeId) -> Vec<(String, String)> {
+    let member = state.members.get(&node).filter(|_| thanos::has_storage(state));
+    let store = member.map(|it| (thanos::store_of(it), "long-term storage".to_owned()));
+    let rule = thanos::sources(state).into_iter().filter(|it| it.component == thanos::RULE);
+    let rule = rule.map(|it| (it.address, format!("Thanos Rule on {}", it.member.name)));
+    store
+        .into_iter()
+        .chain(rule)
+        .map(|(address, title)| (name_in_warnings(address), title))
+        .collect()
 }
 
 /// The answer with what Query says of replicas, and of the object store, in words for people; `None` when
@@ -123,7 +158,7 @@ fn store(state: &DeclaredState, node: NodeId) -> Option<String> {
 pub(super) fn in_words(
     body: Bytes,
     replicas: &[(String, String)],
-    store: Option<&str>,
+    others: &[(String, String)],
 ) -> Option<Bytes> {
     let Some((at, mut rest)) = last_fields(&body) else { return Some(body) };
     let Some(Value::Array(warnings)) = rest.get_mut("warnings") else { return Some(body) };
@@ -136,17 +171,17 @@ pub(super) fn in_words(
         return None;
     }
     warnings.retain(|warning| !lost.iter().any(|(called, _)| about(warning, called)));
-    if store.is_some_and(|called| warnings.iter().any(|warning| about(warning, called))) {
-        warnings.retain(|warning| !store.is_some_and(|called| about(warning, called)));
-        let words = "long-term storage is not responding: data that only it has is missing here";
-        warnings.push(words.into());
+    for (called, title) in others {
+        if warnings.iter().any(|warning| about(warning, called)) {
+            warnings.retain(|warning| !about(warning, called));
+            warnings.push(format!("{title} {NOT_RESPONDING}").into());
+        }
     }
     // A node may have several.
     let nodes: BTreeSet<&str> = lost.iter().map(|(_, node)| node.as_str()).collect();
-    warnings.extend(nodes.iter().map(|node| {
-        let words = "is not responding: data that only it has is missing here";
-        Value::from(format!("Prometheus on {node} {words}"))
-    }));
+    warnings.extend(
+        nodes.iter().map(|node| Value::from(format!("Prometheus on {node} {NOT_RESPONDING}"))),
+    );
     if !nodes.is_empty() {
         rest.insert("missing".to_owned(), nodes.into_iter().collect());
     }
@@ -162,7 +197,11 @@ mod tests {
         let replicas = [("a", "10.0.0.1"), ("b", "10.0.0.2")]
             .map(|(node, address)| (format!("Addr: {address}:10901 "), node.to_owned()));
         let body = format!(r#"{{"status":"success","data":{{"result":[]}}{warnings}}}"#);
-        let told = in_words(body.into(), &replicas, Some("Addr: 127.0.0.1:10905 "))?;
+        let told = in_words(
+            body.into(),
+            &replicas,
+            &[("Addr: 127.0.0.1:10905 ".to_owned(), "long-term storage".to_owned())],
+        )?;
         Some(String::from_utf8(told.to_vec()).unwrap())
     }
 

@@ -13,7 +13,7 @@ use watchkeep_model::{
     cluster::DeclaredState,
     shard::{Shard, Spread},
 };
-use watchkeep_render::{Placement, entry};
+use watchkeep_render::{Placement, cross_target, entry, thanos};
 
 /// # Errors
 /// No shard answers, or nobody who sees all of them.
@@ -32,8 +32,11 @@ pub(super) async fn ask(
         );
         return Err(QueryError::Silent(detail));
     }
-    let asked = Shard::all(state)
-        .map(|shard| async move { (shard, one(replicas, shard.prometheus(), request).await) });
+    let lists_rules = joined::is_about_rules(path) && cross_target::has_evaluator(state);
+    let asked = Shard::all(state).map(Some).chain(lists_rules.then_some(None));
+    let asked = asked.map(|shard| async move {
+        (shard, one(replicas, shard.map_or(thanos::RULE, Shard::prometheus), request).await)
+    });
     let (mut heard, mut silent) = (Vec::new(), Vec::new());
     for (shard, answer) in join_all(asked).await {
         match answer {
@@ -48,8 +51,11 @@ pub(super) async fn ask(
         let reasons: Vec<String> = silent.into_iter().map(|(_, why)| why).collect();
         return Err(QueryError::Silent(reasons.join("; ")));
     };
-    let missing = silent.into_iter().map(|(shard, why)| {
-        format!("shard {} is not responding, its targets are missing here: {why}", shard.number())
+    let missing = silent.into_iter().map(|(shard, why)| match shard.map(Shard::number) {
+        Some(shard) => {
+            format!("shard {shard} is not responding, its targets are missing here: {why}")
+        }
+        None => format!("rules across targets are missing here: {why}"),
     });
     let missing: Vec<String> = missing.collect();
     let bodies: Vec<Bytes> = heard.into_iter().map(|(_, answer)| answer.into_body()).collect();
@@ -86,7 +92,7 @@ async fn series(
     let named = Placement::of(state).prometheus.into_iter().filter_map(|((shard, _), at)| {
         Some((entry::read_path(shard), state.members.get(&at)?.name.clone()))
     });
-    match in_words(body, &named.collect::<Vec<_>>(), None) {
+    match in_words(body, &named.collect::<Vec<_>>(), &[]) {
         Some(body) => Ok((node, Response::from_parts(parts, body))),
         None => Err(QueryError::Silent("no shard is responding".to_owned())),
     }

@@ -102,7 +102,7 @@ pub fn all(state: &DeclaredState) -> Arc<Monitors> {
         monitors.targets = targets;
         monitors
     };
-    state.derived.monitors.get(state, &SOURCES, compute)
+    state.cached(&SOURCES, compute)
 }
 
 fn read(state: &DeclaredState, targets: &TargetMonitors) -> Vec<Arc<Monitor>> {

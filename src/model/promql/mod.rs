@@ -9,12 +9,14 @@ mod durations;
 mod experimental;
 mod print;
 pub mod reach;
+mod selectors;
 mod spelling;
 #[cfg(test)]
 mod tests;
 
 pub use print::{print, print_matcher, print_with};
 pub use reach::{memory, reach};
+pub use selectors::{all_have, selectors};
 
 use promql_parser::parser::{Expr, lexer, parse};
 use std::fmt;

@@ -19,7 +19,7 @@ use watchkeep_model::{
     UnixMs,
     cluster::DeclaredState,
     observed::{ProcessState, ProcessStatus},
-    shard::Shard,
+    shard::{self, Shard},
 };
 
 /// Rules look back: a gap stays in view for about its own length, if it is no longer than this.
@@ -103,7 +103,8 @@ impl Absence {
 
 /// A Prometheus that has started needs two rounds: a rate has no value before the second scrape.
 fn is_catching_up(status: &ProcessStatus, now: UnixMs, settle_ms: u64) -> bool {
-    Shard::any().any(|shard| shard.prometheus() == status.name.replace('-', "_"))
+    let name = status.name.replace('-', "_");
+    (name == shard::RULE || Shard::of_prometheus(&name).is_some())
         && (status.state == ProcessState::Starting
             || status.state == ProcessState::Ready && now.since(status.since) < 2 * settle_ms)
 }

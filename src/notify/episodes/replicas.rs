@@ -25,7 +25,7 @@ use watchkeep_observe::{
     http::LocalHttp,
     prometheus::{Prometheus, QueryRequest, Replica},
 };
-use watchkeep_render::Placement;
+use watchkeep_render::{Placement, cross_target};
 
 /// The method of [`Replicas`]; an older binary refuses it, and its replica has no say.
 pub(crate) const METHOD: &str = "notify/alerts";
@@ -61,7 +61,7 @@ impl Replicas {
         LocalHttp::new(PATIENCE, shown).map_err(|error| error.to_string())
     }
 
-    /// Pending and firing alerts of this node's Prometheus, as it says them; of several what all say.
+    /// Pending and firing alerts of this node's Prometheus and Thanos Rule, in one response.
     async fn own(&self) -> Result<Bytes, String> {
         let state = self.cluster.state();
         let me = self.cluster.node();
@@ -71,9 +71,11 @@ impl Replicas {
         if shards.is_empty() {
             shards.push(Shard::FIRST);
         }
+        let has_rule = shards.contains(&Shard::FIRST) && cross_target::has_evaluator(&state);
+        let ports = shards.into_iter().map(|shard| shard.ports(&member.ports).prometheus);
         let mut said = Vec::new();
-        for shard in shards {
-            let address = SocketAddr::new(member.loopback, shard.ports(&member.ports).prometheus);
+        for port in ports.chain(has_rule.then_some(member.ports.thanos_rule)) {
+            let address = SocketAddr::new(member.loopback, port);
             let answer = http.get(&format!("http://{address}{ALERTS}")).await;
             said.push(answer.map_err(|error| error.to_string())?);
         }
@@ -89,8 +91,11 @@ fn together(mut said: Vec<String>) -> serde_json::Result<Bytes> {
     let mut alerts = Vec::new();
     for answer in &said {
         let mut answer: Value = serde_json::from_str(answer)?;
-        if let Value::Array(theirs) = answer["data"]["alerts"].take() {
-            alerts.extend(theirs);
+        // Thanos Rule capitalises it.
+        for field in ["alerts", "Alerts"] {
+            if let Value::Array(theirs) = answer["data"][field].take() {
+                alerts.extend(theirs);
+            }
         }
     }
     Ok(json!({"status": "success", "data": {"alerts": alerts}}).to_string().into())

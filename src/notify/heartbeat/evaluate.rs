@@ -17,6 +17,7 @@ use std::{
     time::Duration,
 };
 use watchkeep_base::timings::Timings;
+use watchkeep_model::shard::RULE;
 
 /// While a program starts or stops because somebody wants it: reading back what it had takes time.
 const LONGER_MS: u64 = 300_000;
@@ -114,7 +115,9 @@ impl Pipeline {
     }
 
     fn patience_ms(&self, component: &str) -> u64 {
-        let is_on_its_way = self.reports.iter().any(|it| it.on_their_way.contains(component));
+        // Thanos Rule also waits for every shard.
+        let delays = |it: &String| it == component || component == RULE && it != ALERTMANAGER;
+        let is_on_its_way = self.reports.iter().flat_map(|it| &it.on_their_way).any(delays);
         if is_on_its_way { LONGER_MS } else { missing_ms() }
     }
 }

@@ -25,7 +25,10 @@ use watchkeep_model::{
     label::Labels,
 };
 use watchkeep_observe::prometheus::QueryRequest;
-use watchkeep_render::{Placement, routing};
+use watchkeep_render::{
+    routing,
+    thanos::{self, Source},
+};
 use watchkeep_store::{StoreError, WriteError};
 
 /// For a write.
@@ -118,7 +121,11 @@ impl Watch {
         self.look_at_ends(&state, memory).await;
         now.add(memory.ends.clone());
 
-        let is_known = heard.is_subset(&kept.known);
+        // A Thanos Rule that returns with the next rule across targets is not missed before its first heartbeat.
+        let has_left = !way.is_elsewhere()
+            && !way.expected.contains_key(thanos::RULE)
+            && kept.known.remove(thanos::RULE);
+        let is_known = heard.is_subset(&kept.known) && !has_left;
         kept.known.extend(heard.iter().cloned());
         let is_elsewhere = way.is_elsewhere();
         let is_gone = |told: &WarningState| match &told.trouble {
@@ -126,7 +133,10 @@ impl Watch {
                 !memory.known_ends.is_empty() && !memory.known_ends.contains(end)
             }
             Trouble::Late { channel, .. } => state.get(Kind::Channel, channel).is_none(),
-            Trouble::Prometheus { .. } | Trouble::Alertmanager => is_elsewhere,
+            Trouble::Prometheus { component, .. } => {
+                is_elsewhere || !way.expected.contains_key(component)
+            }
+            Trouble::Alertmanager => is_elsewhere,
             _ => false,
         };
         let gone = kept.told.iter().filter(|(_, told)| is_gone(told));
@@ -224,13 +234,10 @@ impl Watch {
             .partition(|(_, report)| report.is_elsewhere);
 
         let mut expected: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for ((shard, _), node) in Placement::of(state).prometheus {
-            if elsewhere.iter().any(|(it, _)| *it == node) {
-                continue;
+        for Source { component, member, .. } in thanos::sources(state) {
+            if !elsewhere.iter().any(|(it, _)| *it == member.id) {
+                expected.entry(component.to_owned()).or_default().push(member.name.clone());
             }
-            let member = state.members.get(&node);
-            let name = member.map_or_else(|| node.to_string(), |member| member.name.clone());
-            expected.entry(shard.prometheus().to_owned()).or_default().push(name);
         }
         let reports = reports.into_iter().map(|(_, report)| report).collect();
         let mut way =

@@ -1,7 +1,7 @@
 //! What can have stopped on the way from a rule to people, and how people are told.
 
 use serde::{Deserialize, Serialize};
-use watchkeep_model::language::Language;
+use watchkeep_model::{language::Language, shard::RULE};
 
 /// A stage that has stopped.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -114,6 +114,14 @@ impl Trouble {
 
     fn begun_en(&self) -> WarningText {
         let (summary, description) = match self {
+            Self::Prometheus { component, nodes } if component == RULE => (
+                "Rules across targets are not evaluated: their alerts neither fire nor resolve".to_owned(),
+                format!(
+                    "They need every shard, and {RULE} on {}. `watchkeep status` and `watchkeep logs \
+                     {RULE}` say what is missing.",
+                    list(nodes, " or ")
+                ),
+            ),
             Self::Prometheus { component, nodes } => (
                 "Prometheus does not evaluate rules: no alert can fire".to_owned(),
                 format!(
@@ -161,6 +169,9 @@ impl Trouble {
 
     fn over_en(&self) -> String {
         match self {
+            Self::Prometheus { component, .. } if component == RULE => {
+                "Rules across targets are evaluated again".to_owned()
+            }
             Self::Prometheus { .. } => "Prometheus evaluates rules again".to_owned(),
             Self::Alertmanager => "Alertmanager sends alerts again".to_owned(),
             Self::Queue => "The queue of notifications moves again".to_owned(),
@@ -176,6 +187,14 @@ impl Trouble {
 
     fn begun_zh(&self) -> WarningText {
         let (summary, description) = match self {
+            Self::Prometheus { component, nodes } if component == RULE => (
+                "跨目标的规则没有在评估，其告警既不会触发也不会恢复".to_owned(),
+                format!(
+                    "这些规则需要所有分片，以及 {} 上的 {RULE}。`watchkeep status` 和 `watchkeep logs {RULE}` \
+                     会说明缺少什么。",
+                    list(nodes, "、")
+                ),
+            ),
             Self::Prometheus { component, nodes } => (
                 "Prometheus 没有在评估规则，不会触发任何告警".to_owned(),
                 format!(
@@ -219,6 +238,9 @@ impl Trouble {
 
     fn over_zh(&self) -> String {
         match self {
+            Self::Prometheus { component, .. } if component == RULE => {
+                "跨目标的规则已恢复评估".to_owned()
+            }
             Self::Prometheus { .. } => "Prometheus 已恢复评估规则".to_owned(),
             Self::Alertmanager => "Alertmanager 已恢复发送告警".to_owned(),
             Self::Queue => "通知队列已恢复".to_owned(),

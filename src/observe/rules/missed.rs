@@ -19,14 +19,14 @@ use super::{
 };
 use crate::{
     preview::samples::{Matrix, Series},
-    prometheus::{Prometheus, QueryError, QueryRequest, each},
+    prometheus::{Prometheus, QueryError, QueryRequest, each, first},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
 use watchkeep_model::{
-    Kind, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, heartbeat, label::Labels,
+    Kind, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, heartbeat, label::Labels, shard,
 };
 
 /// A shorter gap is what lies between two looks.
@@ -101,6 +101,14 @@ impl Gap {
         }
         if best.is_empty() {
             return Err(refused);
+        }
+        // Thanos Rule has no query API: its series are read through Query.
+        if prometheus.replicas().iter().any(|it| it.component == shard::RULE) {
+            let own =
+                query.replacen('{', &format!("{{{}=\"{}\",", shard::LABEL, shard::OF_RULE), 1);
+            let request = QueryRequest::post("/api/v1/query", &[("query", &own), ("time", &time)]);
+            let (_, response) = first::<Matrix>(prometheus, &request, patience).await?;
+            best.extend(response.data.map(|matrix| (shard::RULE, matrix.result)));
         }
         Ok(evaluations(best.into_values().flatten().collect(), external))
     }

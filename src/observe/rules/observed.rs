@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, time::Duration};
 use watchkeep_model::{
     NodeId, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, heartbeat, label::Labels,
+    spec,
 };
 
 /// Of a rule or of one of its alerts; the later the more severe.
@@ -55,10 +56,12 @@ pub struct SeenAlert {
 }
 
 /// One rule.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Default)]
 pub struct SeenRule {
     /// Name of the alert or of the recorded series.
     pub name: String,
+    /// As the evaluator has them.
+    pub labels: Labels,
     /// An alerting rule.
     pub alerting: bool,
     /// Its `for`, in milliseconds.
@@ -201,6 +204,27 @@ impl SeenRules {
         }
     }
 
+    /// Thanos Rule lists the rules of a group by name, labels and expression. This puts them in the order of `declared`,
+    /// with any others after them.
+    pub fn reorder(&mut self, group: &str, declared: &[spec::Rule]) {
+        let Some(group) = self.groups.get_mut(group) else { return };
+        let mut enabled: Vec<_> =
+            declared.iter().filter(|rule| !rule.disabled).enumerate().collect();
+        enabled.sort_by_key(|(_, rule)| &rule.expr);
+        let mut found = BTreeMap::new();
+        for (position, rule) in enabled {
+            let name = rule.alert.as_ref().or(rule.record.as_ref());
+            let fits = |seen: &SeenRule| {
+                Some(&seen.name) == name
+                    && rule.labels.iter().all(|(name, value)| seen.labels.get(name) == Some(value))
+            };
+            let candidates = group.rules.iter().enumerate().filter(|(_, seen)| fits(seen));
+            let best = candidates.min_by_key(|(_, seen)| seen.labels.len()).map(|(at, _)| at);
+            found.insert(position, best.map(|at| group.rules.remove(at)).unwrap_or_default());
+        }
+        group.rules.splice(0..0, found.into_values());
+    }
+
     /// The rule at `index` of a group, if it is the one called `name`.
     #[must_use]
     pub fn rule(&self, group: &str, index: usize, name: &str) -> Option<&SeenRule> {
@@ -211,6 +235,7 @@ impl SeenRules {
 fn blank(rule: &Rule) -> SeenRule {
     SeenRule {
         name: rule.name.clone(),
+        labels: rule.labels.clone(),
         alerting: rule.kind == "alerting",
         for_ms: milliseconds(rule.duration),
         health: "unknown".into(),
@@ -356,5 +381,32 @@ mod tests {
         assert_eq!(half.rule("g", 1, "A").unwrap().state(), State::Inactive);
         assert_eq!(half.rule("g", 0, "r").unwrap().last_evaluation, None);
         assert_eq!(seen([None, None]).await, SeenRules::default());
+    }
+
+    #[test]
+    fn sorted_rules_return_to_their_declared_order() {
+        let rule = |(name, labels, health): (&str, serde_json::Value, &str)| SeenRule {
+            name: name.to_owned(),
+            labels: serde_json::from_value(labels).unwrap(),
+            health: health.to_owned(),
+            ..SeenRule::default()
+        };
+        let sorted = [
+            ("Slow", serde_json::json!({"project": "a", "severity": "critical"}), "fourth"),
+            ("Slow", serde_json::json!({"project": "a"}), "third"),
+            ("total", serde_json::json!({}), "first"),
+        ];
+        let group = SeenGroup { interval_ms: 1, rules: sorted.map(rule).into() };
+        let mut seen = SeenRules { groups: [("g".to_owned(), group)].into(), answered: Vec::new() };
+        let declared = serde_json::json!([
+            {"record": "total", "expr": "sum(x)"},
+            {"alert": "Off", "expr": "x", "disabled": true},
+            {"alert": "NotLoadedYet", "expr": "x"},
+            {"alert": "Slow", "expr": "total > 1"},
+            {"alert": "Slow", "expr": "total > 9", "labels": {"severity": "critical"}},
+        ]);
+        seen.reorder("g", &serde_json::from_value::<Vec<spec::Rule>>(declared).unwrap());
+        let order: Vec<&str> = seen.groups["g"].rules.iter().map(|it| it.health.as_str()).collect();
+        assert_eq!(order, ["first", "", "third", "fourth"]);
     }
 }

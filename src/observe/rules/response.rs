@@ -1,4 +1,4 @@
-//! Prometheus' `/api/v1/rules` and `/api/v1/alerts` as they come.
+//! `/api/v1/rules` and `/api/v1/alerts` of Prometheus and Thanos Rule.
 
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
@@ -25,16 +25,18 @@ pub(super) struct Group {
 #[serde(rename_all = "camelCase")]
 pub(super) struct Rule {
     pub(super) name: String,
+    #[serde(default)]
+    pub(super) labels: Labels,
     #[serde(rename = "type")]
     pub(super) kind: String,
     /// Seconds of `for`; only alerting rules.
     #[serde(default)]
     pub(super) duration: f64,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "list")]
     pub(super) alerts: Vec<ActiveAlert>,
     #[serde(default)]
     pub(super) health: String,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "error")]
     pub(super) last_error: String,
     /// Year 1 = never.
     #[serde(default)]
@@ -47,7 +49,7 @@ pub(super) struct Rule {
 /// `data` of `/api/v1/alerts`.
 #[derive(Debug, Clone, Default, Deserialize)]
 pub(super) struct Alerts {
-    #[serde(default)]
+    #[serde(default, alias = "Alerts", deserialize_with = "list")]
     pub(super) alerts: Vec<ActiveAlert>,
 }
 
@@ -68,4 +70,19 @@ pub(super) struct ActiveAlert {
 fn number<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<f64>, D::Error> {
     let text = String::deserialize(deserializer)?;
     Ok(text.parse().ok().filter(|value: &f64| value.is_finite()))
+}
+
+/// Thanos Rule writes `null` for an empty list.
+fn list<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<ActiveAlert>, D::Error> {
+    Option::deserialize(deserializer).map(Option::unwrap_or_default)
+}
+
+/// Thanos Rule has one text for every failed query, and logs the cause.
+fn error<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    if !text.starts_with("no query API server reachable") {
+        return Ok(text);
+    }
+    Ok("a shard is missing, or the query failed: `watchkeep logs thanos_rule` has the cause"
+        .to_owned())
 }

@@ -323,6 +323,17 @@ pub(super) const PAGES: &[Page] = &[
         "提示中写明了对象和区域给出的原因。请修正该对象，或者把该区域从它的 `regions` 标签中去掉。区域的令牌需要 `operator` 角色。",
     ),
     p(
+        "WK-3052",
+        "Rules across targets are not evaluated",
+        "Rules that look across targets need the series of all shards, and no replica of one shard is ready. Their alerts keep their state meanwhile: none fires and none is resolved. The other rules go on.",
+        "The message names the program. Bring back one of its nodes, or see `watchkeep logs PROGRAM`.",
+    )
+    .zh(
+        "跨目标的规则没有在评估",
+        "跨目标的规则需要所有分片的序列，而某个分片没有就绪的副本。在此期间这些告警保持原状：既不触发，也不恢复。其他规则照常评估。",
+        "提示中写明了是哪个程序。请恢复它所在的某个节点，或查看 `watchkeep logs PROGRAM`。",
+    ),
+    p(
         "WK-3060",
         "The first settings were refused",
         "The section `[first]` of the conf file says what a new cluster begins with. The cluster was formed, but its settings or resources were refused. Everything else works.",

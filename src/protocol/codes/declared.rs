@@ -226,13 +226,13 @@ pub(super) const PAGES: &[Page] = &[
     p(
         "WK-1032",
         "A rule needs all shards",
-        "With more than one shard (`prometheus.shards` in the settings) each shard evaluates the rules only over its own targets. Sums over several targets and checks for absence would be wrong.",
-        "Keep the label `instance` (`sum by (instance)`), show such values in a graph, which sees all shards, disable the rule, or use one shard.",
+        "With more than one shard (`prometheus.shards` in the settings) each shard evaluates the rules only over its own targets. Sums over several targets and checks for absence would be wrong there; only Thanos can evaluate them over all shards.",
+        "Import a bundle with Thanos (`watchkeep bundle import FILE`); all nodes must have feature level 5. Or keep the label `instance` (`sum by (instance)`), disable the rule, or use one shard.",
     )
     .zh(
         "规则需要所有分片的数据",
-        "有多个分片时（设置中的 `prometheus.shards`），每个分片只用自己的目标计算规则。跨多个目标求和，或者检查数据是否缺失，都会得到错误的结果。",
-        "保留标签 `instance`（`sum by (instance)`），或者改用能看到所有分片的图表，或者停用规则，或者只用一个分片。",
+        "有多个分片时（设置中的 `prometheus.shards`），每个分片只用自己的目标计算规则。跨多个目标求和，或者检查数据是否缺失，都会得到错误的结果；只有 Thanos 能在所有分片上计算这类规则。",
+        "导入带有 Thanos 的组件包（`watchkeep bundle import FILE`），所有节点须达到功能级别 5。或者保留标签 `instance`（`sum by (instance)`），或者停用规则，或者只用一个分片。",
     ),
     p(
         "WK-1033",

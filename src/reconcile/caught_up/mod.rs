@@ -120,6 +120,7 @@ async fn catch_up(http: &LocalHttp, state: Option<&ProgramState>, given: impl Fn
             Some(ProgramState::Prometheus { url, min_uptime }) => {
                 tokio::join!(sleep(*min_uptime), prometheus::catch_up(http, url));
             }
+            Some(ProgramState::Rules { url }) => prometheus::evaluate(http, url).await,
             Some(ProgramState::Alertmanager { url }) => {
                 alertmanager::catch_up(http, url, given).await;
             }

@@ -49,13 +49,18 @@ pub(super) async fn catch_up(http: &LocalHttp, url: &str) {
         }
         a_moment().await;
     }
-    let scraped = Duration::from_millis(now_unix_ms()).as_secs_f64();
-    while !all_evaluated(&answer(http, &metrics).await, scraped) {
-        a_moment().await;
-    }
+    evaluate(http, url).await;
     let query = utf8_percent_encode(PENDING_AGAIN, NON_ALPHANUMERIC);
     let query = format!("{url}/api/v1/query?query={query}");
     while !is_empty(&answer(http, &query).await) {
+        a_moment().await;
+    }
+}
+
+/// Returns once every rule group has restored its alerts, and was evaluated after this call. Also for Thanos Rule.
+pub(super) async fn evaluate(http: &LocalHttp, url: &str) {
+    let since = Duration::from_millis(now_unix_ms()).as_secs_f64();
+    while !all_evaluated(&answer(http, &format!("{url}/metrics")).await, since) {
         a_moment().await;
     }
 }

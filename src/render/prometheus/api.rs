@@ -23,18 +23,8 @@ pub(super) const ALL: &[Path] = &[
         &[("metric", Once), ("limit", Once), ("limit_per_metric", Once)],
         ResponseFilter::Metadata,
     ),
-    Path::cut(
-        "/api/v1/rules",
-        &[
-            ("type", Once),
-            ("rule_name[]", Often),
-            ("rule_group[]", Often),
-            ("file[]", Often),
-            ("exclude_alerts", Once),
-        ],
-        ResponseFilter::Rules,
-    ),
-    Path::cut("/api/v1/alerts", &[], ResponseFilter::Alerts),
+    RULES,
+    ALERTS,
     Path::cut("/api/v1/targets", &[("state", Once), ("scrapePool", Once)], ResponseFilter::Targets),
     Path::cut(
         TARGETS_METADATA,
@@ -45,6 +35,20 @@ pub(super) const ALL: &[Path] = &[
     Path::cut("/federate", &[("match[]", SelectorsNeeded)], ResponseFilter::Confined),
     LABEL_VALUES,
 ];
+
+pub(crate) const RULES: Path = Path::cut(
+    "/api/v1/rules",
+    &[
+        ("type", Once),
+        ("rule_name[]", Often),
+        ("rule_group[]", Often),
+        ("file[]", Often),
+        ("exclude_alerts", Once),
+    ],
+    ResponseFilter::Rules,
+);
+
+pub(crate) const ALERTS: Path = Path::cut("/api/v1/alerts", &[], ResponseFilter::Alerts);
 
 pub(crate) const QUERY: Path = Path::asked(
     "/api/v1/query",

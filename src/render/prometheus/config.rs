@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use std::{collections::BTreeMap, path::Path};
 
 /// Its name.
-pub(super) const FILE: &str = "prometheus.yml";
+pub(crate) const FILE: &str = "prometheus.yml";
 
 #[derive(Serialize)]
 struct Config<'a> {
@@ -90,7 +90,7 @@ fn external_labels(context: &Context<'_>, which: Which) -> BTreeMap<&'static str
 
 /// All of them, never a load balancer. The node's own directly, so that a stopped control plane
 /// does not cut it off; the others through the loopback port.
-fn alertmanagers(context: &Context<'_>) -> Vec<Value> {
+pub(crate) fn alertmanagers(context: &Context<'_>) -> Vec<Value> {
     if context.is_off(&ALERTMANAGER) {
         return context.facts.alertmanagers.iter().filter_map(|url| of_the_site(url)).collect();
     }

@@ -15,10 +15,9 @@ use super::bucket;
 use crate::{Context, Replica};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use watchkeep_model::shard::Shard;
+use watchkeep_model::shard::{LABEL as SHARD, OF_RULE, Shard};
 
 const REPLICA: &str = "watchkeep_replica";
-const SHARD: &str = "watchkeep_shard";
 /// Cluster and node, as `CLUSTER/NODE`.
 pub const ORIGIN: &str = "watchkeep_origin";
 
@@ -58,6 +57,13 @@ pub(crate) fn external_labels(
         let (cluster, node) = (&context.state.meta.cluster_id, context.member.id);
         labels.insert(ORIGIN, format!("{cluster}/{node}"));
     }
+    labels
+}
+
+/// The external labels of Thanos Rule, which counts as one more shard.
+pub(super) fn of_rule(context: &Context<'_>, replica: Replica) -> BTreeMap<&'static str, String> {
+    let mut labels = external_labels(context, (Shard::FIRST, replica));
+    labels.insert(SHARD, OF_RULE.to_owned());
     labels
 }
 

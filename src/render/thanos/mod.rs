@@ -21,6 +21,7 @@ mod bucket;
 pub(super) mod compact;
 mod labels;
 pub(super) mod query;
+pub(super) mod rule;
 pub(super) mod sidecar;
 pub(super) mod store;
 
@@ -30,7 +31,7 @@ pub(super) use labels::{
     alert_relabeling, are_told_apart, external_labels, of_all, sent_relabeling, with_cluster,
 };
 
-use super::{Context, Placement, known::ControlRequest, settings};
+use super::{Context, Placement, cross_target, known::ControlRequest, settings};
 use std::net::SocketAddr;
 use watchkeep_model::{
     cluster::{DeclaredState, Member},
@@ -47,6 +48,8 @@ pub const QUERY: &str = "thanos_query";
 pub const STORE: &str = "thanos_store";
 /// On one node at a time.
 pub const COMPACT: &str = "thanos_compact";
+/// Beside both replicas of the first shard, where rules look across targets.
+pub const RULE: &str = watchkeep_model::shard::RULE;
 
 /// Their metrics are for nodes, which say how far the object store is.
 const SHOWN: &[ControlRequest] =
@@ -58,13 +61,33 @@ pub fn question(path: &str) -> Option<&'static Path> {
     paths::find(query::THANOS_QUERY.api, path)
 }
 
-/// Where the sidecar of each Prometheus answers the other nodes, and whose it is.
-pub fn sidecars(state: &DeclaredState) -> impl Iterator<Item = (SocketAddr, &Member)> {
-    let all = Placement::of(state).prometheus.into_iter();
-    all.filter_map(move |((shard, _), node)| {
-        let member = state.members.get(&node)?;
-        Some((SocketAddr::new(member.address, shard.ports(&member.ports).grpc), member))
-    })
+/// One replica that Query reads series from.
+#[derive(Debug, Clone, Copy)]
+pub struct Source<'a> {
+    /// The Prometheus behind a sidecar, or [`RULE`]. Both replicas of a pair have the same name.
+    pub component: &'static str,
+    /// gRPC, for all nodes.
+    pub address: SocketAddr,
+    pub member: &'a Member,
+}
+
+/// The sidecars of all shards, and both replicas of Rule where it runs.
+#[must_use]
+pub fn sources(state: &DeclaredState) -> Vec<Source<'_>> {
+    let mut sources = Vec::new();
+    for ((shard, _), node) in Placement::of(state).prometheus {
+        let Some(member) = state.members.get(&node) else { continue };
+        let source = |component, port| Source {
+            component,
+            address: SocketAddr::new(member.address, port),
+            member,
+        };
+        sources.push(source(shard.prometheus(), shard.ports(&member.ports).grpc));
+        if shard == Shard::FIRST && cross_target::has_evaluator(state) {
+            sources.push(source(RULE, member.ports.thanos_rule_grpc));
+        }
+    }
+    sources
 }
 
 /// Where the Store of a node answers the Query there.

@@ -44,6 +44,7 @@ impl Watched {
             seen.map(alert).map(|alert| (fingerprint, alert)).into_iter().collect();
         let rule = SeenRule {
             name: "A".into(),
+            labels: BTreeMap::new(),
             alerting: true,
             for_ms: self.for_s * 1000,
             health: "ok".into(),

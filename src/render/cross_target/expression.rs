@@ -5,7 +5,6 @@
 //! several targets: everything that tells targets apart keeps the label `instance`. The cluster's own
 //! programs are scraped by every shard: what asks for these alone may do as it likes.
 
-use super::reach;
 use promql_parser::parser::{AggregateExpr, BinaryExpr, Call, Expr, LabelModifier};
 use watchkeep_model::promql;
 
@@ -15,13 +14,14 @@ const TARGET: &str = "instance";
 const OF_ALL: [&str; 3] = ["absent", "absent_over_time", "scalar"];
 
 /// What in an expression needs the targets of all shards; `None` = nothing, or nobody can read it.
-pub(crate) fn needs_all(expression: &str) -> Option<String> {
+#[must_use]
+pub fn needs_all(expression: &str) -> Option<String> {
     of(&promql::read(expression).ok()?)
 }
 
 /// Walks the expression; its depth is bounded by whoever read it.
-fn of(expr: &Expr) -> Option<String> {
-    if reach::all_have(expr, "job", watchkeep_render::OWN_JOB) {
+pub(super) fn of(expr: &Expr) -> Option<String> {
+    if promql::all_have(expr, "job", crate::OWN_JOB) {
         return None;
     }
     match expr {

@@ -1,0 +1,111 @@
+//! Queries of Thanos Rule. They see at least one replica of every shard, or fail: with a shard missing, `sum` would
+//! drop and `absent` would fire. Rule keeps the state of its alerts while its queries fail.
+
+use super::{super::replicas::Replicas, QueryError, query, ready};
+use bytes::Bytes;
+use http::{Request, Response};
+use std::collections::BTreeSet;
+use watchkeep_base::clock::now;
+use watchkeep_model::{
+    cluster::DeclaredState,
+    duration::duration_ms,
+    observed::ProcessState,
+    shard::{Shard, Spread},
+};
+use watchkeep_render::thanos::{self, Source};
+
+/// A Prometheus finds its targets within this time after it is ready.
+const DISCOVERY_MS: u64 = 10_000;
+
+/// What the status of its node says of a source.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Readiness {
+    Ready,
+    /// It responds, and has not scraped all targets yet.
+    Starting,
+    Down,
+    /// The node is silent. Its programs may still run.
+    Unknown,
+}
+
+/// Runs an instant query over all shards.
+///
+/// # Errors
+/// No Query responds, or no replica of some shard.
+pub async fn query(
+    replicas: &Replicas,
+    state: &DeclaredState,
+    request: &Request<Bytes>,
+) -> Result<Response<Bytes>, QueryError> {
+    let no_query = || QueryError::Silent(format!("no {} is responding", thanos::QUERY));
+    let node = ready(replicas, thanos::QUERY).ok_or_else(no_query)?;
+    let sources = readiness(replicas, state);
+    let has_ready =
+        |name| sources.iter().any(|(it, is)| it.component == name && *is == Readiness::Ready);
+    // Otherwise every rule would wait for a dead machine, one after the other.
+    let skipped =
+        sources.iter().filter(|(it, is)| *is == Readiness::Unknown && has_ready(it.component));
+    let skipped: Vec<Source<'_>> = skipped.map(|(source, _)| *source).collect();
+    let response =
+        query::hedged(replicas, state, node, request, &skipped).await.ok_or_else(no_query)?;
+    if !response.status().is_success() {
+        return Ok(response);
+    }
+    let (warnings, body) = query::take_warnings(response.body());
+    let counts = |source: &Source<'_>, readiness| {
+        let name = query::name_in_warnings(source.address);
+        matches!(readiness, Readiness::Ready | Readiness::Unknown)
+            && !warnings.iter().any(|warning| warning.contains(&name))
+    };
+    match lacking(state, &sources, counts).first() {
+        Some(name) => Err(QueryError::Silent(format!("no replica of {name} has current data"))),
+        None => Ok(Response::new(body)),
+    }
+}
+
+/// The programs without a ready replica, which keep rules across targets from being evaluated.
+#[must_use]
+pub fn missing(replicas: &Replicas, state: &DeclaredState) -> Vec<&'static str> {
+    let sources = readiness(replicas, state);
+    lacking(state, &sources, |_, it| matches!(it, Readiness::Ready | Readiness::Starting))
+}
+
+/// While the number of shards changes, the old ones still scrape every target.
+fn lacking(
+    state: &DeclaredState,
+    sources: &[(Source<'_>, Readiness)],
+    counts: impl Fn(&Source<'_>, Readiness) -> bool,
+) -> Vec<&'static str> {
+    let present = sources.iter().filter(|(source, readiness)| counts(source, *readiness));
+    let present: BTreeSet<&str> = present.map(|(source, _)| source.component).collect();
+    let spread = Spread::of(state);
+    let shards = Shard::any().take(spread.before.unwrap_or(spread.wanted).into());
+    shards.map(Shard::prometheus).chain([thanos::RULE]).filter(|it| !present.contains(it)).collect()
+}
+
+fn readiness<'a>(replicas: &Replicas, state: &'a DeclaredState) -> Vec<(Source<'a>, Readiness)> {
+    let settings = watchkeep_render::settings(state).unwrap_or_default();
+    let warm_up_ms = duration_ms(&settings.prometheus.scrape_interval).unwrap_or(0) + DISCOVERY_MS;
+    let nodes = replicas.cluster.nodes();
+    let of = |source: &Source<'_>| {
+        let node = nodes.iter().find(|it| it.status.id == source.member.id);
+        let Some(node) = node.filter(|it| it.age_ms < crate::replicas::RECENT_MS) else {
+            return Readiness::Unknown;
+        };
+        let ready = |name: &str| {
+            node.status
+                .components
+                .iter()
+                .find(|it| it.name == name && it.state == ProcessState::Ready)
+        };
+        let sidecar = Shard::of_prometheus(source.component).map(Shard::sidecar);
+        match ready(source.component).filter(|_| sidecar.is_none_or(|it| ready(it).is_some())) {
+            None => Readiness::Down,
+            Some(it) if it.name != thanos::RULE && now().since(it.since) < warm_up_ms => {
+                Readiness::Starting
+            }
+            Some(_) => Readiness::Ready,
+        }
+    };
+    thanos::sources(state).into_iter().map(|source| (source, of(&source))).collect()
+}

@@ -1,0 +1,95 @@
+//! The processor time that one change costs a node, on a site of 100 projects and on one of 1,000. Its programs are not
+//! counted.
+
+use super::{hosts::processor, overview::documents, print};
+use crate::harness::{
+    home,
+    node::{Node, PATIENCE, Plan, admin_token},
+    wait::eventually,
+};
+use serde_json::{Value, json};
+use std::time::Duration;
+use tokio::time::{Instant, sleep_until};
+
+const RUNS: u32 = 20;
+/// A change is live by then.
+const PERIOD: Duration = Duration::from_millis(1_500);
+const BATCH: usize = 500;
+
+pub async fn changes() {
+    for n_projects in [100, 1_000] {
+        let dir = home();
+        let mut plan = Plan::new(dir.path(), "127.0.1.1");
+        plan.add_unpacked_programs();
+        let node = plan.start();
+        let site = Site { token: admin_token(&[&node]).await, node };
+        for batch in documents(n_projects).chunks(BATCH) {
+            site.call("POST", "/api/v1/apply", batch.into()).await;
+        }
+        site.is_live(n_projects).await;
+        site.measure(n_projects).await;
+    }
+}
+
+struct Site {
+    node: Node,
+    token: String,
+}
+
+impl Site {
+    async fn call(&self, method: &str, path: &str, body: Value) -> Value {
+        let (status, response) = self.node.call(&self.token, method, path, body).await.unwrap();
+        assert!(status < 300, "{path}: {status} {response}");
+        response
+    }
+
+    async fn is_live(&self, n_projects: usize) {
+        let path = format!("/prometheus/api/v1/rules?rule_group[]=bench-{}", n_projects - 1);
+        eventually("the rules to be live", PATIENCE, || async {
+            let (_, rules) = self.node.call(&self.token, "GET", &path, Value::Null).await?;
+            rules["data"]["groups"].get(0).map(drop).ok_or_else(|| rules.to_string())
+        })
+        .await;
+    }
+
+    /// Each figure is the mean of a period with the change, less that of one without.
+    async fn measure(&self, n_projects: usize) {
+        let title = async |run: u32, word: &str| {
+            let spec = json!({"title": format!("{word} {run}"), "environment": "production"});
+            self.node.put(&self.token, &format!("projects/bench-{run}"), spec).await;
+        };
+        let overview =
+            async |_| drop(self.call("GET", "/api/v1/overview?limit=50", Value::Null).await);
+        let rule = async |run: u32| {
+            let rules = json!([{"alert": format!("One{run}"), "expr": "up < -1"}]);
+            let spec = json!({"project": format!("bench-{run}"), "interval": "1m", "rules": rules});
+            self.node.put(&self.token, &format!("rule-groups/bench-{run}"), spec).await;
+        };
+        self.cost(async |_| {}).await;
+        let idle = self.cost(async |_| {}).await;
+        let of_title = self.cost(async |run| title(run, "First").await).await;
+        let of_rule = self.cost(rule).await;
+        let polled = self.cost(overview).await;
+        let both = self.cost(async |run| {
+            title(run, "Second").await;
+            overview(run).await;
+        });
+        let both = both.await;
+        print(json!({
+            "figure": "processor_ms", "projects": n_projects, "runs": RUNS,
+            "idle_percent": idle / PERIOD.as_secs_f64() / 10.0,
+            "title": of_title - idle, "rule": of_rule - idle,
+            "overview_polled": polled - idle, "overview_after_a_change": both - of_title,
+        }));
+    }
+
+    async fn cost(&self, step: impl AsyncFn(u32)) -> f64 {
+        let pid = u32::try_from(self.node.pid().as_raw_nonzero().get()).unwrap();
+        let (before, began) = (processor(pid), Instant::now());
+        for run in 0..RUNS {
+            step(run).await;
+            sleep_until(began + PERIOD * (run + 1)).await;
+        }
+        (processor(pid) - before).as_secs_f64() * 1e3 / f64::from(RUNS)
+    }
+}

@@ -1,0 +1,233 @@
+//! Rules across targets on three shards: they fire once and resolve once while a node is dead, and keep their state
+//! while a whole shard is missing.
+
+use super::{NOBODY, Site, written};
+use crate::harness::{
+    demo::kill,
+    home, needs,
+    node::PATIENCE,
+    processes::pids,
+    wait::{always, eventually},
+};
+use serde_json::{Value, json};
+use std::{net::TcpListener, time::Duration};
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::{cluster::Ports, shard::Shard};
+
+const NET: &str = "127.0.147";
+const ALERTS: [&str; 2] = ["AllDown", "JobGone"];
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing() {
+    let (thanos, dir) = (needs::thanos(), home());
+    let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
+    let site = Site::start(dir.path(), NET).await;
+    let base = written(&dir.path().join("base.yaml"), &base(&inbox));
+    eventually("three shards to be accepted", PATIENCE, || async { site.applies(&base) }).await;
+    let rules = written(&dir.path().join("rules.yaml"), &rules());
+    let refusal = eventually("a refusal without Thanos", PATIENCE, || async {
+        site.applies(&rules).err().filter(|it| it.contains("WK-1032")).ok_or(String::new())
+    });
+    assert!(refusal.await.contains("Thanos lifts this"));
+    site.takes(&thanos).await;
+    site.set_fault(0, false).await;
+    site.has_settled(3).await;
+    site.sees_sum(0, "11").await;
+    site.applies(&rules).unwrap();
+
+    let evaluators = site.nodes_with(0, "thanos_rule").await;
+    let (dead, n) = (evaluators[0], evaluators[1]);
+    site.rules_are(n, "ok", "inactive").await;
+    let [second, third] = [1, 2].map(|number| Shard::any().nth(number).unwrap());
+    let shard =
+        if site.nodes_with(0, second.prometheus()).await.contains(&dead) { second } else { third };
+    let mut others = site.nodes_with(0, shard.prometheus()).await.into_iter();
+    let last = others.find(|node| *node != dead).unwrap();
+    site.loses(dead);
+
+    site.set_fault(n, true).await;
+    let mut expected: Vec<String> = ALERTS.map(|name| format!("{name} firing")).into();
+    eventually("both to fire", PATIENCE, || async { notified(&inbox, &expected) }).await;
+    site.rules_are(n, "ok", "firing").await;
+    site.lists_alerts(n).await;
+
+    let port = site.keeps_down(last, shard).await;
+    site.rules_are(n, "err", "firing").await;
+    site.has_fault(n, Some(shard)).await;
+    always("no message", Duration::from_secs(10), || async { notified(&inbox, &expected) }).await;
+    drop(port);
+    site.has_fault(n, None).await;
+    site.rules_are(n, "ok", "firing").await;
+
+    site.set_fault(n, false).await;
+    expected.extend(ALERTS.map(|name| format!("{name} resolved")));
+    eventually("both to resolve", PATIENCE, || async { notified(&inbox, &expected) }).await;
+    site.has_history(n).await;
+    notified(&inbox, &expected).unwrap();
+}
+
+type Object = (&'static str, &'static str, Value);
+
+fn base(inbox: &Inbox) -> Vec<Object> {
+    let settings = json!({
+        "outgoing": {"allow": [inbox.addr.to_string()]},
+        "prometheus": {"shards": 3, "shard_overlap": "1s", "scrape_interval": "2s", "scrape_timeout": "1s",
+            "evaluation_interval": "2s"},
+        "alertmanager": {"default_receiver": null, "group_wait": "1s", "group_interval": "7s"},
+    });
+    vec![
+        ("settings", "default", settings),
+        ("project", "shop", json!({})),
+        ("scrape-job", "probe", json!({})),
+        ("scrape-job", "batch", json!({})),
+        (
+            "channel",
+            "hook",
+            json!({"type": "webhook", "url": format!("{}/hook/shop", inbox.url())}),
+        ),
+        ("receiver", "shop", json!({"project": "shop", "channels": ["hook"]})),
+        ("policy", "shop", json!({"projects": ["shop"], "receiver": "shop"})),
+    ]
+}
+
+/// `Partial` fires if any evaluation sees only some of the targets. The second group has no rule across targets itself.
+fn rules() -> Vec<Object> {
+    let down = "sum by (job) (up{job=\"probe\"} == bool 0)";
+    let group = |rules: Value| json!({"project": "shop", "rules": rules});
+    let across = json!([
+        {"record": "job:down", "expr": down},
+        {"alert": "Partial", "expr": format!("{down} < 11")},
+        {"alert": "JobGone", "expr": "absent(present_over_time(up{job=\"batch\", state=\"on\"}[12s]))"},
+    ]);
+    let reader = json!([{"alert": "AllDown", "expr": "job:down == 12", "for": "2s"}]);
+    vec![("rule-group", "across", group(across)), ("rule-group", "reader", group(reader))]
+}
+
+/// Panics at a message too many. Warnings about the missing shard are not about rules.
+fn notified(inbox: &Inbox, expected: &[String]) -> Result<(), String> {
+    let messages = inbox.messages(0);
+    let alerts = messages.iter().flat_map(|it| it.body["data"]["alerts"].as_array().unwrap());
+    let mut missing = expected.to_vec();
+    for alert in alerts.filter(|it| it["labels"]["project"] == "shop") {
+        let [name, status] =
+            [&alert["labels"]["alertname"], &alert["status"]].map(|it| it.as_str().unwrap());
+        assert!(!alert["labels"].to_string().contains("watchkeep_"), "{alert}");
+        let position = missing.iter().position(|it| *it == format!("{name} {status}"));
+        missing.remove(position.unwrap_or_else(|| panic!("unexpected: {alert}")));
+    }
+    if missing.is_empty() { Ok(()) } else { Err(format!("no {missing:?}")) }
+}
+
+impl Site {
+    /// With the fault, a twelfth target is down and `batch` is off.
+    async fn set_fault(&self, n: usize, is_faulty: bool) {
+        let ports = 1..=11 + u16::from(is_faulty);
+        let probes: Vec<String> = ports.map(|port| format!("{NOBODY}:{port}")).collect();
+        let probe = json!({"job": "probe", "project": "shop", "targets": probes});
+        self.nodes[n].put(&self.admin, "targets/probe", probe).await;
+        let batch = json!({"job": "batch", "project": "shop", "targets": [format!("{NOBODY}:99")],
+            "labels": {"state": if is_faulty { "off" } else { "on" }}, "shard": 0});
+        self.nodes[n].put(&self.admin, "targets/batch", batch).await;
+    }
+
+    async fn sees_sum(&self, n: usize, expected: &str) {
+        eventually("all targets", PATIENCE, || async {
+            let path = "/prometheus/api/v1/query?query=count(up%7Bjob%3D%22probe%22%7D)";
+            let response = self.asks(n, path).await?;
+            let is_it = response["data"]["result"][0]["value"][1] == expected;
+            if is_it { Ok(()) } else { Err(response.to_string()) }
+        })
+        .await;
+    }
+
+    /// The two nodes where a program is ready.
+    async fn nodes_with(&self, n: usize, program: &str) -> Vec<usize> {
+        eventually(program, PATIENCE, || async {
+            let status = self.asks(n, "/api/v1/status").await?;
+            let all = status["components"].as_array().into_iter().flatten();
+            let ready: Vec<&Value> =
+                all.filter(|it| it["name"] == program && it["state"] == "ready").collect();
+            let members = status["nodes"].as_array().into_iter().flatten();
+            let hosts: Vec<&Value> =
+                members.filter(|node| ready.iter().any(|it| it["node"] == node["id"])).collect();
+            let is_on =
+                |node: &usize| hosts.iter().any(|it| it["name"] == format!("{NET}.{}", node + 1));
+            let nodes: Vec<usize> = (0..3).filter(is_on).collect();
+            if nodes.len() == 2 { Ok(nodes) } else { Err(status["components"].to_string()) }
+        })
+        .await
+    }
+
+    /// Both alerting rules, in Watchkeep's list and in that of Prometheus.
+    async fn rules_are(&self, n: usize, health: &str, state: &str) {
+        eventually(&format!("rules that are {health} and {state}"), PATIENCE, || async {
+            let own = self.asks(n, "/api/v1/observed/rules?project=shop").await?;
+            let proxied = self.asks(n, "/prometheus/api/v1/rules").await?;
+            let groups = proxied["data"]["groups"].as_array().into_iter().flatten();
+            let groups = groups.filter(|it| it["name"] == "across" || it["name"] == "reader");
+            let rules: Vec<&Value> =
+                groups.flat_map(|it| it["rules"].as_array().unwrap()).collect();
+            assert!(
+                rules.iter().all(|it| !it["labels"].to_string().contains("watchkeep_")),
+                "{rules:?}"
+            );
+            let all = own["items"].as_array().into_iter().flatten().chain(rules);
+            let all: Vec<&Value> = all
+                .filter(|it| ALERTS.iter().any(|name| it["name"] == *name || it["rule"] == *name))
+                .collect();
+            let n_right =
+                all.iter().filter(|it| it["health"] == health && it["state"] == state).count();
+            if n_right == 4 { Ok(()) } else { Err(format!("{all:?}")) }
+        })
+        .await;
+    }
+
+    async fn lists_alerts(&self, n: usize) {
+        let own = self.asks(n, "/api/v1/alerts").await.unwrap();
+        let proxied = self.asks(n, "/prometheus/api/v1/alerts").await.unwrap();
+        for (list, name) in [&own["items"], &proxied["data"]["alerts"]]
+            .into_iter()
+            .flat_map(|it| ALERTS.map(|name| (it, name)))
+        {
+            let all = list.as_array().unwrap().iter();
+            assert_eq!(
+                all.filter(|it| it["labels"]["alertname"] == name).count(),
+                1,
+                "{name}: {list}"
+            );
+        }
+    }
+
+    /// Kills a Prometheus, and takes its port so that it cannot start.
+    async fn keeps_down(&self, n: usize, shard: Shard) -> TcpListener {
+        let home = self.nodes[n].plan.data().join("components").join(shard.prometheus());
+        let address = format!("{NET}.{}:{}", n + 1, shard.ports(&Ports::default()).prometheus);
+        eventually("the port of the shard", PATIENCE, || async {
+            pids(&home, "prometheus").into_iter().for_each(kill);
+            TcpListener::bind(&address).map_err(|error| error.to_string())
+        })
+        .await
+    }
+
+    async fn has_fault(&self, n: usize, shard: Option<Shard>) {
+        eventually("the fault of a missing shard to come or go", PATIENCE, || async {
+            let faults = self.nodes[n].faults(&self.admin, "WK-3052").await?;
+            let text = Value::from(faults).to_string();
+            let is_right = shard.map_or(text == "[]", |it| text.contains(it.prometheus()));
+            if is_right { Ok(()) } else { Err(text) }
+        })
+        .await;
+    }
+
+    async fn has_history(&self, n: usize) {
+        for name in ALERTS {
+            eventually("the history", PATIENCE, || async {
+                let page = self.asks(n, &format!("/api/v1/alert-history?alert={name}")).await?;
+                let states = page["items"].as_array().into_iter().flatten().map(|it| &it["state"]);
+                let states: Vec<&Value> = states.filter(|it| *it != "pending").collect();
+                if states == ["resolved", "firing"] { Ok(()) } else { Err(page.to_string()) }
+            })
+            .await;
+        }
+    }
+}
