@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use std::error::Error;
 use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, Revision, UnixMs, cluster::DeclaredState};
-use watchkeep_peer::data_key::DataKey;
+use watchkeep_peer::data_key::{DataKey, KeyError};
 use watchkeep_store::{
     Store,
     command::{Change, Precondition, Space},
@@ -42,6 +42,19 @@ fn purpose(user: &str, made: UnixMs) -> String {
     format!("totp/{user}/{}", made.0)
 }
 
+/// A row of [`Space::Credential`] under the data key that seals now; `None` if it needs no change.
+///
+/// # Errors
+/// Sealing failed.
+pub fn reseal(data_key: &DataKey, key: &[u8], row: &[u8]) -> Result<Option<Bytes>, KeyError> {
+    let user = str::from_utf8(key).ok().and_then(|key| key.strip_prefix("totp/"));
+    let Some((user, row)) = user.zip(serde_json::from_slice::<Row>(row).ok()) else {
+        return Ok(None);
+    };
+    let sealed = data_key.reseal(&purpose(user, row.made), &row.sealed)?;
+    Ok(sealed.and_then(|sealed| serde_json::to_vec(&Row { sealed, ..row }).ok()).map(Bytes::from))
+}
+
 fn unusable(user: &str, why: impl Into<Box<dyn Error + Send + Sync>>) -> AccessError {
     AccessError::sealed(format!("the second factor of {user}"), why)
 }
@@ -65,7 +78,7 @@ impl SecondFactor {
         if state.get(Kind::User, user).map(|user| user.created) != Some(row.made) {
             return Ok(None);
         }
-        let plain = data_key.unseal(&purpose(user, row.made), &row.sealed);
+        let plain = data_key.unseal_stored(&purpose(user, row.made), &row.sealed);
         let shared = Shared::from_bytes(plain.map_err(|error| unusable(user, error))?);
         Ok(Some(Self { key: key(user), revision, row, shared }))
     }

@@ -14,6 +14,8 @@ pub(super) const PLAN: &str = "/host/v1/plan";
 pub(super) const CERTIFICATE: &str = "/host/v1/certificate";
 /// In responses: the id of the cluster, which a restore changes.
 pub(super) const CLUSTER_HEADER: &str = "x-wk-cluster";
+/// In responses: the tag of the CAs that the node trusts, which a replacement changes.
+pub(super) const TRUST_HEADER: &str = "x-wk-trust";
 /// `POST` of a [`Report`](watchkeep_model::host::Report): how the host is.
 pub(super) const REPORT: &str = "/host/v1/report";
 /// `GET`: the time of the node that answers, for comparing clocks.

@@ -10,10 +10,9 @@ use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use watchkeep_base::{clock::now_unix_ms, eventually::PATIENCE, redact::Secret};
 use watchkeep_peer::{
-    ca::{self, Authority, Role},
+    ca::{self, Authority},
     cert,
-    host::HostKey,
-    testing::{CLUSTER, HOST, authority, node_identity, own_loopback, papers, serve_hosts},
+    testing::{LOOPBACK, authority, node_identity, own_loopback, papers, papers_at, serve_hosts},
 };
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -22,15 +21,10 @@ const PORT: u16 = 8422;
 /// As if the clock had moved on by so many days since the host enrolled. Gives its certificate.
 fn enrolled(data_dir: &Path, authority: &Authority, days: u32) -> String {
     let then = Duration::from_millis(now_unix_ms()) - days * DAY;
-    let role = Role::Host { id: HOST, address: own_loopback() };
-    let issued = authority.issue_at(&role, then).unwrap();
     let mut kept = IdentityFile::open(data_dir).unwrap();
-    kept.key = HostKey::open(issued.key_pem).unwrap();
-    let certificate = issued.cert_pem;
-    kept.papers = Some(HostCertificates {
-        certificate: certificate.clone(),
-        ..papers(authority, &kept.key.public())
-    });
+    let papers = papers_at(authority, &kept.key.public(), then);
+    let certificate = papers.certificate.clone();
+    kept.papers = Some(papers);
     kept.save().unwrap();
     certificate
 }
@@ -62,7 +56,7 @@ async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
 /// The certificate that Prometheus is shown.
 async fn shown(listen: IpAddr, authority: &Authority) -> CertificateDer<'static> {
     let config = node_identity(authority, 1).client_config().unwrap();
-    let name = ServerName::try_from(cert::host_name(HOST, CLUSTER)).unwrap();
+    let name = ServerName::from(LOOPBACK);
     let tcp = TcpStream::connect((listen, PORT)).await.unwrap();
     let stream = TlsConnector::from(Arc::new(config)).connect(name, tcp).await.unwrap();
     stream.get_ref().1.peer_certificates().unwrap()[0].clone().into_owned()

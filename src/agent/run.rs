@@ -154,8 +154,6 @@ pub(super) struct PlanStatus {
 /// What lasts from one question for the plan to the next.
 struct Session {
     port: ScrapePort,
-    /// Names the cluster that the host belongs to.
-    ca_hash: String,
     nodes: Arc<HostClient>,
     /// Tag of the plan that was told last. Not of the one that is kept: where a node lacked a program that one
     /// says more.
@@ -204,7 +202,7 @@ impl Agent {
         let nodes = self.connect(&identity, &ca_hash)?;
         port.set_table(programs::table(&self.kept.plan, &self.kept.ports));
         let wait = Backoff::new(Duration::from_secs(1), Duration::from_secs(60));
-        Ok(Session { port, ca_hash, nodes, tag: String::new(), is_incomplete: false, wait })
+        Ok(Session { port, nodes, tag: String::new(), is_incomplete: false, wait })
     }
 
     /// Those of the host, which enrols if it has none yet.
@@ -256,7 +254,7 @@ impl Agent {
                     tracing::warn!(error, "the plan cannot be followed, trying again");
                 }
             }
-            PlanAnswer::NewCluster => self.renew_identity(session).await?,
+            PlanAnswer::Outdated => self.renew_identity(session).await?,
             PlanAnswer::Gone => {
                 self.apply(Plan::nothing(), &session.nodes).await?;
                 bail!(
@@ -270,9 +268,10 @@ impl Agent {
     }
 
     async fn renew_identity(&mut self, session: &mut Session) -> anyhow::Result<()> {
-        let identity = self.renew_certificate(&session.nodes).await?.identity(&self.kept.key)?;
+        let papers = self.renew_certificate(&session.nodes).await?;
+        let identity = papers.identity(&self.kept.key)?;
         session.port.set_identity(&identity)?;
-        session.nodes = self.connect(&identity, &session.ca_hash)?;
+        session.nodes = self.connect(&identity, &papers.ca_hash()?)?;
         Ok(())
     }
 

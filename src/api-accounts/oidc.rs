@@ -63,7 +63,7 @@ async fn begin_oidc(
         Ok(begun) => begun,
         Err(error) => return Ok(refused(&front, &error)),
     };
-    let sealed = pending.seal(&deps.key()?).map_err(Problem::internal)?;
+    let sealed = pending.seal(&deps.data_key).map_err(Problem::internal)?;
     let name = front.settings().oidc_cookie_name();
     let cookie = set_named_cookie(&front, name, &sealed, oidc::LIFETIME_MS / 1000);
     Ok((cookie, see_other(&to)?).into_response())
@@ -83,7 +83,7 @@ async fn finish_oidc(
     answer: Result<Query<oidc::CallbackQuery>, Problem>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let key = deps.key()?;
+    let key = deps.data_key.clone();
     let sealed = cookie(&headers, front.settings().oidc_cookie_name());
     let pending = sealed.and_then(|sealed| Pending::open(&key, sealed));
     let finished = async {

@@ -178,7 +178,7 @@ pub(super) fn known_browser(
     user: &str,
 ) -> Result<Option<device::KnownDevice>, Problem> {
     let sealed = cookie(headers, STRICT_DEVICE_COOKIE).or_else(|| cookie(headers, DEVICE_COOKIE));
-    Ok(device::known(&deps.store, &deps.key()?, sealed, user)?)
+    Ok(device::known(&deps.store, &deps.data_key, sealed, user)?)
 }
 
 /// Adds the cookie by which the browser is known for the account that just signed in with it.
@@ -189,7 +189,7 @@ pub(super) fn know_browser(
     cookies: &mut HeaderMap,
 ) -> Result<(), Problem> {
     let (name, max_age) = (front.settings().device_cookie_name(), device::LIFETIME_MS / 1000);
-    let sealed = device::keep(&deps.store, &deps.key()?, user)?;
+    let sealed = device::keep(&deps.store, &deps.data_key, user)?;
     add_cookies(cookies, &set_named_cookie(front, name, &sealed, max_age));
     Ok(())
 }

@@ -147,7 +147,7 @@ async fn second_factor(
     code: Option<String>,
     counted: &throttle::Counted,
 ) -> Result<(Vec<Precondition>, Vec<Change>), Problem> {
-    let Some(second) = SecondFactor::of(&deps.store, &deps.key()?, &deps.whole(), user)? else {
+    let Some(second) = SecondFactor::of(&deps.store, &deps.data_key, &deps.whole(), user)? else {
         return Ok(Default::default());
     };
     let Some(code) = code.filter(|code| !code.is_empty()) else {

@@ -71,7 +71,7 @@ async fn make_token(
     check_expiry(&new)?;
     check_scope(&new)?;
     let role = check_role(&deps.whole(), &new)?;
-    let (token, store_hash) = token::mint(&deps.ca_hash, new.name.as_str());
+    let (token, store_hash) = token::mint(&(deps.ca_hash)(), new.name.as_str());
     let spec = spec::Token {
         title: new.title,
         role: new.role.clone(),

@@ -87,8 +87,12 @@ async fn show_second_factor(
     ScopedDeps(deps): ScopedDeps,
     identity: Identity,
 ) -> Result<axum::Json<SecondFactor>, Problem> {
-    let second =
-        second_factor::SecondFactor::of(&deps.store, &deps.key()?, &deps.whole(), &identity.actor)?;
+    let second = second_factor::SecondFactor::of(
+        &deps.store,
+        &deps.data_key,
+        &deps.whole(),
+        &identity.actor,
+    )?;
     let since = second.map(|second| second.since().to_string());
     Ok(axum::Json(SecondFactor { enabled: since.is_some(), since }))
 }
@@ -107,11 +111,11 @@ async fn begin_second_factor(
     let user = identity.actor.as_str();
     prove(&deps, user, Some(form.password), &parts).await?;
     let state = deps.whole();
-    if second_factor::SecondFactor::of(&deps.store, &deps.key()?, &state, user)?.is_some() {
+    if second_factor::SecondFactor::of(&deps.store, &deps.data_key, &state, user)?.is_some() {
         return Err(exists());
     }
     let shared = Shared::generate();
-    let sealed = deps.key()?.seal(&purpose(user), shared.bytes());
+    let sealed = deps.data_key.seal(&purpose(user), shared.bytes());
     let sealed = sealed.map_err(|error| Problem::internal(error.to_string()))?;
     let waits = owner.put(PLACE, sealed, Some(WAITS_MS));
     deps.write(user, "second factor begun", Vec::new(), vec![waits]).await?;
@@ -136,12 +140,12 @@ async fn confirm_second_factor(
     let user = identity.actor.as_str();
     let counted = throttle::count_code(&deps.store, user).await?;
     let state = deps.whole();
-    if second_factor::SecondFactor::of(&deps.store, &deps.key()?, &state, user)?.is_some() {
+    if second_factor::SecondFactor::of(&deps.store, &deps.data_key, &state, user)?.is_some() {
         return Err(exists());
     }
     let waiting = owner.read::<String>(&deps.store, PLACE)?;
     let waiting = waiting.ok_or_else(|| Problem::missing("pending second factor; start again"))?;
-    let key = deps.key()?;
+    let key = deps.data_key.clone();
     let plain = key.unseal(&purpose(user), &waiting.value);
     let shared = Shared::from_bytes(plain.map_err(|error| Problem::internal(error.to_string()))?);
     let Some(last) = shared.step_of(&form.code, now(), None) else { return Err(wrong()) };
@@ -166,7 +170,7 @@ async fn turn_off_second_factor(
     let user = identity.actor.as_str();
     prove(&deps, user, Some(form.password), &parts).await?;
     let counted = throttle::count_code(&deps.store, user).await?;
-    let second = second_factor::SecondFactor::of(&deps.store, &deps.key()?, &deps.whole(), user)?;
+    let second = second_factor::SecondFactor::of(&deps.store, &deps.data_key, &deps.whole(), user)?;
     let second = second.ok_or_else(|| Problem::missing("second factor of this account"))?;
     if second.take(&form.code).is_none() {
         return Err(wrong());

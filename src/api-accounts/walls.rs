@@ -166,7 +166,7 @@ async fn make_wall_link(
         return Err(Problem::invalid(wrong));
     }
     let name = format!("wall-{}", HEXLOWER.encode(&unguessable::bytes::<6>()));
-    let (token, store_hash) = token::mint(&deps.ca_hash, &name);
+    let (token, store_hash) = token::mint(&(deps.ca_hash)(), &name);
     let key =
         named(&name).ok_or_else(|| Problem::internal(format!("{name} is not a valid name")))?;
     let put = Change::Put {

@@ -141,7 +141,7 @@ async fn make(
     deps.write(&identity.actor, "join token made", Vec::new(), changes).await?;
     tracing::info!(actor = identity.actor, id, "join token made");
     let made = MadeJoinToken {
-        token: token_text(&deps.ca_hash, &role, &id, &secret),
+        token: token_text(&(deps.ca_hash)(), &role, &id, &secret),
         id,
         expires: expires.to_string(),
         uses: new.uses,

@@ -7,6 +7,7 @@ mod faults;
 mod first_steps;
 mod health;
 mod join_tokens;
+mod keys;
 mod level;
 mod logs;
 mod members;
@@ -32,6 +33,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         first_steps::routes,
         health::routes,
         join_tokens::routes,
+        keys::routes,
         level::routes,
         logs::routes,
         members::routes,

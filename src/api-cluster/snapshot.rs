@@ -44,7 +44,7 @@ async fn save(
     deps.write(&identity.actor, "backup made", Vec::new(), changes).await?;
     let file = deps.store.backup().await?;
     tracing::info!(actor = identity.actor, index, "backup made");
-    let key = deps.data_key.clone();
+    let key = deps.data_key.to_base64();
     let (sender, chunks) = mpsc::channel(4);
     tokio::task::spawn_blocking(move || {
         let sealed = seal(file, &key, &passphrase, Chunks(&sender));

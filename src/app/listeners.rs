@@ -14,9 +14,10 @@ use tokio::sync::watch;
 use watchkeep_base::{atomic_file, error_chain::ErrorChain, redact::Secret, text_file};
 use watchkeep_model::{cluster::Member, process::RunAs};
 use watchkeep_peer::{
+    ca::Authority,
     ca::{Issued, Role},
     cert,
-    formation::Formed,
+    host::HostCertificates,
     identity::{IdentityError, ensure_certificate},
     tls::{self, TlsError},
 };
@@ -54,7 +55,7 @@ pub enum ListenerError {
 /// [`ListenerError`].
 pub fn component_certificate(
     data_dir: &Path,
-    formed: &Formed,
+    authority: &Authority,
     me: &Member,
     run_as: Option<RunAs>,
 ) -> Result<CertificatePaths, ListenerError> {
@@ -63,10 +64,21 @@ pub fn component_certificate(
         .map_err(|source| ListenerError::Write { path: dir.clone(), source })?;
     let pair = dir.join("component.pem");
     let role = Role::Component { addresses: addresses(me) };
-    ensure_certificate(&pair, &role, &formed.authority, run_as)?;
-    let ca = dir.join("ca.pem");
-    atomic_file::write_if_changed(&ca, formed.authority.pem().as_bytes(), 0o644)
-        .map_err(|source| ListenerError::Write { path: ca.clone(), source })?;
+    ensure_certificate(&pair, &role, authority, run_as)?;
+    let mut trusted: Vec<&str> = authority.trusted().collect();
+    trusted.sort_unstable();
+    let (is_first, pem) =
+        (trusted.len() == 1 && authority.former().next().is_none(), trusted.concat());
+    let write = |name: String| {
+        let path = dir.join(name);
+        let written = atomic_file::write_if_changed(&path, pem.as_bytes(), 0o644);
+        written.map(|_| path.clone()).map_err(|source| ListenerError::Write { path, source })
+    };
+    let mut ca = write("ca.pem".to_owned())?;
+    if !is_first {
+        // Most programs read their CAs once. Another path restarts them, one replica at a time.
+        ca = write(format!("ca-{}.pem", HostCertificates::trust_tag(&pem)))?;
+    }
     Ok(CertificatePaths { cert: pair.clone(), key: pair, ca })
 }
 
@@ -158,7 +170,7 @@ impl PublicListener {
     /// It cannot be made.
     pub fn adopt(
         &self,
-        formed: &Formed,
+        authority: &Authority,
         data_dir: &Path,
         me: &Member,
     ) -> Result<(), ListenerError> {
@@ -167,19 +179,19 @@ impl PublicListener {
         let addresses = public_addresses(me, *self.also.borrow());
         let role = Role::Public { names: name.into_iter().collect(), addresses };
         let path = data_dir.join("tls/public.pem");
-        let issued = ensure_certificate(&path, &role, &formed.authority, None)?;
-        let (config, pin) = server_config(&issued, Some(formed.authority.pem()))?;
+        let issued = ensure_certificate(&path, &role, authority, None)?;
+        let (config, pin) = server_config(&issued, Some(authority))?;
         swap.send_replace(Arc::new(config));
         self.pin.send_replace(pin);
         Ok(())
     }
 }
 
-fn server_config(issued: &Issued, ca_pem: Option<&str>) -> Result<PortTls, ListenerError> {
+fn server_config(issued: &Issued, authority: Option<&Authority>) -> Result<PortTls, ListenerError> {
     let mut chain =
         vec![watchkeep_peer::ca::parse_certificate(&issued.cert_pem).map_err(IdentityError::from)?];
-    if let Some(ca) = ca_pem {
-        chain.push(watchkeep_peer::ca::parse_certificate(ca).map_err(IdentityError::from)?);
+    if let Some(authority) = authority {
+        chain.extend(authority.chain().map_err(IdentityError::from)?);
     }
     build(chain, tls::private_key(issued)?)
 }

@@ -130,7 +130,7 @@ pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> 
     };
     member_marker::write(&options.key_file, &data.path);
     public.is_also_at(virtual_ip::address(&started.store.state()));
-    public.adopt(&started.formed, &data.path, &started.me)?;
+    public.adopt(&started.formed.authority, &data.path, &started.me)?;
     let (node, unpacking) =
         Node::assemble(options, data, public, (front, say), started, signals).await?;
     node.serve((listeners.scrape, listeners.local), lasting, &peer, unpacking, tasks).await

@@ -86,7 +86,7 @@ impl Seal for Sealing {
     }
 
     fn open(&self, purpose: &str, sealed: &str) -> Result<Secret<Vec<u8>>, String> {
-        self.0.unseal(purpose, sealed).map_err(|error| error.to_string())
+        self.0.unseal_stored(purpose, sealed).map_err(|error| error.to_string())
     }
 
     fn derive(&self, purpose: &str) -> Secret<Vec<u8>> {

@@ -1,22 +1,28 @@
-//! Looks once an hour whether a certificate of this node is due, and renews it.
+//! Renews this node's certificates when they are due, and when the cluster's CAs change.
 
 use super::listeners::{self, PublicListener};
 use anyhow::Context as _;
 use std::{path::PathBuf, sync::Arc, time::Duration};
-use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
+use tokio::sync::watch;
+use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{cluster::Member, process::RunAs};
 use watchkeep_peer::{
-    formation::Formed,
+    formation::Current,
     identity::NodeDir,
     renewal::{CertificateUsers, renew},
 };
+use watchkeep_render::{CertificatePaths, NodeFacts};
 
 /// A certificate is due for thirty days before it ends.
-const LOOK: Duration = Duration::from_secs(3600);
+const EVERY: Duration = Duration::from_secs(3600);
+const RETRY: Duration = Duration::from_secs(10);
 
-/// All that is needed to renew; files of components are read anew by the components.
+/// All that is needed to renew; components read their own certificate again by themselves.
 pub(super) struct Renewal {
-    pub(super) formed: Arc<Formed>,
+    pub(super) current: watch::Receiver<Arc<Current>>,
+    /// The step of a replacement whose certificates are in use.
+    pub(super) shown_step: watch::Sender<u64>,
+    pub(super) facts: watch::Sender<Option<Arc<NodeFacts>>>,
     pub(super) me: Member,
     pub(super) data_dir: PathBuf,
     pub(super) run_as: Option<RunAs>,
@@ -27,38 +33,42 @@ pub(super) struct Renewal {
 impl Renewal {
     /// Runs until shutdown.
     pub(super) async fn run(self, shutdown: Shutdown) {
-        let renewal = Arc::new(self);
-        let mut current = renewal.formed.identity.certificate_pem().to_owned();
-        loop {
-            tokio::select! {
-                () = tokio::time::sleep(LOOK) => {}
-                () = shutdown.cancelled() => return,
-            }
-            let (round, known) = (Arc::clone(&renewal), current.clone());
-            match tokio::task::spawn_blocking(move || round.round(&known)).await {
-                Ok(Ok(Some(renewed))) => {
-                    tracing::info!("the node's certificate was renewed");
-                    current = renewed;
-                }
-                Ok(Ok(None)) => {}
-                Ok(Err(error)) => {
+        let (mut current, renewal) = (self.current.clone(), Arc::new(self));
+        let work = async {
+            let mut wait = EVERY;
+            while !matches!(tokio::time::timeout(wait, current.changed()).await, Ok(Err(_))) {
+                let now = current.borrow_and_update().clone();
+                let renewed = Arc::clone(&renewal).round(now).await;
+                wait = if renewed.is_ok() { EVERY } else { RETRY };
+                if let Err(error) = renewed {
                     tracing::error!(error = format!("{error:#}"), "certificate not renewed");
                 }
-                Err(error) => {
-                    tracing::error!(error = %ErrorChain(&error), "certificate not renewed");
-                }
             }
+        };
+        tokio::select! {
+            () = work => {}
+            () = shutdown.cancelled() => {}
         }
     }
 
-    fn round(&self, current: &str) -> anyhow::Result<Option<String>> {
-        let Self { formed, me, data_dir, run_as, public, shown } = self;
+    async fn round(self: Arc<Self>, current: Arc<Current>) -> anyhow::Result<()> {
+        let (own, step) = (Arc::clone(&self), current.record.replacement.step);
+        let component_tls = tokio::task::spawn_blocking(move || own.renew(&current)).await??;
+        self.facts.subscribe().wait_for(Option::is_some).await?;
+        self.facts.send_if_modified(|facts| {
+            let outdated = facts.as_deref().filter(|it| it.component_tls != component_tls).cloned();
+            outdated.map(|it| *facts = Some(Arc::new(NodeFacts { component_tls, ..it }))).is_some()
+        });
+        self.shown_step.send_replace(step);
+        Ok(())
+    }
+
+    fn renew(&self, Current { record, authority }: &Current) -> anyhow::Result<CertificatePaths> {
+        let Self { me, data_dir, run_as, public, shown, .. } = self;
         let dir = NodeDir::open(data_dir)?;
-        let (id, addresses) = (&formed.record.cluster_id, listeners::addresses(me));
-        let renewed = renew(&dir, &formed.authority, id, addresses, current, shown)?;
-        listeners::component_certificate(data_dir, formed, me, *run_as)
-            .context("certificate of components")?;
-        public.adopt(formed, data_dir, me).context("certificate of the public port")?;
-        Ok(renewed)
+        renew(&dir, authority, &record.cluster_id, listeners::addresses(me), shown)?;
+        public.adopt(authority, data_dir, me).context("certificate of the public port")?;
+        listeners::component_certificate(data_dir, authority, me, *run_as)
+            .context("certificate of components")
     }
 }

@@ -15,17 +15,17 @@ use std::{
 use watchkeep_backup::file::MAGIC;
 use watchkeep_base::{atomic_file, clock::now_unix_ms, redact::Secret, sealed::Opener};
 use watchkeep_cli::snapshot::RestoredCluster;
-use watchkeep_membership::rows;
+use watchkeep_membership::{keys, rows};
 use watchkeep_model::{
     NodeId, UnixMs,
     audit::{Note, Verb},
     cluster::{ClusterMeta, Member, Ports},
 };
 use watchkeep_peer::{
-    ca::Authority,
     data_key::{DataKey, KeyFile},
     formation::{self, Record},
     identity::NodeDir,
+    replacement::Keys,
 };
 use watchkeep_store::{
     self as store, BackupState,
@@ -144,27 +144,28 @@ fn adapt(
     data_key: &DataKey,
     why: Verb,
 ) -> anyhow::Result<(Record, Vec<Change>)> {
-    let text = |key: &str| {
-        let row = backed.row(Space::Cluster, key.as_bytes());
-        let row = row.ok_or_else(|| anyhow!("the backup has no cluster row {key}"))?;
-        Ok::<_, anyhow::Error>(String::from_utf8(row.to_vec())?)
-    };
     let old = &backed.state.meta;
-    let (ca, sealed) = (text("ca")?, text("ca_key")?);
-    let authority = Authority::open(&old.cluster_id, &ca, &sealed, data_key)?;
+    let stored = keys::from_rows(|key| Ok(backed.row(Space::Cluster, key.as_bytes())));
+    let stored = stored.context("the backup has no keys")?.restored(UnixMs(now_unix_ms()));
+    let authority = stored.open(&old.cluster_id, data_key)?;
     let member = placeholder(node);
-    let record = Record::restored(&old.name, member.clone(), authority, data_key)?;
+    let record = Record::restored(
+        &old.name,
+        member.clone(),
+        (authority, stored.replacement.clone()),
+        data_key,
+    )?;
     let meta = ClusterMeta { cluster_id: record.cluster_id.clone(), ..old.clone() };
     let row = |key: &'static str, value: Vec<u8>| {
         Change::PutRow(Space::Cluster, Bytes::from_static(key.as_bytes()), value.into())
     };
-    let changes = vec![
+    let mut changes = vec![
         row("meta", serde_json::to_vec(&meta)?),
-        row("ca_key", record.ca_key_sealed.clone().into_bytes()),
         row("restored", UnixMs(now_unix_ms()).to_string().into_bytes()),
         rows::put_member(&member)?,
         (&note(why, old, backed.state.index)).into(),
     ];
+    changes.extend(keys::put(&Keys { ca_key_sealed: record.ca_key_sealed.clone(), ..stored })?);
     Ok((record, changes))
 }
 

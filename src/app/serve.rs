@@ -50,7 +50,7 @@ use watchkeep_observe::metadata::Metadata;
 use watchkeep_peer::{
     cert,
     client::PeerClient,
-    formation::{Formation, Formed},
+    formation::{Current, Formation, Formed},
     forward::{Forwarder, Passing},
     renewal::CertificateUsers,
     server::PeerServer,
@@ -59,7 +59,7 @@ use watchkeep_reconcile::{
     caught_up::CaughtUp, checker::Checkers, safety::Safety, spread::Settler, status::Reports,
 };
 use watchkeep_region::Regions;
-use watchkeep_render::{ALERTMANAGER, known};
+use watchkeep_render::{ALERTMANAGER, NodeFacts, known};
 use watchkeep_scope::{Parts, Projects};
 use watchkeep_silence::sync::Syncer;
 use watchkeep_store::Store;
@@ -77,7 +77,13 @@ pub(super) struct Node {
     /// Ends all work; the same as in `signals`.
     shutdown: Shutdown,
     me: Member,
-    formed: Arc<Formed>,
+    /// As of the start.
+    formed: Formed,
+    current: watch::Sender<Arc<Current>>,
+    /// The step of a replacement of the keys whose certificates are in use.
+    shown_step: watch::Sender<u64>,
+    /// What is known of this machine; `None` until the bundles are unpacked.
+    facts: watch::Sender<Option<Arc<NodeFacts>>>,
     formation: Formation,
     client: PeerClient,
     transport: Arc<dyn Transport>,
@@ -141,6 +147,8 @@ impl Node {
         forwarder.set_targets(component_targets(&me, "", &login));
         let regions = Regions::new(store.clone(), notify.secrets.source(), notifier::lookup());
         let blocks = LocalBlocks::open(data.join("components"))?;
+        let current =
+            Current { record: formed.record.clone(), authority: formed.authority.clone() };
         let node = Self {
             options,
             data,
@@ -149,7 +157,10 @@ impl Node {
             signals,
             shutdown,
             me,
-            formed: Arc::new(formed),
+            current: watch::Sender::new(Arc::new(current)),
+            shown_step: watch::Sender::new(formed.record.replacement.step),
+            facts: watch::Sender::default(),
+            formed,
             formation,
             client,
             transport,
@@ -200,6 +211,7 @@ impl Node {
         let shown =
             CertificateUsers { client: self.client.clone(), server: peer.clone(), scrape, gate };
         tasks.spawn(self.renewal(shown).run(self.shutdown.clone()));
+        tasks.spawn(self.replacer()?.run(self.shutdown.clone()));
         let view = self.view();
         let (admission, metadata) = self.watch_over(&view, &reconciling.checkers, &mut tasks);
         self.open_front(view, admission.clone(), metadata, metrics, &mut tasks);
@@ -290,7 +302,9 @@ impl Node {
 
     fn renewal(&self, shown: CertificateUsers) -> Renewal {
         Renewal {
-            formed: Arc::clone(&self.formed),
+            current: self.current.subscribe(),
+            shown_step: self.shown_step.clone(),
+            facts: self.facts.clone(),
             me: self.me.clone(),
             data_dir: self.data.path.clone(),
             run_as: machine::component_user(&self.data.path),
@@ -318,6 +332,7 @@ impl Node {
         metrics: Arc<dyn Fn() -> String + Send + Sync>,
         tasks: &mut JoinSet<()>,
     ) {
+        let current = self.current.subscribe();
         let deps = web::deps::Deps {
             node: self.me.id,
             store: self.store.clone(),
@@ -326,8 +341,10 @@ impl Node {
             notify: Arc::new(notifier::SharedNotifier(Arc::clone(&self.notify))),
             metadata,
             metrics,
-            ca_hash: cert::ca_hash(self.formed.authority.der()).unwrap_or_default(),
-            data_key: self.formed.data_key.to_base64(),
+            ca_hash: Arc::new(move || {
+                cert::ca_hash(current.borrow().authority.der()).unwrap_or_default()
+            }),
+            data_key: self.formed.data_key.clone(),
             secret_value: self.notify.secrets.source(),
             installer: Arc::new(OwnProgram::new(
                 Arc::clone(&self.public),

@@ -27,6 +27,8 @@ pub struct Timings {
     pub alerts_resent: Duration,
     /// The Prometheus of a node that is silent for so long moves to another one.
     pub replica_moves: Duration,
+    /// By then every host that runs has fetched the CAs that the nodes trust.
+    pub hosts_renew: Duration,
 }
 
 impl Timings {
@@ -40,6 +42,7 @@ impl Timings {
         lease_lapse: Duration::from_secs(20),
         alerts_resent: Duration::from_secs(90),
         replica_moves: Duration::from_mins(15),
+        hosts_renew: Duration::from_secs(90),
     };
 
     /// Those of this process. A variable that cannot be parsed changes nothing.
@@ -69,6 +72,7 @@ impl Timings {
                 "lease_lapse" => &mut timings.lease_lapse,
                 "alerts_resent" => &mut timings.alerts_resent,
                 "replica_moves" => &mut timings.replica_moves,
+                "hosts_renew" => &mut timings.hosts_renew,
                 _ => return Err(format!("there is no timer `{name}`")),
             };
             let seconds: std::num::NonZeroU16 =

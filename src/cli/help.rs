@@ -13,7 +13,10 @@ const GROUPS: [(&str, &[&str]); 7] = [
     ("Manage access", &["login", "logout", "user", "token", "session", "audit"]),
     (
         "Run the cluster",
-        &["status", "logs", "members", "topology", "storage", "region", "upgrade", "bundle"],
+        &[
+            "status", "logs", "members", "topology", "storage", "region", "upgrade", "bundle",
+            "keys",
+        ],
     ),
     ("Back up and repair", &["snapshot", "recover", "support"]),
 ];

@@ -18,6 +18,7 @@ mod help;
 mod host;
 mod import;
 mod install;
+mod keys;
 mod level;
 mod maintenance;
 mod manual;
@@ -149,6 +150,8 @@ enum Command {
     Region(region::RegionArgs),
     /// Show where series are kept for years, and try such a place
     Storage(storage::StorageArgs),
+    /// Show the cluster's CA, and replace it and the data key
+    Keys(keys::KeysArgs),
     /// Show the topology of the cluster, and change it
     Topology(topology::TopologyArgs),
     /// Back up everything the cluster keeps, and restore it anywhere
@@ -297,6 +300,7 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         Command::Members(args) => cluster::members(common, &args),
         Command::Region(args) => region::run(common, &args),
         Command::Storage(args) => storage::run(common, &args),
+        Command::Keys(args) => keys::run(common, &args),
         Command::Topology(args) => topology::run(common, &args),
         Command::Snapshot(args) => match &args.command {
             SnapshotCommand::Save(args) => snapshot::save(common, args),

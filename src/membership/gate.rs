@@ -11,6 +11,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
+use tokio::sync::watch;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{
     NodeId, UnixMs,
@@ -20,7 +21,7 @@ use watchkeep_model::{
 };
 use watchkeep_peer::{
     data_key::DataKey,
-    formation::{Offer, Record},
+    formation::{Current, Offer},
     join::{Credential, Gatekeeper, JoinConnection, JoinRequest, JoinResponse, token_hash},
 };
 use watchkeep_store::{Store, WriteError, command::Change};
@@ -44,7 +45,7 @@ pub type ReachedAt = Arc<dyn Fn(IpAddr) -> Option<Member> + Send + Sync>;
 pub struct Gate {
     store: Store,
     heard: SilenceOf,
-    record: Record,
+    current: watch::Receiver<Arc<Current>>,
     data_key: DataKey,
     patience: Patience,
     refused: Refused,
@@ -53,19 +54,19 @@ pub struct Gate {
 }
 
 impl Gate {
-    /// `record` and `data_key` are what a new node is given.
+    /// The record in `current` and `data_key` are what a new node is given.
     #[must_use]
     pub fn new(
         store: Store,
         heard: SilenceOf,
-        record: Record,
+        current: watch::Receiver<Arc<Current>>,
         data_key: DataKey,
         patience: Patience,
         refused: Refused,
         reached_at: ReachedAt,
     ) -> Self {
         let started = Instant::now();
-        Self { store, heard, record, data_key, patience, refused, reached_at, started }
+        Self { store, heard, current, data_key, patience, refused, reached_at, started }
     }
 
     async fn decide(
@@ -187,7 +188,7 @@ impl Gatekeeper for Gate {
                     tracing::info!(%node, %from, token = id, "a machine joins the cluster");
                     let members: Vec<Member> =
                         self.store.state().members.values().cloned().collect();
-                    let record = self.record.for_joiner(members);
+                    let record = self.current.borrow().record.for_joiner(members);
                     JoinResponse::Welcome(Box::new(Offer {
                         record,
                         data_key: self.data_key.clone(),

@@ -59,6 +59,8 @@ pub enum Verb {
     JoinTokenRevoke,
     /// The way back to older binaries ended, or how long it stays open was set.
     LevelRaise,
+    /// The CA and the data key were to be replaced. Level 5.
+    KeysReplace,
     /// All nodes were to run another binary, or that came to its end.
     Upgrade,
     /// A machine was let into the cluster.

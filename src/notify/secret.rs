@@ -163,6 +163,21 @@ fn purpose(name: &str) -> String {
     format!("secret/{name}")
 }
 
+/// A row of [`Space::Secret`] with the value that `reseal` makes of purpose and sealed value; `None` if it makes none.
+///
+/// # Errors
+/// Those of `reseal`.
+pub fn resealed<E>(
+    key: &[u8],
+    row: &[u8],
+    reseal: impl FnOnce(&str, &str) -> Result<Option<String>, E>,
+) -> Result<Option<Bytes>, E> {
+    let Some((name, row)) = str::from_utf8(key).ok().zip(decode::<Row>(row, "secret")) else {
+        return Ok(None);
+    };
+    Ok(reseal(&purpose(name), &row.sealed)?.map(|sealed| encode(&Row { sealed, ..row })))
+}
+
 /// Whether the row `key` belongs to no declared secret.
 pub(super) fn is_orphan(state: &DeclaredState, key: &Bytes, row: &[u8]) -> bool {
     let object = std::str::from_utf8(key).ok().and_then(|name| state.get(Kind::Secret, name));

@@ -6,6 +6,7 @@
 use super::{
     cert,
     data_key::{DataKey, KeyError},
+    replacement::{Former, Replacement},
 };
 use rcgen::{
     BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
@@ -13,6 +14,7 @@ use rcgen::{
     date_time_ymd,
 };
 use rustls_pki_types::{CertificateDer, pem::PemObject};
+use sha2::{Digest as _, Sha256};
 use std::{net::IpAddr, time::Duration};
 use watchkeep_base::{clock, redact::Secret};
 use watchkeep_model::{HostId, NodeId};
@@ -76,11 +78,15 @@ pub struct Issued {
 }
 
 /// The CA with its key.
+#[derive(Clone)]
 pub struct Authority {
     cluster_id: String,
     pem: String,
     der: CertificateDer<'static>,
     key_pem: Secret<String>,
+    /// PEM of the CA that is trusted beside it during a replacement.
+    other: Option<String>,
+    former: Vec<Former>,
 }
 
 impl Authority {
@@ -89,18 +95,42 @@ impl Authority {
     /// # Errors
     /// [`CaError::Make`].
     pub fn create(cluster_id: &str) -> Result<Self, CaError> {
+        Self::named(cluster_id, &format!("Watchkeep CA {cluster_id}"))
+    }
+
+    fn named(cluster_id: &str, name: &str) -> Result<Self, CaError> {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
-        let now = Duration::from_millis(clock::now_unix_ms());
-        let mut params = params(&format!("Watchkeep CA {cluster_id}"), CA_LIFE, now);
-        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
-        params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-        let certificate = params.self_signed(&key)?;
-        Ok(Self {
-            cluster_id: cluster_id.to_owned(),
-            pem: certificate.pem(),
-            der: certificate.der().clone(),
-            key_pem: Secret::new(key.serialize_pem()),
-        })
+        let certificate = ca_params(name, BasicConstraints::Constrained(0)).self_signed(&key)?;
+        Self::with_key(
+            cluster_id,
+            &certificate.pem(),
+            &Secret::new(key.serialize_pem().into_bytes()),
+        )
+    }
+
+    /// A CA with a new key. It has the same name, since only a self-issued certificate passes a path length of 0.
+    pub(super) fn successor(&self) -> Result<Self, CaError> {
+        Self::named(&self.cluster_id, &self.name()?)
+    }
+
+    /// A certificate (PEM) for the key of the successor, for clients that know only this CA.
+    pub(super) fn cross_sign(&self, successor: &Self) -> Result<String, CaError> {
+        let mut params = ca_params(&self.name()?, BasicConstraints::Unconstrained);
+        params.use_authority_key_identifier_extension = true;
+        let key = KeyPair::from_pem(successor.key_pem.expose())?;
+        // rcgen derives the serial number from the key, and Firefox refuses two certificates with one issuer and number.
+        let mut serial = Sha256::digest(self.der.as_ref())[..16].to_vec();
+        serial[0] &= 0x7f;
+        params.serial_number = Some(serial.into());
+        Ok(params.signed_by(&key, &self.issuer()?)?.pem())
+    }
+
+    fn name(&self) -> Result<String, CaError> {
+        cert::common_name(&self.der).ok_or(CaError::Damaged("its certificate has no name"))
+    }
+
+    fn issuer(&self) -> Result<Issuer<'static, KeyPair>, CaError> {
+        Ok(Issuer::from_ca_cert_der(&self.der, KeyPair::from_pem(self.key_pem.expose())?)?)
     }
 
     /// Opens the CA from its certificate and its sealed key.
@@ -114,7 +144,14 @@ impl Authority {
         sealed_key: &str,
         data_key: &DataKey,
     ) -> Result<Self, CaError> {
-        let key = data_key.unseal(&purpose(cluster_id), sealed_key)?;
+        Self::with_key(cluster_id, pem, &data_key.unseal_stored(&purpose(cluster_id), sealed_key)?)
+    }
+
+    pub(super) fn with_key(
+        cluster_id: &str,
+        pem: &str,
+        key: &Secret<Vec<u8>>,
+    ) -> Result<Self, CaError> {
         let key = std::str::from_utf8(key.expose())
             .map_err(|_| CaError::Damaged("its key is not text"))?;
         let key_pem = Secret::new(key.to_owned());
@@ -125,7 +162,37 @@ impl Authority {
         if parsed.public_key().raw != pair.subject_public_key_info() {
             return Err(CaError::Damaged("key and certificate do not match"));
         }
-        Ok(Self { cluster_id: cluster_id.to_owned(), pem: pem.to_owned(), der, key_pem })
+        let (cluster_id, pem) = (cluster_id.to_owned(), pem.to_owned());
+        Ok(Self { cluster_id, pem, der, key_pem, other: None, former: Vec::new() })
+    }
+
+    pub(super) fn during(self, replacement: &Replacement) -> Self {
+        let other = replacement.other.as_ref().map(|it| it.ca_pem.clone());
+        Self { other, former: replacement.former.clone(), ..self }
+    }
+
+    pub(super) fn key(&self) -> &[u8] {
+        self.key_pem.expose().as_bytes()
+    }
+
+    /// The CAs whose certificates are accepted, this one first, as PEM.
+    pub fn trusted(&self) -> impl Iterator<Item = &str> {
+        [self.pem.as_str()].into_iter().chain(self.other.as_deref())
+    }
+
+    /// The CAs that were replaced, as PEM.
+    pub fn former(&self) -> impl Iterator<Item = &str> {
+        self.former.iter().map(|it| it.ca_pem.as_str())
+    }
+
+    /// What a server sends after its own certificate, so that the hash of this CA or of a former one is enough for a
+    /// client. Verifiers try them in this order, and `watchkeep login` remembers the last.
+    ///
+    /// # Errors
+    /// [`CaError::Damaged`].
+    pub fn chain(&self) -> Result<Vec<CertificateDer<'static>>, CaError> {
+        let links = self.former.iter().map(|it| it.successor_pem.as_str());
+        links.chain(self.former()).chain([self.pem()]).map(parse_certificate).collect()
     }
 
     /// The same CA for a cluster with another id.
@@ -182,14 +249,13 @@ impl Authority {
         self.certify(role, &SubjectPublicKeyInfo::from_der(key)?, now)
     }
 
-    fn certify(
+    pub(super) fn certify(
         &self,
         role: &Role,
         key: &impl PublicKeyData,
         now: Duration,
     ) -> Result<String, CaError> {
-        let issuer =
-            Issuer::from_ca_cert_der(&self.der, KeyPair::from_pem(self.key_pem.expose())?)?;
+        let issuer = self.issuer()?;
         let (common_name, names, addresses) = self.subject(role);
         let mut params = params(&common_name, LEAF_LIFE, now);
         params.use_authority_key_identifier_extension = true;
@@ -273,7 +339,14 @@ pub fn parse_certificate(pem: &str) -> Result<CertificateDer<'static>, CaError> 
         .map_err(|_| CaError::Damaged("its certificate is not PEM"))
 }
 
-fn purpose(cluster_id: &str) -> String {
+fn ca_params(name: &str, constraints: BasicConstraints) -> CertificateParams {
+    let mut params = params(name, CA_LIFE, Duration::from_millis(clock::now_unix_ms()));
+    params.is_ca = IsCa::Ca(constraints);
+    params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+    params
+}
+
+pub(super) fn purpose(cluster_id: &str) -> String {
     format!("ca key of {cluster_id}")
 }
 

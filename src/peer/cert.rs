@@ -110,11 +110,20 @@ fn address(bytes: &[u8]) -> Option<IpAddr> {
     }
 }
 
+pub(super) fn common_name(der: &CertificateDer<'_>) -> Option<String> {
+    let (_, parsed) = X509Certificate::from_der(der).ok()?;
+    Some(parsed.subject().iter_common_name().next()?.as_str().ok()?.to_owned())
+}
+
+/// The certificate's public key info, DER.
+pub(super) fn public_key(der: &CertificateDer<'_>) -> Option<Vec<u8>> {
+    Some(X509Certificate::from_der(der).ok()?.1.public_key().raw.to_vec())
+}
+
 /// SHA-256 of the certificate's public key info: what tokens carry of a CA.
 #[must_use]
 pub fn public_key_hash(der: &CertificateDer<'_>) -> Option<[u8; 32]> {
-    let (_, parsed) = X509Certificate::from_der(der).ok()?;
-    Some(Sha256::digest(parsed.public_key().raw).into())
+    Some(Sha256::digest(public_key(der)?).into())
 }
 
 /// The text form of [`public_key_hash`], as tokens and people carry it.

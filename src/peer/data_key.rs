@@ -1,8 +1,9 @@
 //! The cluster's data key and the file that holds it: `secret.key`, 0600, outside the data
 //! directory, so that a copy of the data directory alone opens nothing.
 //!
-//! The file has one line a cluster, `CLUSTER_ID BASE64`. Lines are only ever added: forming a new
-//! cluster can never destroy the key of an old one.
+//! The file has one line a key, `CLUSTER_ID BASE64`; a cluster gets another with each
+//! [replacement](super::replacement). Lines are only ever added: forming a new cluster can never destroy the key of an
+//! old one.
 
 use chacha20poly1305::{
     XChaCha20Poly1305,
@@ -14,14 +15,50 @@ use std::{
     fs, io,
     os::unix::fs::{DirBuilderExt, PermissionsExt},
     path::{Path, PathBuf},
+    sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard},
 };
 use watchkeep_base::{atomic_file, redact::Secret, text_file};
 
 const NONCE: usize = 24;
 
-/// 256 random bits that seal what the cluster keeps secret.
+/// Seals what the cluster keeps secret. Clones share their keys, so all of them follow a replacement.
 #[derive(Debug, Clone)]
-pub struct DataKey(Secret<Vec<u8>>);
+pub struct DataKey(Arc<RwLock<KeyRing>>);
+
+#[derive(Debug)]
+struct KeyRing {
+    /// Every key that the cluster has had, the first one first.
+    all: Vec<Key>,
+    sealing: Key,
+    /// Other nodes may seal with this one during a replacement.
+    also: Option<Key>,
+}
+
+/// 256 random bits.
+#[derive(Debug, Clone)]
+struct Key(Secret<Vec<u8>>);
+
+impl Key {
+    fn parse(text: &str) -> Option<Self> {
+        let bytes = Secret::new(BASE64.decode(text.as_bytes()).ok()?);
+        (bytes.expose().len() == 32).then_some(Self(bytes))
+    }
+
+    fn is(&self, other: &Self) -> bool {
+        self.0.expose() == other.0.expose()
+    }
+
+    fn cipher(&self) -> XChaCha20Poly1305 {
+        XChaCha20Poly1305::new_from_slice(self.0.expose()).expect("a data key has 32 bytes")
+    }
+
+    fn open(&self, purpose: &str, sealed: &str) -> Option<Secret<Vec<u8>>> {
+        let bytes = BASE64.decode(sealed.trim().as_bytes()).ok()?;
+        let (nonce, sealed) = bytes.split_first_chunk::<NONCE>()?;
+        let payload = Payload { msg: sealed, aad: purpose.as_bytes() };
+        self.cipher().decrypt(&(*nonce).into(), payload).ok().map(Secret::new)
+    }
+}
 
 /// Why a key or a sealed value cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -88,20 +125,38 @@ impl DataKey {
     pub fn mint() -> Result<Self, KeyError> {
         let mut bytes = vec![0u8; 32];
         getrandom::fill(&mut bytes).map_err(KeyError::Random)?;
-        Ok(Self(Secret::new(bytes)))
+        Ok(Self::of(Key(Secret::new(bytes)), Vec::new()))
     }
 
-    /// From base64 of 32 bytes.
+    fn of(first: Key, later: Vec<Key>) -> Self {
+        let all = std::iter::once(first.clone()).chain(later).collect();
+        Self(Arc::new(RwLock::new(KeyRing { all, sealing: first, also: None })))
+    }
+
+    fn read(&self) -> RwLockReadGuard<'_, KeyRing> {
+        self.0.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn write(&self) -> RwLockWriteGuard<'_, KeyRing> {
+        self.0.write().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// From what [`Self::to_base64`] gives. The first key seals until the cluster's record is opened.
     #[must_use]
     pub fn from_base64(text: &str) -> Option<Self> {
-        let bytes = BASE64.decode(text.as_bytes()).ok()?;
-        (bytes.len() == 32).then(|| Self(Secret::new(bytes)))
+        let mut keys = text.split(',').map(Key::parse);
+        Some(Self::of(keys.next()??, keys.collect::<Option<_>>()?))
     }
 
-    /// As base64, for the key file and for a peer that has proven itself.
+    /// All keys, separated by commas: for a backup, and for a peer that has proven itself.
     #[must_use]
     pub fn to_base64(&self) -> Secret<String> {
-        Secret::new(BASE64.encode(self.0.expose()))
+        let mut text = String::new();
+        for key in &self.read().all {
+            text.push_str(if text.is_empty() { "" } else { "," });
+            BASE64.encode_append(key.0.expose(), &mut text);
+        }
+        Secret::new(text)
     }
 
     /// Seals `plain` for `purpose`; base64 text that only [`Self::unseal`] with the same purpose
@@ -114,34 +169,65 @@ impl DataKey {
         getrandom::fill(&mut nonce).map_err(KeyError::Random)?;
         let payload = Payload { msg: plain, aad: purpose.as_bytes() };
         let sealed = self
+            .read()
+            .sealing
             .cipher()
             .encrypt(&nonce.into(), payload)
             .map_err(|_| KeyError::Sealed { purpose: purpose.to_owned() })?;
         Ok(BASE64.encode(&[&nonce[..], &sealed].concat()))
     }
 
-    /// Opens what [`Self::seal`] made.
+    /// Opens what [`Self::seal`] made. A key that was replaced opens nothing, since the value may come from a client.
     ///
     /// # Errors
     /// [`KeyError::Sealed`].
     pub fn unseal(&self, purpose: &str, sealed: &str) -> Result<Secret<Vec<u8>>, KeyError> {
-        let refused = || KeyError::Sealed { purpose: purpose.to_owned() };
-        let bytes = BASE64.decode(sealed.trim().as_bytes()).map_err(|_| refused())?;
-        let (nonce, sealed) = bytes.split_first_chunk::<NONCE>().ok_or_else(refused)?;
-        let payload = Payload { msg: sealed, aad: purpose.as_bytes() };
-        let plain = self.cipher().decrypt(&(*nonce).into(), payload).map_err(|_| refused())?;
-        Ok(Secret::new(plain))
+        let ring = self.read();
+        let plain =
+            [&ring.sealing].into_iter().chain(&ring.also).find_map(|it| it.open(purpose, sealed));
+        plain.ok_or_else(|| KeyError::Sealed { purpose: purpose.to_owned() })
     }
 
-    /// A key for `purpose`, from which nobody comes to this one or to those for other purposes.
+    /// Opens a value of the store with any key: a write that was sealed before a replacement may arrive after it.
+    ///
+    /// # Errors
+    /// [`KeyError::Sealed`].
+    pub fn unseal_stored(&self, purpose: &str, sealed: &str) -> Result<Secret<Vec<u8>>, KeyError> {
+        self.opening(purpose, sealed)?.unseal(purpose, sealed)
+    }
+
+    /// A value of the store under the key that seals now; `None` if it is already, or no key opens it.
+    ///
+    /// # Errors
+    /// As [`Self::seal`].
+    pub fn reseal(&self, purpose: &str, sealed: &str) -> Result<Option<String>, KeyError> {
+        if self.read().sealing.open(purpose, sealed).is_some() {
+            return Ok(None);
+        }
+        let plain = self.unseal_stored(purpose, sealed).ok();
+        plain.map(|plain| self.seal(purpose, plain.expose())).transpose()
+    }
+
+    /// The one key that a value is sealed with.
+    pub(super) fn opening(&self, purpose: &str, sealed: &str) -> Result<Self, KeyError> {
+        let key = self.read().all.iter().rfind(|key| key.open(purpose, sealed).is_some()).cloned();
+        let key = key.ok_or_else(|| KeyError::Sealed { purpose: purpose.to_owned() })?;
+        Ok(Self::of(key, Vec::new()))
+    }
+
+    pub(super) fn activate(&self, sealing: &Self, also: Option<&Self>) {
+        let (sealing, also) =
+            (sealing.read().sealing.clone(), also.map(|it| it.read().sealing.clone()));
+        let mut ring = self.write();
+        (ring.sealing, ring.also) = (sealing, also);
+    }
+
+    /// A key for `purpose`, from which nobody comes to the data key or to those for other purposes. It outlasts
+    /// replacements, since links in messages and the keys of Garage and Grafana are made of it.
     #[must_use]
     pub fn derive(&self, purpose: &str) -> Secret<Vec<u8>> {
-        let key = hmac::Key::new(hmac::HMAC_SHA256, self.0.expose());
+        let key = hmac::Key::new(hmac::HMAC_SHA256, self.read().all[0].0.expose());
         Secret::new(hmac::sign(&key, purpose.as_bytes()).as_ref().to_vec())
-    }
-
-    fn cipher(&self) -> XChaCha20Poly1305 {
-        XChaCha20Poly1305::new_from_slice(self.0.expose()).expect("a data key has 32 bytes")
     }
 }
 
@@ -169,40 +255,60 @@ impl KeyFile {
     /// # Errors
     /// [`KeyError::Missing`] and all that reading can bring.
     pub fn get(&self, cluster_id: &str) -> Result<DataKey, KeyError> {
-        let text = self.read()?;
+        let mut keys = self.keys(cluster_id)?.into_iter();
+        let missing =
+            || KeyError::Missing { path: self.path.clone(), cluster_id: cluster_id.to_owned() };
+        Ok(DataKey::of(keys.next().ok_or_else(missing)?, keys.collect()))
+    }
+
+    fn keys(&self, cluster_id: &str) -> Result<Vec<Key>, KeyError> {
+        let (text, mut keys) = (self.read()?, Vec::new());
         for (position, line) in text.expose().lines().enumerate() {
             let mut words = line.split_whitespace();
+            let damaged = || KeyError::Line { path: self.path.clone(), line: position + 1 };
             match (words.next(), words.next(), words.next()) {
                 (None, ..) => {}
                 (Some(comment), ..) if comment.starts_with('#') => {}
                 (Some(id), Some(key), None) => {
-                    let key = DataKey::from_base64(key)
-                        .ok_or(KeyError::Line { path: self.path.clone(), line: position + 1 })?;
-                    if id == cluster_id {
-                        return Ok(key);
-                    }
+                    let key = Key::parse(key).ok_or_else(damaged)?;
+                    keys.extend((id == cluster_id).then_some(key));
                 }
-                _ => {
-                    return Err(KeyError::Line { path: self.path.clone(), line: position + 1 });
-                }
+                _ => return Err(damaged()),
             }
         }
-        Err(KeyError::Missing { path: self.path.clone(), cluster_id: cluster_id.to_owned() })
+        Ok(keys)
     }
 
-    /// Adds the key of a cluster; the same key once more is fine. Blocking; synced to disk.
+    /// Adds those keys of a cluster that the file lacks. Blocking; synced to disk.
     ///
     /// # Errors
     /// [`KeyError::Conflict`] and all that reading and writing can bring.
     pub fn add(&self, cluster_id: &str, key: &DataKey) -> Result<(), KeyError> {
-        match self.get(cluster_id) {
-            Ok(there) if there.0.expose() == key.0.expose() => return Ok(()),
-            Ok(_) => {
-                let cluster_id = cluster_id.to_owned();
-                return Err(KeyError::Conflict { path: self.path.clone(), cluster_id });
-            }
-            Err(KeyError::Missing { .. }) => {}
-            Err(error) => return Err(error),
+        let (known, keys) = (self.keys(cluster_id)?, key.read().all.clone());
+        if known.first().zip(keys.first()).is_some_and(|(known, key)| !known.is(key)) {
+            let cluster_id = cluster_id.to_owned();
+            return Err(KeyError::Conflict { path: self.path.clone(), cluster_id });
+        }
+        self.append(cluster_id, &lacking(&known, keys))
+    }
+
+    /// Adds `more` to the cluster's `key`: here first, so that nothing is sealed with a key that a crash could lose.
+    /// Blocking.
+    ///
+    /// # Errors
+    /// All that reading and writing can bring.
+    pub fn extend(&self, cluster_id: &str, key: &DataKey, more: &DataKey) -> Result<(), KeyError> {
+        let more = more.read().all.clone();
+        self.append(cluster_id, &lacking(&self.keys(cluster_id)?, more.clone()))?;
+        let mut ring = key.write();
+        let new = lacking(&ring.all, more);
+        ring.all.extend(new);
+        Ok(())
+    }
+
+    fn append(&self, cluster_id: &str, keys: &[Key]) -> Result<(), KeyError> {
+        if keys.is_empty() {
+            return Ok(());
         }
         let failed = |source| KeyError::File { path: self.path.clone(), source };
         if let Some(dir) = self.path.parent() {
@@ -213,7 +319,11 @@ impl KeyFile {
         if !text.is_empty() && !text.ends_with('\n') {
             text.push('\n');
         }
-        text.push_str(&format!("{cluster_id} {}\n", key.to_base64().expose()));
+        for key in keys {
+            text.extend([cluster_id, " "]);
+            BASE64.encode_append(key.0.expose(), &mut text);
+            text.push('\n');
+        }
         let text = Secret::new(text);
         atomic_file::write(&self.path, text.expose().as_bytes(), 0o600).map_err(failed)
     }
@@ -231,6 +341,11 @@ impl KeyFile {
         }
         text_file::read(&self.path).map(Secret::new).map_err(failed)
     }
+}
+
+fn lacking(known: &[Key], mut keys: Vec<Key>) -> Vec<Key> {
+    keys.retain(|key| !known.iter().any(|known| known.is(key)));
+    keys
 }
 
 #[cfg(test)]
@@ -255,7 +370,7 @@ mod tests {
         let links = key.derive("links").expose().clone();
         assert_eq!(&links, key.clone().derive("links").expose());
         assert_ne!(&links, key.derive("pictures").expose());
-        assert_ne!(&links, key.0.expose());
+        assert_ne!(&links, key.read().all[0].0.expose());
     }
 
     #[test]
@@ -268,8 +383,8 @@ mod tests {
         file.add("two", &two).unwrap();
         file.add("one", &one).unwrap();
         assert!(matches!(file.add("one", &two), Err(KeyError::Conflict { .. })));
-        assert_eq!(file.get("one").unwrap().0.expose(), one.0.expose());
-        assert_eq!(file.get("two").unwrap().0.expose(), two.0.expose());
+        assert_eq!(file.get("one").unwrap().to_base64().expose(), one.to_base64().expose());
+        assert_eq!(file.get("two").unwrap().to_base64().expose(), two.to_base64().expose());
         let mode = fs::metadata(file.path()).unwrap().permissions().mode();
         assert_eq!(mode & 0o777, 0o600);
     }

@@ -29,6 +29,7 @@ pub mod port_clash;
 #[cfg(test)]
 mod port_tests;
 pub mod renewal;
+pub mod replacement;
 pub mod resolve;
 mod rpc;
 pub mod scrape_port;

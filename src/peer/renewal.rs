@@ -36,8 +36,8 @@ pub struct CertificateUsers {
     pub gate: Arc<dyn Gatekeeper>,
 }
 
-/// Makes and shows a new certificate if the one on disk is due or is not `current` (PEM). Returns
-/// the one shown from now on when that is a new one. Blocking.
+/// Makes a new certificate if the one on disk is due or of another CA, and shows it with the CAs of `authority`.
+/// Returns it as PEM. Blocking.
 ///
 /// # Errors
 /// [`RenewError`].
@@ -46,21 +46,17 @@ pub fn renew(
     authority: &Authority,
     cluster_id: &str,
     addresses: Vec<IpAddr>,
-    current: &str,
     shown: &CertificateUsers,
-) -> Result<Option<String>, RenewError> {
+) -> Result<String, RenewError> {
     let id: NodeId = dir.node_id();
     let issued = dir.certificate("node", &Role::Node { id, addresses }, authority)?;
-    if issued.cert_pem == current {
-        return Ok(None);
-    }
-    let identity = Identity::new(id, cluster_id, authority.pem(), &issued)?;
+    let identity = Identity::of_node(id, cluster_id, authority, &issued)?;
     shown.client.set_identity(&identity)?;
     shown.server.set_identity(&identity)?;
     shown.scrape.set_identity(&identity)?;
     let listener = JoinListener::new(&identity, Arc::clone(&shown.gate))?;
     shown.server.set_join(Some(Arc::new(listener)));
-    Ok(Some(issued.cert_pem))
+    Ok(issued.cert_pem)
 }
 
 #[cfg(test)]

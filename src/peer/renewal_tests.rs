@@ -86,10 +86,8 @@ async fn a_certificate_past_two_thirds_of_its_life_is_renewed_while_calls_go_on(
         assert_eq!(shown_at(port, id, &caller).await, der(&old.cert_pem));
     }
 
-    let due = |current: &str| {
-        renew(&node, &authority, CLUSTER, addresses.clone(), current, &shown).unwrap()
-    };
-    let renewed = due(&old.cert_pem).expect("it is due");
+    let due = || renew(&node, &authority, CLUSTER, addresses.clone(), &shown).unwrap();
+    let renewed = due();
     for port in ports {
         assert_eq!(shown_at(port, id, &caller).await, der(&renewed));
     }
@@ -97,6 +95,6 @@ async fn a_certificate_past_two_thirds_of_its_life_is_renewed_while_calls_go_on(
     let left = u64::try_from(until).unwrap() - now_unix_ms() / 1000;
     assert!((89 * DAY..=90 * DAY).contains(&left), "{left}");
     assert_eq!(call().await, "2 hi", "the connection that stood goes on");
-    assert_eq!(due(&renewed), None, "once is enough");
+    assert_eq!(due(), renewed, "once is enough");
     shutdown.cancel();
 }

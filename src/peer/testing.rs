@@ -23,14 +23,12 @@ use std::{
 use tokio::net::TcpListener;
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{
-    HostId, NodeId,
+    NodeId,
     cluster::{Member, Ports},
     rpc::{Refusal, Service},
 };
 
 pub const CLUSTER: &str = "ab12";
-/// Whoever enrols here.
-pub const HOST: HostId = HostId(7);
 pub const LOOPBACK: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
 
 /// A loopback address that nobody else uses, so that a port of it can be bound again later.
@@ -151,8 +149,18 @@ impl Service for Echo {
 
 /// For the holder of a key, as it was sent.
 pub fn papers(authority: &Authority, key: &str) -> HostCertificates {
-    let (key, _) = received(key).unwrap();
-    let certificate = authority.issue_for(&Role::Host { id: HOST, address: LOOPBACK }, &key);
+    papers_at(
+        authority,
+        key,
+        std::time::Duration::from_millis(watchkeep_base::clock::now_unix_ms()),
+    )
+}
+
+/// The same at another time since 1970.
+pub fn papers_at(authority: &Authority, key: &str, now: std::time::Duration) -> HostCertificates {
+    let (key, id) = received(key).unwrap();
+    let key = rcgen::SubjectPublicKeyInfo::from_der(&key).unwrap();
+    let certificate = authority.certify(&Role::Host { id, address: LOOPBACK }, &key, now);
     HostCertificates {
         cluster_id: CLUSTER.to_owned(),
         certificate: certificate.unwrap(),

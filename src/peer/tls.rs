@@ -2,7 +2,7 @@
 //! (so that every connection proves its holder anew). The ring provider is passed explicitly.
 
 use super::{
-    ca::{self, Issued},
+    ca::{self, Authority, Issued},
     cert::{self, Holder},
 };
 use rustls::{
@@ -42,10 +42,19 @@ pub struct Identity {
     pub node: NodeId,
     /// Of which cluster.
     pub cluster_id: String,
-    ca: CertificateDer<'static>,
+    cas: Cas,
     pem: String,
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
+}
+
+#[derive(Debug, Clone)]
+struct Cas {
+    trusted: Vec<CertificateDer<'static>>,
+    /// They count for hosts alone.
+    former: Vec<CertificateDer<'static>>,
+    /// Sent after the own certificate to clients that know only the hash of a CA.
+    sent: Vec<CertificateDer<'static>>,
 }
 
 impl Clone for Identity {
@@ -53,7 +62,7 @@ impl Clone for Identity {
         Self {
             node: self.node,
             cluster_id: self.cluster_id.clone(),
-            ca: self.ca.clone(),
+            cas: self.cas.clone(),
             pem: self.pem.clone(),
             chain: self.chain.clone(),
             key: self.key.clone_key(),
@@ -100,7 +109,7 @@ macro_rules! signatures_of_the_provider {
 pub(crate) use signatures_of_the_provider;
 
 impl Identity {
-    /// From PEM texts.
+    /// From PEM texts. `ca_pem` may hold several CAs.
     ///
     /// # Errors
     /// [`TlsError::Certificate`], [`TlsError::Key`].
@@ -110,14 +119,34 @@ impl Identity {
         ca_pem: &str,
         own: &Issued,
     ) -> Result<Self, TlsError> {
+        let sent = vec![ca::parse_certificate(ca_pem)?];
+        let trusted = CertificateDer::pem_slice_iter(ca_pem.as_bytes()).flatten().collect();
         Ok(Self {
             node,
             cluster_id: cluster_id.to_owned(),
-            ca: ca::parse_certificate(ca_pem)?,
+            cas: Cas { trusted, former: Vec::new(), sent },
             pem: own.cert_pem.clone(),
             chain: vec![ca::parse_certificate(&own.cert_pem)?],
             key: private_key(own)?,
         })
+    }
+
+    /// Of a node, which also knows the former CAs.
+    ///
+    /// # Errors
+    /// As [`Self::new`].
+    pub fn of_node(
+        node: NodeId,
+        cluster_id: &str,
+        authority: &Authority,
+        own: &Issued,
+    ) -> Result<Self, TlsError> {
+        let mut identity =
+            Self::new(node, cluster_id, &authority.trusted().collect::<String>(), own)?;
+        identity.cas.former =
+            authority.former().map(ca::parse_certificate).collect::<Result<_, _>>()?;
+        identity.cas.sent = authority.chain()?;
+        Ok(identity)
     }
 
     /// The own certificate.
@@ -133,7 +162,7 @@ impl Identity {
     pub fn client_config(&self) -> Result<ClientConfig, TlsError> {
         let mut config = ClientConfig::builder_with_provider(provider())
             .with_protocol_versions(&[&rustls::version::TLS13])?
-            .with_root_certificates(self.roots()?)
+            .with_root_certificates(self.roots(&[])?)
             .with_client_auth_cert(self.chain.clone(), self.key.clone_key())?;
         config.alpn_protocols = vec![b"h2".to_vec()];
         config.resumption = Resumption::disabled();
@@ -161,28 +190,28 @@ impl Identity {
     /// # Errors
     /// [`TlsError::Setup`], [`TlsError::Anchor`].
     pub fn server_config(&self, accept: fn(Holder) -> bool) -> Result<ServerConfig, TlsError> {
-        self.asking_config(accept, self.chain.clone())
+        self.asking_config(accept, self.chain.clone(), self.roots(&[])?)
     }
 
-    /// The same for those who know only the hash of the CA: it comes along.
+    /// The same for hosts, which know only the hash of the CA, and may have been off while it was replaced.
     ///
     /// # Errors
     /// As [`Self::server_config`].
-    pub fn server_config_with_ca(
+    pub fn server_config_for_hosts(
         &self,
         accept: fn(Holder) -> bool,
     ) -> Result<ServerConfig, TlsError> {
-        self.asking_config(accept, self.chain_with_ca())
+        self.asking_config(accept, self.chain_with_ca(), self.roots(&self.cas.former)?)
     }
 
     fn asking_config(
         &self,
         accept: fn(Holder) -> bool,
         chain: Vec<CertificateDer<'static>>,
+        roots: RootCertStore,
     ) -> Result<ServerConfig, TlsError> {
         let chain_check =
-            WebPkiClientVerifier::builder_with_provider(Arc::new(self.roots()?), provider())
-                .build()?;
+            WebPkiClientVerifier::builder_with_provider(Arc::new(roots), provider()).build()?;
         let verifier = HolderVerifier { chain_check, cluster_id: self.cluster_id.clone(), accept };
         let mut config = ServerConfig::builder_with_provider(provider())
             .with_protocol_versions(&[&rustls::version::TLS13])?
@@ -210,12 +239,14 @@ impl Identity {
     }
 
     fn chain_with_ca(&self) -> Vec<CertificateDer<'static>> {
-        self.chain.iter().chain([&self.ca]).cloned().collect()
+        self.chain.iter().chain(&self.cas.sent).cloned().collect()
     }
 
-    fn roots(&self) -> Result<RootCertStore, TlsError> {
+    fn roots(&self, more: &[CertificateDer<'static>]) -> Result<RootCertStore, TlsError> {
         let mut roots = RootCertStore::empty();
-        roots.add(self.ca.clone())?;
+        for ca in self.cas.trusted.iter().chain(more) {
+            roots.add(ca.clone())?;
+        }
         Ok(roots)
     }
 }

@@ -155,9 +155,9 @@ pub struct Deps {
     /// Our own metrics as Prometheus text.
     pub metrics: Arc<dyn Fn() -> String + Send + Sync>,
     /// SHA-256 over the CA's public key, as in tokens.
-    pub ca_hash: String,
-    /// The cluster's data key, base64: a backup is worth nothing without.
-    pub data_key: Secret<String>,
+    pub ca_hash: Arc<dyn Fn() -> String + Send + Sync>,
+    /// Seals what the store keeps or a browser carries.
+    pub data_key: DataKey,
     /// Opens the value of a declared secret; the error is for people.
     pub secret_value: SecretValue,
     /// For machines that become hosts.
@@ -220,15 +220,6 @@ impl Deps {
     #[must_use]
     pub fn replicas(&self) -> Replicas {
         Replicas { cluster: self.cluster.clone(), me: self.node }
-    }
-
-    /// Seals what the store keeps or a browser carries.
-    ///
-    /// # Errors
-    /// The node's key is none: a bug.
-    pub fn key(&self) -> Result<DataKey, Problem> {
-        DataKey::from_base64(self.data_key.expose())
-            .ok_or_else(|| Problem::internal("the data key is not a key"))
     }
 
     /// Writes with a fresh request id.

@@ -37,6 +37,7 @@ mod hosts;
 mod inside;
 mod intake;
 mod join;
+mod keys;
 mod machines;
 mod monitors;
 mod move_in;

@@ -2,7 +2,7 @@
 
 use super::Agent;
 use crate::{
-    plan::{CLUSTER_HEADER, PLAN, Plan},
+    plan::{CLUSTER_HEADER, PLAN, Plan, TRUST_HEADER},
     talk,
 };
 use axum::body::Body;
@@ -10,7 +10,7 @@ use http::{Request, StatusCode, header};
 use std::time::Duration;
 use tokio::time::sleep;
 use watchkeep_bundle::Arch;
-use watchkeep_peer::host::HostClient;
+use watchkeep_peer::host::{HostCertificates, HostClient};
 
 /// What a node says to the question for the plan.
 pub(super) enum PlanAnswer {
@@ -19,8 +19,8 @@ pub(super) enum PlanAnswer {
     Unchanged,
     /// The host is not declared any more.
     Gone,
-    /// The cluster was restored since the host got its certificate, with which it would refuse the scrapes.
-    NewCluster,
+    /// The cluster was restored, or its CA replaced, since the host got its certificate: it would refuse the scrapes.
+    Outdated,
 }
 
 impl Agent {
@@ -32,7 +32,7 @@ impl Agent {
         known: &str,
         patience: Option<Duration>,
     ) -> anyhow::Result<PlanAnswer> {
-        let cluster = self.kept.papers.as_ref().map(|papers| papers.cluster_id.as_str());
+        let own = self.kept.papers.as_ref();
         let mut processes = self.programs.supervisor.statuses();
         let displaced = async {
             let lost = processes.wait_for(|now| !self.displaced(now).is_empty()).await;
@@ -45,7 +45,7 @@ impl Agent {
             }
         };
         let names = tokio::select! {
-            answer = Self::ask(nodes, known, cluster) => return answer,
+            answer = Self::ask(nodes, known, own) => return answer,
             Ok(names) = displaced => names,
             () = over => return Ok(PlanAnswer::Unchanged),
         };
@@ -58,7 +58,7 @@ impl Agent {
     async fn ask(
         nodes: &HostClient,
         known: &str,
-        cluster: Option<&str>,
+        own: Option<&HostCertificates>,
     ) -> anyhow::Result<PlanAnswer> {
         let mut request = Request::new(Body::empty());
         *request.uri_mut() = format!("{PLAN}?arch={}&declared=true", Arch::current()).parse()?;
@@ -66,13 +66,13 @@ impl Agent {
             request.headers_mut().insert(header::IF_NONE_MATCH, known.parse()?);
         }
         let answer = nodes.send(request).await.map_err(anyhow::Error::msg)?;
-        if answer
-            .headers()
-            .get(CLUSTER_HEADER)
-            .zip(cluster)
-            .is_some_and(|(theirs, own)| theirs != own)
-        {
-            return Ok(PlanAnswer::NewCluster);
+        let differs =
+            |name, own: &str| answer.headers().get(name).is_some_and(|theirs| theirs != own);
+        if own.is_some_and(|own| {
+            differs(CLUSTER_HEADER, &own.cluster_id)
+                || differs(TRUST_HEADER, &HostCertificates::trust_tag(&own.ca))
+        }) {
+            return Ok(PlanAnswer::Outdated);
         }
         match answer.status() {
             StatusCode::NOT_MODIFIED => return Ok(PlanAnswer::Unchanged),

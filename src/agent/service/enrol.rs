@@ -3,6 +3,7 @@
 use super::judge::{Facts, Verdict, judge};
 use futures_util::future::BoxFuture;
 use std::{net::IpAddr, sync::Arc, time::Duration};
+use tokio::sync::watch;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_membership::{self as membership, gate::Refused, rows};
 use watchkeep_model::{
@@ -15,7 +16,7 @@ use watchkeep_model::{
 };
 use watchkeep_peer::{
     ca::{CaError, Role},
-    formation::Formed,
+    formation::Current,
     host::{Enrol, Enrolled, HostCertificates, Registrar, received},
     join::{Credential, JoinConnection, token_hash},
 };
@@ -32,7 +33,7 @@ pub struct Registry {
     /// Where tokens and hosts are.
     pub store: Store,
     /// Holds the cluster's CA.
-    pub formed: Arc<Formed>,
+    pub current: watch::Receiver<Arc<Current>>,
     /// Told of refusals.
     pub refused: Refused,
 }
@@ -51,11 +52,12 @@ impl Registry {
         address: IpAddr,
         key: &[u8],
     ) -> Result<HostCertificates, CaError> {
-        let authority = &self.formed.authority;
+        let current = self.current.borrow().clone();
+        let Current { record, authority } = &*current;
         Ok(HostCertificates {
-            cluster_id: self.formed.record.cluster_id.clone(),
+            cluster_id: record.cluster_id.clone(),
             certificate: authority.issue_for(&Role::Host { id: host, address }, key)?,
-            ca: authority.pem().to_owned(),
+            ca: authority.trusted().collect(),
         })
     }
 

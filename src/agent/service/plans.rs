@@ -1,7 +1,7 @@
 //! The routes for hosts that have enrolled.
 
 use super::{Registry, Roll, reports, roster};
-use crate::plan::{CERTIFICATE, CLOCK, CLUSTER_HEADER, PLAN, Plan, REPORT};
+use crate::plan::{CERTIFICATE, CLOCK, CLUSTER_HEADER, PLAN, Plan, REPORT, TRUST_HEADER};
 use axum::{
     Extension, Json, Router,
     extract::{DefaultBodyLimit, Query, Request, State},
@@ -65,7 +65,10 @@ async fn declared(
         return refusal.into_response();
     }
     let cluster = service.store.state().meta.cluster_id.clone();
-    ([(CLUSTER_HEADER, cluster)], next.run(request).await).into_response()
+    let response = next.run(request).await;
+    let trusted: String = service.registry.current.borrow().authority.trusted().collect();
+    let trust = HostCertificates::trust_tag(&trusted);
+    ([(CLUSTER_HEADER, cluster), (TRUST_HEADER, trust)], response).into_response()
 }
 
 impl HostService {
@@ -100,6 +103,8 @@ async fn plan(
     let known = headers.get(header::IF_NONE_MATCH).and_then(|tag| tag.to_str().ok());
     let until = Instant::now() + HOLD;
     let (mut roll, mut programs) = (service.roll.clone(), service.programs.clone());
+    let mut keys = service.registry.current.clone();
+    keys.mark_unchanged();
     let (mut told, any) = (None, BTreeMap::new());
     loop {
         let wanted = roll.borrow_and_update().get(&host).cloned();
@@ -124,6 +129,7 @@ async fn plan(
                 told = None;
                 changed.is_ok()
             }
+            _ = keys.changed() => false,
             () = tokio::time::sleep_until(until) => false,
         };
         if !more {

@@ -140,8 +140,7 @@ fn failed(error: String) -> NoAlert {
 
 /// What a link leads to, while its alert fires.
 fn look(deps: &Deps, text: &str) -> Result<LinkedAlert, NoAlert> {
-    let key = deps.key().map_err(|problem| failed(problem.log.unwrap_or_default()))?;
-    let ticket = Signer::new(key.derive(PURPOSE)).read(text).ok_or(NoAlert::Unknown)?;
+    let ticket = Signer::new(deps.data_key.derive(PURPOSE)).read(text).ok_or(NoAlert::Unknown)?;
     let receipt = deps.notify.receipt(ticket.message).map_err(failed)?.ok_or(NoAlert::Over)?;
     look_at(deps, ticket.item, &receipt)
 }

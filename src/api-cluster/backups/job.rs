@@ -151,7 +151,7 @@ async fn seal(deps: &Deps, secret: &str) -> Result<(PartialFile, String, u64), S
     let (local, data_key) = (deps.backups.local.clone(), deps.data_key.clone());
     let work = move || -> io::Result<_> {
         let (partial, to) = local.partial()?;
-        file::seal(snapshot, &data_key, &passphrase, &to)?;
+        file::seal(snapshot, &data_key.to_base64(), &passphrase, &to)?;
         file::verify(&partial.0, &passphrase)?;
         let sha256 = file::sha256(&partial.0)?;
         Ok((partial, sha256, to.metadata()?.len()))

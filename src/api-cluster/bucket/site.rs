@@ -21,10 +21,10 @@ pub(super) async fn attempt(deps: &Deps) -> Vec<StorageStep> {
 
 pub(super) fn access(deps: &Deps) -> Result<s3::Access, String> {
     let state = deps.whole();
-    let (Some(member), Ok(key)) = (state.members.get(&deps.node), deps.key()) else {
+    let Some(member) = state.members.get(&deps.node) else {
         return Err("this node is not ready yet".to_owned());
     };
-    let (address, AccessKey { id, secret }) = (s3_of(member), access_key(&key));
+    let (address, AccessKey { id, secret }) = (s3_of(member), access_key(&deps.data_key));
     let place = S3Place {
         endpoint: address.to_string(),
         bucket: BUCKET.to_owned(),

@@ -135,7 +135,7 @@ fn mark(deps: &Deps, given: &SecretValue) -> Result<String, Problem> {
     let before = deps.store.row(Space::Secret, name.as_bytes())?;
     let before = before.map(|(revision, _)| revision.to_string()).unwrap_or_default();
     let purpose = format!("imported/{name}/{before}/{}", given.value.expose());
-    Ok(data_encoding::HEXLOWER.encode(deps.key()?.derive(&purpose).expose()))
+    Ok(data_encoding::HEXLOWER.encode(deps.data_key.derive(&purpose).expose()))
 }
 
 impl NewValue {

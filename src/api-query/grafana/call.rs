@@ -61,7 +61,7 @@ impl Visitor {
         let cookie = format!("{PERSON_COOKIE}={}", delegation::seal(front, parts)?);
         let mut headers = HeaderMap::new();
         for (name, text) in [
-            (keys::user_header(&deps.key()?)?, quoted_printable(&identity.actor)),
+            (keys::user_header(&deps.data_key)?, quoted_printable(&identity.actor)),
             (HeaderName::from_static(TITLE_HEADER), quoted_printable(&title)),
             (HeaderName::from_static(ROLE_HEADER), role(&identity.access).to_owned()),
             (header::COOKIE, cookie),
@@ -145,7 +145,7 @@ impl Call {
     pub(super) fn as_service(&self, front: &AppState) -> Result<Self, Problem> {
         let mut call = self.anew();
         call.visitor.headers = HeaderMap::from_iter([
-            (keys::user_header(&front.deps()?.key()?)?, HeaderValue::from_static(SERVICE_LOGIN)),
+            (keys::user_header(&front.deps()?.data_key)?, HeaderValue::from_static(SERVICE_LOGIN)),
             (HeaderName::from_static(ROLE_HEADER), HeaderValue::from_static("Admin")),
         ]);
         Ok(call)

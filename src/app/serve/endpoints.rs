@@ -48,8 +48,12 @@ impl Node {
     ) -> anyhow::Result<NodeFacts> {
         let run_as = machine::component_user(&self.data.path);
         machine::ping::permit(run_as);
-        let component_tls =
-            listeners::component_certificate(&self.data.path, &self.formed, &self.me, run_as)?;
+        let component_tls = listeners::component_certificate(
+            &self.data.path,
+            &self.formed.authority,
+            &self.me,
+            run_as,
+        )?;
         let key = &self.formed.data_key;
         for (name, text) in
             watchkeep_api_query::grafana::files(key).into_iter().chain(garage::files(key))

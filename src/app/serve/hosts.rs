@@ -28,7 +28,7 @@ impl Node {
         let roll = watch::Sender::new(Roll::default());
         let registry = Arc::new(Registry {
             store: self.store.clone(),
-            formed: Arc::clone(&self.formed),
+            current: self.current.subscribe(),
             refused: refused(self.front.clone()),
         });
         let service = HostService {

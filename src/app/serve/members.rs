@@ -6,6 +6,7 @@ use crate::cluster::{board::Board, logs};
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use watchkeep_membership::{
     gate::{Gate, ReachedAt, Refused, SilenceOf},
+    keys::{self, Replacer, Resealer},
     level::{Binary, Levels},
     rows,
 };
@@ -16,14 +17,26 @@ use watchkeep_peer::{
     blob,
     check::Peerage,
     client::PeerClient,
+    data_key::KeyFile,
+    identity::NodeDir,
     join::{Gatekeeper, JoinListener},
     place::Place,
     resolve::Endpoint,
     server::{Membership, PeerServer},
 };
 use watchkeep_reconcile::virtual_ip;
-use watchkeep_store::Store;
+use watchkeep_store::{Store, command::Space};
 use watchkeep_web::AppState;
+
+/// Everything in the store that is sealed for longer than minutes.
+static SEALED_ROWS: [Resealer; 2] = [
+    (Space::Credential, watchkeep_access::second_factor::reseal),
+    (Space::Secret, |data_key, key, row| {
+        watchkeep_notify::secret::resealed(key, row, |purpose, sealed| {
+            data_key.reseal(purpose, sealed)
+        })
+    }),
+];
 
 impl Node {
     /// Opens 8421 to members.
@@ -39,7 +52,7 @@ impl Node {
         let gate: Arc<dyn Gatekeeper> = Arc::new(Gate::new(
             self.store.clone(),
             heard(self.board.clone()),
-            self.formed.record.clone(),
+            self.current.subscribe(),
             self.formed.data_key.clone(),
             self.patience(),
             refused(self.front.clone()),
@@ -68,6 +81,7 @@ impl Node {
                 ("notify/", self.notify.service()),
                 (watchkeep_history::replicas::METHODS, Arc::new(self.blocks.clone())),
                 (watchkeep_backup::copies::METHODS, Arc::new(self.backups())),
+                (keys::METHODS, Arc::new(self.replacer()?)),
             ],
             routes: self
                 .forwarder
@@ -76,6 +90,22 @@ impl Node {
                 .merge(blob::router(Arc::new(find_blob))),
         })?;
         Ok(gate)
+    }
+
+    pub(super) fn replacer(&self) -> anyhow::Result<Replacer> {
+        let (board, facts) = (self.board.clone(), self.facts.clone());
+        Ok(Replacer {
+            store: self.store.clone(),
+            transport: Arc::clone(&self.transport),
+            statuses: Arc::new(move || board.all().into_iter().map(|it| it.status).collect()),
+            dir: NodeDir::open(&self.data.path)?,
+            key_file: KeyFile::new(&self.options.key_file),
+            data_key: self.formed.data_key.clone(),
+            current: self.current.clone(),
+            shown: self.shown_step.subscribe(),
+            wake_reconciler: Arc::new(move || facts.send_modify(|_| {})),
+            resealers: &SEALED_ROWS,
+        })
     }
 
     /// Corrects what this node has only guessed of its own address, for now and for later starts.

@@ -52,7 +52,7 @@ impl Node {
         facts: NodeFacts,
         unpacking: Unpacking,
     ) -> anyhow::Result<Reconciling> {
-        let (sender, receiver) = watch::channel(None);
+        let receiver = self.facts.subscribe();
         let incoming = self.data.join("blobs-incoming");
         let deps = UpstreamDeps {
             me: self.me.id,
@@ -67,7 +67,7 @@ impl Node {
             me: self.me.id,
             store: self.store.clone(),
             client: self.client.clone(),
-            facts: sender,
+            facts: self.facts.clone(),
             incoming,
             notes: self.notes.clone(),
             shelf: self.shelf.clone(),

@@ -144,16 +144,16 @@ impl Node {
     /// Every node has a certificate for it: any may lead next.
     fn be_known_there(&self) -> impl Future<Output = ()> + use<> {
         let (store, public) = (self.store.clone(), Arc::clone(&self.public));
-        let (formed, me) = (Arc::clone(&self.formed), self.me.clone());
+        let (current, me) = (self.current.subscribe(), self.me.clone());
         let (data_dir, shutdown) = (self.data.path.clone(), self.shutdown.clone());
         async move {
             let mut changes = store.changes();
             loop {
                 changes.mark_unchanged();
                 if public.is_also_at(virtual_ip::address(&store.state())) {
-                    let (public, formed) = (Arc::clone(&public), Arc::clone(&formed));
+                    let (public, current) = (Arc::clone(&public), current.borrow().clone());
                     let (data_dir, me) = (data_dir.clone(), me.clone());
-                    let adopt = move || public.adopt(&formed, &data_dir, &me);
+                    let adopt = move || public.adopt(&current.authority, &data_dir, &me);
                     if let Ok(Err(error)) = tokio::task::spawn_blocking(adopt).await {
                         let error = ErrorChain(&error).to_string();
                         tracing::error!(error, "no certificate for the virtual address");

@@ -35,6 +35,7 @@ use super::{
     data_key::{DataKey, KeyError, KeyFile},
     identity::{IdentityError, NodeDir},
     join::Gatekeeper,
+    replacement::Keys,
     resolve::Endpoint,
     server::FormationListener,
     tls::{Identity, TlsError},
@@ -113,6 +114,30 @@ pub struct Formed {
     pub initial: bool,
     /// What the cluster is to keep of the formation token, as a join token.
     pub first_token: Option<Vec<u8>>,
+}
+
+/// The record and its CA as of now: a [replacement](crate::replacement) changes both.
+pub struct Current {
+    pub record: Record,
+    pub authority: Authority,
+}
+
+impl Current {
+    /// Goes over to other keys, also for later starts. Blocking.
+    ///
+    /// # Errors
+    /// `data_key` lacks one of them, or the record cannot be written.
+    pub fn with_keys(
+        &self,
+        keys: Keys,
+        dir: &NodeDir,
+        data_key: &DataKey,
+    ) -> Result<Self, FormationError> {
+        let record = self.record.with_keys(keys);
+        let authority = record.authority(data_key)?;
+        dir.save_formation(Some(&record::OnDisk { record: record.clone(), committed: true }))?;
+        Ok(Self { record, authority })
+    }
 }
 
 /// A formation on its way, or one that was finished in an earlier life.
@@ -220,7 +245,7 @@ fn finish(negotiation: &Negotiation, record: Record) -> Result<Formed, Formation
     let authority = record.authority(&data_key)?;
     let role = Role::Node { id: me, addresses: negotiation.addresses() };
     let issued = negotiation.persist(|| negotiation.dir.certificate("node", &role, &authority))?;
-    let identity = Identity::new(me, &record.cluster_id, authority.pem(), &issued)?;
+    let identity = Identity::of_node(me, &record.cluster_id, &authority, &issued)?;
     negotiation.status.send_replace(FormationStatus::formed(&record));
     let initial = record.origin == Origin::Formed && record.proposer == me;
     let first_token = match &negotiation.plan.token {

@@ -5,6 +5,7 @@ use super::{Plan, message::first_release, negotiation::HAND_OVER_MILLIS};
 use crate::{
     ca::{Authority, CaError},
     data_key::{DataKey, KeyError},
+    replacement::{Keys, Replacement},
     token::FormationToken,
 };
 use data_encoding::HEXLOWER;
@@ -61,6 +62,9 @@ pub struct Record {
     /// Feature level that the cluster begins with: what the binaries of all founders know.
     #[serde(default = "first_release")]
     pub level: u32,
+    /// Of the CA and the data key. Level 5.
+    #[serde(default)]
+    pub replacement: Replacement,
 }
 
 /// `formation.json`.
@@ -92,6 +96,7 @@ impl Record {
             ca_key_sealed: authority.seal_key(data_key)?,
             origin: Origin::Formed,
             level,
+            replacement: Replacement::default(),
             cluster_id,
         })
     }
@@ -103,7 +108,7 @@ impl Record {
     pub fn restored(
         name: &str,
         member: Member,
-        authority: Authority,
+        (authority, replacement): (Authority, Replacement),
         data_key: &DataKey,
     ) -> Result<Self, CaError> {
         let members = vec![member];
@@ -120,6 +125,7 @@ impl Record {
             ca_key_sealed: authority.seal_key(data_key)?,
             origin: Origin::Restored,
             level: FEATURE_LEVEL,
+            replacement,
             cluster_id,
         })
     }
@@ -129,6 +135,10 @@ impl Record {
     pub fn for_joiner(&self, mut members: Vec<Member>) -> Self {
         members.sort_by_key(|member| member.id);
         Self { members, origin: Origin::Joined, ..self.clone() }
+    }
+
+    pub(super) fn with_keys(&self, Keys { ca_pem, ca_key_sealed, replacement }: Keys) -> Self {
+        Self { ca_pem, ca_key_sealed, replacement, ..self.clone() }
     }
 
     pub(super) fn ids(&self) -> BTreeSet<NodeId> {
@@ -152,12 +162,13 @@ impl Record {
         Ok(())
     }
 
-    /// Opens the CA.
+    /// As [`Keys::open`].
     ///
     /// # Errors
     /// Wrong data key or damaged record.
     pub fn authority(&self, data_key: &DataKey) -> Result<Authority, CaError> {
-        Authority::open(&self.cluster_id, &self.ca_pem, &self.ca_key_sealed, data_key)
+        let Self { ca_pem, ca_key_sealed, replacement, .. } = self.clone();
+        Keys { ca_pem, ca_key_sealed, replacement }.open(&self.cluster_id, data_key)
     }
 
     /// The voters to initialize Raft with, on every member the same; `None` where Raft is

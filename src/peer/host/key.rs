@@ -60,7 +60,7 @@ pub fn received(text: &str) -> Option<(Vec<u8>, HostId)> {
     Some((key, id))
 }
 
-fn id_of(key: &[u8]) -> HostId {
+pub(super) fn id_of(key: &[u8]) -> HostId {
     let hash: [u8; 32] = Sha256::digest(key).into();
     let mut half = [0u8; 16];
     half.copy_from_slice(&hash[..16]);

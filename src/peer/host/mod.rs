@@ -31,6 +31,7 @@ use super::{
 };
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
 use std::net::{IpAddr, SocketAddr};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::NodeId;
@@ -79,7 +80,7 @@ pub struct HostCertificates {
     pub cluster_id: String,
     /// Its certificate, PEM.
     pub certificate: String,
-    /// The cluster's CA, PEM.
+    /// The cluster's CA, PEM; during a replacement the other one follows.
     pub ca: String,
 }
 
@@ -101,6 +102,12 @@ impl HostCertificates {
     pub fn ca_hash(&self) -> Result<String, CaError> {
         let ca = ca::parse_certificate(&self.ca)?;
         cert::ca_hash(&ca).ok_or(CaError::Damaged("its certificate does not parse"))
+    }
+
+    /// Tells whether a host has the CAs that a node trusts now.
+    #[must_use]
+    pub fn trust_tag(ca: &str) -> String {
+        data_encoding::HEXLOWER.encode(&Sha256::digest(ca)[..8])
     }
 
     /// Whether two thirds of the certificate's life are over.

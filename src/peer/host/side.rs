@@ -37,7 +37,7 @@ impl HostSide {
         let mut enrolling = identity.open_server_config()?;
         enrolling.alpn_protocols = vec![ENROL_ALPN.to_vec()];
         let is_host = |holder| matches!(holder, Holder::Host(_));
-        let mut staying = identity.server_config_with_ca(is_host)?;
+        let mut staying = identity.server_config_for_hosts(is_host)?;
         staying.alpn_protocols = vec![HOST_ALPN.to_vec()];
         Ok(Self {
             enrolling: Arc::new(enrolling),
@@ -65,6 +65,10 @@ impl HostSide {
         from: SocketAddr,
     ) -> Option<Router> {
         let Some(Holder::Host(host)) = cert::identify(shown, &self.cluster_id) else { return None };
+        // The key of a former CA may have leaked. The id is the hash of the host's own key, which no CA can forge.
+        if super::key::id_of(&cert::public_key(shown)?) != host {
+            return None;
+        }
         Some(self.routes.clone().layer(Extension(host)).layer(Extension(From(from))))
     }
 }

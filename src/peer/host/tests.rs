@@ -1,8 +1,7 @@
-use super::HostClient;
+use super::{HostClient, HostKey};
 use crate::{
-    ca::Role,
     cert,
-    testing::{CLUSTER, HOST, LOOPBACK, authority, identity_of, serve_hosts},
+    testing::{authority, papers, serve_hosts},
 };
 use axum::{
     Router,
@@ -22,7 +21,8 @@ async fn a_host_speaks_to_whichever_node_is_there() {
         serve_hosts(&authority, 1, who(1), &ends[0]).await,
         serve_hosts(&authority, 2, who(2), &ends[1]).await,
     ];
-    let own = identity_of(&authority, CLUSTER, &Role::Host { id: HOST, address: LOOPBACK });
+    let key = HostKey::mint().unwrap();
+    let own = papers(&authority, &key.public()).identity(&key).unwrap();
     let ca_hash = cert::ca_hash(authority.der()).unwrap();
     let host = HostClient::new(&own, &ca_hash, nodes).unwrap();
     let ask = async || {
@@ -36,4 +36,19 @@ async fn a_host_speaks_to_whichever_node_is_there() {
     let other = async { while !ask().await.is_ok_and(|who| who == b"2") {} };
     tokio::time::timeout(PATIENCE, other).await.expect("the other node");
     ends[1].cancel();
+}
+
+#[tokio::test]
+async fn a_certificate_with_the_id_of_another_key_is_not_served() {
+    let (authority, end) = (Arc::new(authority()), Shutdown::new());
+    let node = serve_hosts(&authority, 1, Router::new(), &end).await;
+    let role = crate::ca::Role::Host {
+        id: HostKey::mint().unwrap().id(),
+        address: crate::testing::LOOPBACK,
+    };
+    let forged = crate::testing::identity_of(&authority, crate::testing::CLUSTER, &role);
+    let host =
+        HostClient::new(&forged, &cert::ca_hash(authority.der()).unwrap(), vec![node]).unwrap();
+    assert!(host.send(Request::get("/").body(Body::empty()).unwrap()).await.is_err());
+    end.cancel();
 }

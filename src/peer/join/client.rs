@@ -143,8 +143,8 @@ impl ServerCertVerifier for OfTheCluster {
         roots.add(ca.clone().into_owned())?;
         let known = tls::provider().signature_verification_algorithms;
         let leaf = ParsedCertificate::try_from(end_entity)?;
-        let now = self.time(now, &[end_entity, ca]);
-        verify_server_cert_signed_by_trust_anchor(&leaf, &roots, &[], now, known.all)?;
+        let now = self.time(now, &intermediates.iter().chain([end_entity]).collect::<Vec<_>>());
+        verify_server_cert_signed_by_trust_anchor(&leaf, &roots, intermediates, now, known.all)?;
         // Components and portals have certificates of this CA, too: they let nobody in.
         if !cert::is_node(end_entity) {
             return Err(CertificateError::ApplicationVerificationFailure.into());

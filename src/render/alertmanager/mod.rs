@@ -69,6 +69,11 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
     component.state = Some(ProgramState::Alertmanager { url: format!("http://{listen}") });
     if clustered(context) {
         component.process.start_args = peers(context);
+        // It reads the CAs for gossip only at its start, so another file has to restart it.
+        let ca = &context.facts.component_tls.ca;
+        if ca.file_stem().is_some_and(|stem| stem != "ca") {
+            component.process.env.insert("GOSSIP_CA_FILE".to_owned(), ca.display().to_string());
+        }
     }
     let start_delay = crate::dependencies::start_delay(context, frame.build.minor_version());
     component.process.start_args.extend(start_delay);

@@ -29,7 +29,7 @@ pub fn seal(front: &AppState, parts: &Parts) -> Result<String, Problem> {
     };
     let until = now().0 + GOOD_FOR_MS;
     let plain = Secret::new(format!("{kind} {until} {}", secret.expose()));
-    let sealed = front.deps()?.key()?.seal(PURPOSE, plain.expose().as_bytes());
+    let sealed = front.deps()?.data_key.seal(PURPOSE, plain.expose().as_bytes());
     sealed.map_err(|error| Problem::internal(error.to_string()))
 }
 
@@ -39,7 +39,7 @@ pub fn seal(front: &AppState, parts: &Parts) -> Result<String, Problem> {
 /// 401: it is none of ours or too old, or counts no longer.
 pub fn open(front: &AppState, sealed: &str) -> Result<Identity, Problem> {
     let over = || Problem::sign_in("whoever this is asked for has to sign in again");
-    let plain = front.deps()?.key()?.unseal(PURPOSE, sealed).map_err(|_| over())?;
+    let plain = front.deps()?.data_key.unseal(PURPOSE, sealed).map_err(|_| over())?;
     let text = std::str::from_utf8(plain.expose()).map_err(|_| over())?;
     let mut words = text.splitn(3, ' ');
     let (Some(kind), Some(until), Some(secret)) = (words.next(), words.next(), words.next()) else {

@@ -82,8 +82,8 @@ pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
         notify: Arc::new(FakeNotify),
         metadata: watchkeep_observe::metadata::Metadata::default(),
         metrics: Arc::new(|| "watchkeep_build_info 1\n".into()),
-        ca_hash: "cahash".into(),
-        data_key: DataKey::mint().unwrap().to_base64(),
+        ca_hash: Arc::new(|| "cahash".into()),
+        data_key: DataKey::mint().unwrap(),
         secret_value: Arc::new(move |name| match name {
             "oidc" => Ok(Secret::new("client secret".to_owned())),
             _ => {

@@ -1072,6 +1072,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/keys": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The hash of the CA, and how far a replacement is. */
+        get: operations["show_keys"];
+        put?: never;
+        /** Replace the CA and the data key while the cluster runs. Every node has to take part. */
+        post: operations["replace_keys"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/level": {
         parameters: {
             query?: never;
@@ -5044,6 +5062,17 @@ export interface components {
         JoinTokens: {
             /** @description By id. */
             items: components["schemas"]["JoinTokenLine"][];
+        };
+        /** @description The CA and the data key of the cluster. */
+        KeysStatus: {
+            /** @description Hash of the CA, as new tokens carry it. */
+            ca_hash: string;
+            /** @description When that stage began, RFC 3339; none = the keys were never replaced. */
+            since?: string | null;
+            /** @description Of a replacement: `requested`, `trust`, `switch` or `retire`; `done` when none is under way. */
+            stage: string;
+            /** @description The nodes and programs that have not taken it yet. */
+            waiting_for: string[];
         };
         /** @description The language to use. */
         LanguageChoice: {
@@ -15742,6 +15771,82 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    show_keys: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The state of the keys */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KeysStatus"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    replace_keys: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It has begun */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KeysStatus"];
+                };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
             503: {

@@ -27,7 +27,7 @@ async fn what_was_handed_on_ends_with_the_session() {
 async fn nobody_makes_one_but_us() {
     let site = site().await;
     assert!(seal(&site.front, &parts("accept", "*/*")).is_err(), "nothing is shown");
-    let key = site.front.deps().unwrap().key().unwrap();
+    let key = site.front.deps().unwrap().data_key.clone();
     let cookie = site.cookie("vera").await;
     let id = cookie.split('=').nth(1).unwrap();
     let of = |purpose: &str, until: u64| {

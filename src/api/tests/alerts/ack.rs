@@ -17,7 +17,7 @@ use watchkeep_web::testing::site::*;
 const FIRES: u64 = 0xfa;
 
 pub(super) fn link(site: &Site, fingerprint: u64, episode: u32) -> String {
-    let key = site.front.deps().unwrap().key().unwrap();
+    let key = site.front.deps().unwrap().data_key.clone();
     let item = Item { fingerprint: Fingerprint(fingerprint), episode };
     let text = Signer::new(key.derive(PURPOSE)).sign(Ticket { item, message: DeliveryId(7) });
     format!("/ack?t={text}")

@@ -47,7 +47,7 @@ async fn grafana_learns_who_somebody_is_and_nothing_that_opens_more() {
     let asked = olga.last();
     assert_eq!(asked.uri(), "/api/user?a=b");
     let headers = asked.headers();
-    let key = site.front.deps().unwrap().key().unwrap();
+    let key = site.front.deps().unwrap().data_key.clone();
     let [_, (_, header)] = grafana::files(&key);
     assert_eq!(headers[header.expose().as_str()], "olga");
     assert_eq!(headers["x-wk-role"], "Editor");

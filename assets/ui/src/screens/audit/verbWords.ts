@@ -17,6 +17,7 @@ export const verbs = [
   "join-token-make",
   "join-token-revoke",
   "level-raise",
+  "keys-replace",
   "upgrade",
   "member-join",
   "member-remove",
