@@ -13,7 +13,9 @@ fields:
     help: {en: "The exporter is installed there, beside the server.", zh: 采集器会安装在这些主机上，与 NGINX 同机运行。}
   - name: address
     title: {en: Status page, zh: 状态页地址}
-    help: {en: "As seen from the host; see the manual.", zh: 从该主机访问的地址，配置方法见手册。}
+    help:
+      en: As seen from the host. NGINX must serve stub_status there, or it counts as down; see the manual.
+      zh: 从该主机访问的地址。NGINX 必须在该地址提供 stub_status，否则会被视为宕机；配置方法见手册。
     default: http://127.0.0.1:8080/stub_status
   - name: project
     type: project

@@ -2,12 +2,13 @@
 
 use serde::Serialize;
 use std::{
+    borrow::Cow,
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
 use watchkeep_base::diff::unified;
 use watchkeep_model::{NodeId, cluster::DeclaredState};
-use watchkeep_render::{Component, File, NodeFacts, RenderError, Rendered, render};
+use watchkeep_render::{Component, NodeFacts, RenderError, Rendered, render};
 
 /// Longest difference of one file, in bytes.
 const FILE_MAX: usize = 64 << 10;
@@ -135,13 +136,12 @@ type Sides<'a> = (Option<&'a [u8]>, Option<&'a [u8]>);
 impl ChangedComponent<'_> {
     fn files(&self, change: &mut impl FnMut(&str, Sides<'_>) -> FileChange) -> Vec<FileChange> {
         let (old, new) = (contents(self.old), contents(self.new));
-        let paths: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
-        let side = |all: &BTreeMap<String, Vec<u8>>, path: &str| all.get(path).cloned();
+        let paths: BTreeSet<&Cow<'_, str>> = old.keys().chain(new.keys()).collect();
         let mut changes = Vec::new();
         for path in paths {
-            let (before, after) = (side(&old, path), side(&new, path));
+            let (before, after) = (old.get(path).map(|it| &**it), new.get(path).map(|it| &**it));
             if before != after {
-                changes.push(change(path, (before.as_deref(), after.as_deref())));
+                changes.push(change(path, (before, after)));
             }
         }
         changes
@@ -171,17 +171,16 @@ fn effect(old: Option<&Component>, new: Option<&Component>) -> Option<Effect> {
 }
 
 /// Path → content of everything a component has, its process too.
-fn contents(component: Option<&Component>) -> BTreeMap<String, Vec<u8>> {
+fn contents(component: Option<&Component>) -> BTreeMap<Cow<'_, str>, Cow<'_, [u8]>> {
     let Some(component) = component else { return BTreeMap::new() };
-    let bytes = |file: &File| file.bytes.clone();
-    let config = component.files.iter().map(|(path, file)| (path.clone(), bytes(file)));
-    let live = &component.live_files;
-    let live = live.iter().map(|(path, file)| (format!("targets/{path}"), bytes(file)));
+    let config = component.files.iter().map(|(path, file)| (path.into(), file));
+    let live =
+        component.live_files.iter().map(|(path, file)| (format!("targets/{path}").into(), file));
+    let files = config.chain(live).map(|(path, file)| (path, Cow::from(&file.bytes)));
     let process = serde_json::to_vec_pretty(&component.process).unwrap_or_default();
-    config.chain(live).chain([(PROCESS.to_owned(), process)]).collect()
+    files.chain([(PROCESS.into(), process.into())]).collect()
 }
 
-/// The difference of one file, cut to what is left of `budget`.
 fn compared(path: &str, (before, after): Sides<'_>, budget: &mut usize) -> FileChange {
     let path = path.to_owned();
     let size = before.map_or(0, <[u8]>::len).max(after.map_or(0, <[u8]>::len));
@@ -232,9 +231,9 @@ mod tests {
             assert_eq!((it.component.as_str(), it.effect), ("prometheus", Effect::Reload));
             assert_eq!(it.assumed, it.node != NodeId(2));
             let paths: Vec<&str> = it.files.iter().map(|file| file.path.as_str()).collect();
-            assert_eq!(paths, ["prometheus.yml", "rules/down.yml"]);
-            assert!(it.files[1].diff.contains("+    expr: up == 0"), "{}", it.files[1].diff);
-            assert!(it.files[1].diff.starts_with("--- /dev/null\n+++ b/rules/down.yml\n"));
+            assert_eq!(paths, ["rules/down.yml"]);
+            assert!(it.files[0].diff.contains("+    expr: up == 0"), "{}", it.files[0].diff);
+            assert!(it.files[0].diff.starts_with("--- /dev/null\n+++ b/rules/down.yml\n"));
         }
     }
 

@@ -134,6 +134,10 @@ impl Admission {
             let (state, request) = (Arc::clone(state), request.clone());
             let facts = Arc::clone(&self.facts);
             move || {
+                if request.puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
+                    // The candidate inherits this cache; its own is dropped with it.
+                    crate::rules::lint::recorded(&state);
+                }
                 let plan = plan(&state, &request);
                 let warnings = rule_checks::warnings(&plan, &*facts);
                 (plan, warnings)
@@ -172,7 +176,7 @@ impl Admission {
     /// objects to blame and the errors.
     async fn deep_check(
         &self,
-        state: &DeclaredState,
+        state: &Arc<DeclaredState>,
         outcome: &mut Outcome,
     ) -> Result<(Vec<Key>, Vec<FieldError>), SubmitError> {
         let Some((node, facts)) = self.checker().ground() else {

@@ -70,6 +70,14 @@ pub struct DeclaredProjects {
 impl DeclaredProjects {
     /// Reads a state. What cannot be read is left out: admission lets none in.
     pub fn of(state: &DeclaredState) -> Self {
+        let mut all = Self::clone(&state.cached(Kind::ALL, |_| Self::read(state)));
+        for project in &mut all.projects {
+            project.title = named(state, Kind::Project, project.name.clone()).title;
+        }
+        all
+    }
+
+    fn read(state: &DeclaredState) -> Self {
         let mut projects: Vec<Project> = state
             .of(Kind::Project)
             .filter_map(|object| {

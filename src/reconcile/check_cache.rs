@@ -1,4 +1,4 @@
-//! Files that a checker judged one by one and took: a later candidate tree has stand-ins for them,
+//! Files that a checker judged one by one and took: a later candidate tree leaves them out,
 //! so that a change of one rule group among hundreds costs the check of one.
 
 use sha2::{Digest as _, Sha256};
@@ -6,7 +6,7 @@ use std::{
     collections::{BTreeMap, HashSet},
     sync::{Mutex, PoisonError},
 };
-use watchkeep_render::{Alone, Check, File};
+use watchkeep_render::{Check, File};
 
 /// Beyond so many the oldest memory goes, all at once: 32 bytes each.
 const REMEMBERED: usize = 16_384;
@@ -18,28 +18,21 @@ type Hash = [u8; 32];
 pub(super) struct PassedAlone(Mutex<HashSet<Hash>>);
 
 impl PassedAlone {
-    /// `files` with stand-ins for what `check` took before, and the hashes of what it has yet to
-    /// judge, for [`Self::passed`].
-    pub(super) fn stand_in(
+    /// The files that have to be checked, and the hashes of those that are new.
+    pub(super) fn unchecked(
         &self,
         check: &Check,
         files: &BTreeMap<String, File>,
     ) -> (BTreeMap<String, File>, Vec<Hash>) {
-        let Some(alone) = check.alone else { return (files.clone(), Vec::new()) };
         let known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut fresh = Vec::new();
-        let candidate = |(path, file): (&String, &File)| {
-            if !is_in(alone, path) {
-                return (path.clone(), file.clone());
+        let (mut candidates, mut fresh) = (BTreeMap::new(), Vec::new());
+        for (path, file) in files {
+            let hash = check.alone.filter(|folder| is_in(folder, path)).map(|_| hash(check, file));
+            if hash.is_none_or(|hash| !known.contains(&hash)) {
+                fresh.extend(hash);
+                candidates.insert(path.clone(), file.clone());
             }
-            let hash = hash(check, file);
-            if known.contains(&hash) {
-                return (path.clone(), File::new(alone.stand_in, file.declared_by.clone()));
-            }
-            fresh.push(hash);
-            (path.clone(), file.clone())
-        };
-        let candidates = files.iter().map(candidate).collect();
+        }
         (candidates, fresh)
     }
 
@@ -76,8 +69,8 @@ pub(super) enum Only {
     Fresh(BTreeMap<String, File>, Hash),
 }
 
-fn is_in(alone: Alone, path: &str) -> bool {
-    path.strip_prefix(alone.folder).is_some_and(|rest| rest.starts_with('/'))
+fn is_in(folder: &str, path: &str) -> bool {
+    path.strip_prefix(folder).is_some_and(|rest| rest.starts_with('/'))
 }
 
 /// The checker's path names its build by content.
@@ -102,7 +95,7 @@ mod tests {
             binds: Vec::new(),
             run_as: None,
             only: None,
-            alone: Some(Alone { folder: "rules", stand_in: "groups: []\n" }),
+            alone: Some("rules"),
         }
     }
 
@@ -115,18 +108,18 @@ mod tests {
     }
 
     #[test]
-    fn only_what_was_taken_and_only_by_the_same_checker_is_stood_in_for() {
+    fn only_what_was_taken_and_only_by_the_same_checker_is_left_out() {
         let passed = PassedAlone::default();
         let old = tree(&[("prometheus.yml", "c"), ("rules/a.yml", "a"), ("rules/b.yml", "b")]);
-        let (candidate, fresh) = passed.stand_in(&check("/1/promtool"), &old);
+        let (candidate, fresh) = passed.unchecked(&check("/1/promtool"), &old);
         assert_eq!(texts(&candidate), ["c", "a", "b"]);
         passed.passed(fresh);
 
         let new = tree(&[("prometheus.yml", "c"), ("rules/a.yml", "a"), ("rules/b.yml", "B")]);
-        let (candidate, fresh) = passed.stand_in(&check("/1/promtool"), &new);
-        assert_eq!(texts(&candidate), ["c", "groups: []\n", "B"]);
+        let (candidate, fresh) = passed.unchecked(&check("/1/promtool"), &new);
+        assert_eq!(texts(&candidate), ["c", "B"]);
         assert_eq!(fresh.len(), 1);
-        let (candidate, _) = passed.stand_in(&check("/2/promtool"), &new);
+        let (candidate, _) = passed.unchecked(&check("/2/promtool"), &new);
         assert_eq!(texts(&candidate), ["c", "a", "B"]);
     }
 
@@ -147,8 +140,8 @@ mod tests {
     fn what_was_refused_is_judged_again() {
         let passed = PassedAlone::default();
         let bad = tree(&[("rules/a.yml", "bad")]);
-        drop(passed.stand_in(&check("/1/promtool"), &bad));
-        assert_eq!(texts(&passed.stand_in(&check("/1/promtool"), &bad).0), ["bad"]);
+        drop(passed.unchecked(&check("/1/promtool"), &bad));
+        assert_eq!(texts(&passed.unchecked(&check("/1/promtool"), &bad).0), ["bad"]);
     }
 
     #[test]

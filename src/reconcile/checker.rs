@@ -81,7 +81,7 @@ impl Checkers {
             let (files, fresh) = match self.alone.only(check, &component.files) {
                 Only::Known => continue,
                 Only::Fresh(file, hash) => (file, vec![hash]),
-                Only::All => self.alone.stand_in(check, &component.files),
+                Only::All => self.alone.unchecked(check, &component.files),
             };
             self.try_out(&ScratchCheck { files, check: check.clone() }).await?;
             self.alone.passed(fresh);

@@ -9,7 +9,7 @@
 
 use sha2::{Digest, Sha256};
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
+    collections::{BTreeMap, BTreeSet},
     fs,
     io::{self, Write as _},
     os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _, symlink},
@@ -92,16 +92,13 @@ pub fn stage(
     Ok(staged)
 }
 
-/// Writes `files` to the new folder `dir`, for a look only: a crash may leave any of it. Those
-/// that are alike are one file: of a thousand rule groups nearly all are the same stand-in, and to
-/// make a file costs many times what another name for it does.
+/// Writes `files` to the new folder `dir`, for a look only: a crash may leave any of it.
 ///
 /// # Errors
 /// [`TreeError`].
 pub fn write_trial(dir: &Path, files: &BTreeMap<String, File>) -> Result<PathBuf, TreeError> {
     make_dir(dir)?;
     let mut folders = BTreeSet::new();
-    let mut written: HashMap<(&[u8], u32), PathBuf> = HashMap::new();
     for (path, file) in files {
         let path = dir.join(path);
         if let Some(parent) = path.parent()
@@ -109,12 +106,7 @@ pub fn write_trial(dir: &Path, files: &BTreeMap<String, File>) -> Result<PathBuf
         {
             make_dir(parent)?;
         }
-        let like = (file.bytes.as_slice(), file.mode);
-        if written.get(&like).is_none_or(|same| fs::hard_link(same, &path).is_err()) {
-            write_new(&path, file, Durable::No).map_err(at(&path))?;
-            // Also where that one has as many names as a file may have.
-            written.insert(like, path);
-        }
+        write_new(&path, file, Durable::No).map_err(at(&path))?;
     }
     Ok(dir.to_owned())
 }
@@ -304,23 +296,6 @@ mod tests {
         put(&config, &files(&[("rules/x.yml", "s")]));
         assert_eq!(fs::read_to_string(config.join("rules/x.yml")).unwrap(), "s");
         assert_ne!(fs::metadata(config.join("rules/x.yml")).unwrap().ino(), inode);
-    }
-
-    #[test]
-    fn a_trial_has_every_file_and_one_for_all_that_are_alike() {
-        use std::os::unix::fs::MetadataExt as _;
-        let home = tempfile::tempdir().unwrap();
-        let mut tree = files(&[("a.yml", "1"), ("rules/x.yml", "r"), ("rules/y.yml", "r")]);
-        let mut secret = tree["rules/x.yml"].clone();
-        secret.mode = 0o600;
-        tree.insert("rules/z.yml".to_owned(), secret);
-        let dir = write_trial(&home.path().join("trial"), &tree).unwrap();
-        for (path, file) in &tree {
-            assert!(holds(&dir.join(path), file), "{path}");
-        }
-        let inode = |path: &str| fs::metadata(dir.join(path)).unwrap().ino();
-        assert_eq!(inode("rules/x.yml"), inode("rules/y.yml"));
-        assert_ne!(inode("rules/x.yml"), inode("rules/z.yml"), "another mode");
     }
 
     #[test]

@@ -123,7 +123,7 @@ fn config(state: &DeclaredState, checks: Map<String, Value>) -> Result<Vec<u8>, 
         "tcp_connect": {"prober": "tcp", "timeout": "5s"},
     });
     for name in asked_for(state) {
-        if let Some(module) = module(name) {
+        if let Some(module) = module(&name) {
             modules[name] = module;
         }
     }
@@ -134,13 +134,14 @@ fn config(state: &DeclaredState, checks: Map<String, Value>) -> Result<Vec<u8>, 
 }
 
 /// The modules that jobs and targets name.
-fn asked_for(state: &DeclaredState) -> BTreeSet<&str> {
+fn asked_for(state: &DeclaredState) -> BTreeSet<String> {
     let of_jobs =
         state.of(Kind::ScrapeJob).filter_map(|job| job.spec["params"]["module"].as_array());
     let of_jobs = of_jobs.flatten().filter_map(Value::as_str);
-    let labels = state.of(Kind::Target).filter_map(|target| target.spec["labels"].as_object());
-    let of_targets = labels.filter_map(|labels| labels.get("__param_module")?.as_str());
-    of_jobs.chain(of_targets).collect()
+    of_jobs
+        .map(str::to_owned)
+        .chain(crate::target_index::TargetIndex::of(state).modules.clone())
+        .collect()
 }
 
 /// Whether the nodes' prober has a module of this name.

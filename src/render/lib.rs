@@ -35,12 +35,14 @@ mod claims;
 mod dependencies;
 mod expression_check;
 mod heartbeat;
+mod parts;
 mod process;
 mod prometheus;
 mod region_rules;
 mod rules;
 mod secrets;
 mod share;
+mod target_index;
 mod targets;
 mod web_config;
 pub mod yaml;
@@ -58,7 +60,7 @@ pub use placement::{Placement, Replica};
 pub use prometheus::{PROMETHEUS, entry};
 pub use region_rules::TOTALS as REGION_TOTALS;
 pub use rendered::{
-    Alone, Around, Check, CheckArgument, Component, File, Missing, ProgramState, Reload, Rendered,
+    Around, Check, CheckArgument, Component, File, Missing, ProgramState, Reload, Rendered,
 };
 pub use rule_tests::{ScratchCheck, rule_test};
 pub use share::is_moving;
@@ -110,16 +112,7 @@ pub const NOT_READ: &[Kind] = &[
 pub fn surely_same(old: &DeclaredState, new: &DeclaredState) -> bool {
     let read = Kind::ALL.iter().filter(|kind| !NOT_READ.contains(kind));
     let read: Vec<Kind> = read.copied().collect();
-    old.meta == new.meta && old.members == new.members && shares(old, new, &read)
-}
-
-/// Whether both have the very same objects of these kinds.
-#[must_use]
-pub fn shares(old: &DeclaredState, new: &DeclaredState, kinds: &[Kind]) -> bool {
-    kinds.iter().all(|kind| match (old.resources.get(kind), new.resources.get(kind)) {
-        (Some(old), Some(new)) => old.ptr_eq(new),
-        (old, new) => old.is_none() && new.is_none(),
-    })
+    old.meta == new.meta && old.members == new.members && old.shares(new, &read)
 }
 
 /// Why a state cannot be rendered.

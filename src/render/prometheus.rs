@@ -13,8 +13,8 @@ pub(super) mod scraping;
 pub(super) use config::{FILE as CONFIG, alertmanagers};
 
 use super::{
-    Alone, Check, CheckArgument, Component, Context, File, ProgramState, Reload, RenderError,
-    Rendered, Replica, cross_target, dependencies, heartbeat,
+    Check, CheckArgument, Component, Context, File, ProgramState, Reload, RenderError, Rendered,
+    Replica, dependencies, heartbeat,
     known::{ComponentKind, ControlRequest, Port},
     placement::most_on_one,
     process::{Frame, MIB, Process, socket},
@@ -91,13 +91,12 @@ fn component(
         order: 40,
     });
     if which.0.scrapes(context.state) {
-        let elsewhere = cross_target::Groups::evaluated(context.state);
-        component.files = rules::files(context, version, |name| !elsewhere.contains(name))?;
+        component.files = rules::files(context, rules::Evaluator::Prometheus)?;
         component.files.extend(region_rules::rule_file(context)?);
         component.files.extend(dependencies::rule_file(context, version)?);
     }
     component.files.extend(heartbeat::rule_file(context, which.0.prometheus())?);
-    let config = config::file(context, which, version, &component.files, &live_dir)?;
+    let config = config::file(context, which, version, &live_dir)?;
     component.files.insert(config::FILE.to_owned(), File::new(config, None));
     component.files.extend(secrets::client_certificates(context.state));
     component.live_files = targets::files(context)?;
@@ -139,7 +138,7 @@ pub(super) fn check(frame: &Frame<'_>) -> Check {
             CheckArgument::File { prefix: String::new(), path: config::FILE.to_owned() },
         ],
     );
-    Check { alone: Some(Alone { folder: rules::DIR, stand_in: "groups: []\n" }), ..check }
+    Check { alone: Some(rules::DIR), ..check }
 }
 
 /// Watchkeep's proxy takes the path of the external URL away again, hence the route prefix.

@@ -127,18 +127,9 @@ pub struct Check {
     pub run_as: Option<RunAs>,
     /// The one file of the tree that it looks at; `None` = it may look at all.
     pub only: Option<&'static str>,
-    /// Files whose verdict hangs on nothing but themselves; `None` = there are none.
-    pub alone: Option<Alone>,
-}
-
-/// Files of a candidate tree that a checker judges one by one: what it once took it takes again,
-/// so that a change of one need not pay for all.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Alone {
-    /// The folder of the tree that holds exactly these.
-    pub folder: &'static str,
-    /// The least that the checker takes in the place of one.
-    pub stand_in: &'static str,
+    /// A folder of the tree whose files it finds by a pattern, and judges one by one. Those that have passed are left
+    /// out of later checks.
+    pub alone: Option<&'static str>,
 }
 
 /// One argument of a [`Check`].

@@ -1,22 +1,28 @@
 //! Rule groups as Prometheus' rule files: one file a group, named like it.
 
-use super::{Context, File, RenderError, spec, thanos, thresholds::Thresholds, yaml};
+use super::{
+    Build, Context, File, PROMETHEUS, RenderError, cross_target::Groups, parts::Parts, spec,
+    thanos, thresholds::Thresholds, yaml,
+};
 use promql_parser::parser::value::ValueType;
 use serde::Serialize;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_model::{
     Kind, Resource,
     label::Labels,
     matcher::Matcher,
     promql, re2,
+    shard::Spread,
     spec::{Rule, RuleGroup},
 };
 use watchkeep_scope::Projects;
 
 /// Folder of the rule files, relative to `prometheus.yml`.
 pub(super) const DIR: &str = "rules";
+/// A list would change `prometheus.yml` with every new group, and a check would need every file.
+pub(super) const PATTERN: &str = "rules/*.yml";
 
 #[derive(Serialize)]
 struct RuleFile<'a> {
@@ -46,15 +52,67 @@ pub(super) enum Which<'a> {
     All,
 }
 
-/// Relative path → file, for all groups. `version` is Prometheus' (major, minor).
+/// Who evaluates a group.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Evaluator {
+    Prometheus,
+    ThanosRule,
+}
+
+struct RuleFiles {
+    inputs: Inputs,
+    thresholds: Arc<Thresholds>,
+    files: Parts<(Evaluator, (String, File))>,
+}
+
+/// What rule files are made of, beside declared objects.
+#[derive(PartialEq)]
+struct Inputs {
+    version: (u32, u32),
+    /// Where it is no external label.
+    cluster: Option<String>,
+    is_sharded: bool,
+}
+
+/// Relative path → file, for the groups of one evaluator.
 pub(super) fn files(
     context: &Context<'_>,
-    version: (u32, u32),
-    is_wanted: impl Fn(&str) -> bool,
+    evaluator: Evaluator,
 ) -> Result<BTreeMap<String, File>, RenderError> {
-    let groups = context.state.of(Kind::RuleGroup).filter(|it| is_wanted(it.name.as_str()));
-    let thresholds = Thresholds::of(context.state);
-    groups.map(|resource| file(context, resource, version, Which::Enabled(&thresholds))).collect()
+    let (state, build) = (context.state, context.facts.builds.get(PROMETHEUS.build));
+    let version = build.map(Build::minor_version).unwrap_or_default();
+    let inputs = || Inputs {
+        version,
+        cluster: thanos::are_told_apart(context).then(|| state.meta.name.clone()),
+        is_sharded: Spread::of(state).scraping() > 1,
+    };
+    let render = |outdated: Option<&RuleFiles>| {
+        let outdated = outdated.filter(|it| it.inputs == inputs());
+        let (thresholds, elsewhere) = (Thresholds::cached(state), Groups::evaluated(state));
+        let evaluator = |group: &Resource| match elsewhere.contains(group.name.as_str()) {
+            true => Evaluator::ThanosRule,
+            false => Evaluator::Prometheus,
+        };
+        let has_same_thresholds = |group: &Resource, old: &Arc<Thresholds>| {
+            Arc::ptr_eq(old, &thresholds)
+                || !(old.may_change(group) || thresholds.may_change(group))
+        };
+        let is_valid = |group: &Resource, (before, _): &(Evaluator, _)| {
+            *before == evaluator(group)
+                && outdated.is_some_and(|it| has_same_thresholds(group, &it.thresholds))
+        };
+        let files =
+            Parts::of(state, Kind::RuleGroup, outdated.map(|it| &it.files), is_valid, |group| {
+                // Every version of Thanos reads the format of Prometheus 2.
+                let version =
+                    if evaluator(group) == Evaluator::ThanosRule { (2, 0) } else { version };
+                Ok((evaluator(group), file(context, group, version, Which::Enabled(&thresholds))?))
+            })?;
+        Ok(RuleFiles { inputs: inputs(), thresholds, files })
+    };
+    let kinds = [&[Kind::RuleGroup][..], &Thresholds::SOURCES].concat();
+    let all = state.cached_if(&kinds, |it: &RuleFiles| it.inputs == inputs(), render)?;
+    Ok(all.files.iter().filter(|it| it.0 == evaluator).map(|it| it.1.clone()).collect())
 }
 
 /// The project's dimension labels go on the group, where a rule of the same group could not

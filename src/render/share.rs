@@ -18,10 +18,7 @@
 
 use super::Context;
 use serde_json::{Map, Value, json};
-use watchkeep_model::{
-    Kind,
-    shard::{Shard, Spread},
-};
+use watchkeep_model::shard::{Shard, Spread};
 
 /// Both are gone once relabelling is done, as all names are that begin like this.
 const HASH: &str = "__tmp_watchkeep_shard";
@@ -50,8 +47,8 @@ pub(super) struct Share {
 impl Share {
     pub(super) fn of(context: &Context<'_>, shard: Shard) -> Self {
         let spread = Spread::of(context.state);
-        let mut targets = context.state.of(Kind::Target);
-        let is_named = spread.scraping() > 1 && targets.any(|it| it.spec.get("shard").is_some());
+        let is_named = spread.scraping() > 1
+            && crate::target_index::TargetIndex::of(context.state).names_shards;
         Self { shard, spread, is_named }
     }
 

@@ -3,13 +3,11 @@
 //!
 //! Prometheus watches these files: a new target needs no reload and works without us.
 
+mod declared;
+
 use super::{
-    CENTRAL_JOB, Context, EXPORTERS_JOB, File, HOSTS_JOB, OWN_JOB, RenderError,
-    blackbox_exporter::{ENCODED_ADDRESS, encoded_address},
-    claims::Claims,
-    known,
-    process::socket,
-    rules, share, spec, website_checks,
+    CENTRAL_JOB, Context, EXPORTERS_JOB, File, HOSTS_JOB, OWN_JOB, RenderError, known,
+    process::socket, rules, spec,
 };
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -19,7 +17,7 @@ use watchkeep_model::{
     host::{self, Choice},
     label::Labels,
     shard::Shard,
-    spec::{Asked, Exporter, HOST_EXPORTER, Host, Target},
+    spec::{Asked, Exporter, HOST_EXPORTER, Host},
 };
 
 #[derive(Serialize)]
@@ -35,89 +33,41 @@ pub(super) fn file_name(job: &str) -> String {
 
 /// One file for each scrape job, also for one without targets, and one for [`OWN_JOB`].
 pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, RenderError> {
-    let claims = Claims::of(context.state);
-    let mut entries: BTreeMap<String, Vec<Entry>> = BTreeMap::new();
-    for job in context.state.of(Kind::ScrapeJob) {
-        let pools = claims.pools(job.name.as_str()).map(|pool| (pool.name(), Vec::new()));
-        let before = entries.len();
-        entries.extend(pools);
-        if entries.len() == before {
-            entries.insert(job.name.as_str().to_owned(), Vec::new());
-        }
+    let mut files = declared::files(context)?;
+    files.extend(
+        context
+            .state
+            .cached_if(&HostFiles::SOURCES, |_| true, |_| HostFiles::of(context))?
+            .0
+            .clone(),
+    );
+    files.extend([write(OWN_JOB, &own(context))?]);
+    let central = central(context, &mut Projects::of(context.state))?;
+    if !central.is_empty() {
+        files.extend([write(CENTRAL_JOB, &central)?]);
     }
-    entries.insert(OWN_JOB.to_owned(), own(context));
-    let mut projects = Projects { state: context.state, labels: BTreeMap::new() };
-    let mut on_hosts = hosts(context)?;
-    if !on_hosts.is_empty() {
-        on_hosts.extend(exporters(context, &mut projects)?);
+    Ok(files)
+}
+
+struct HostFiles(Vec<(String, File)>);
+
+impl HostFiles {
+    const SOURCES: [Kind; 3] = [Kind::Host, Kind::Exporter, Kind::Project];
+
+    fn of(context: &Context<'_>) -> Result<Self, RenderError> {
+        let mut on_hosts = hosts(context)?;
+        if on_hosts.is_empty() {
+            return Ok(Self(Vec::new()));
+        }
+        on_hosts.extend(exporters(context, &mut Projects::of(context.state))?);
         let (owned, shared): (Vec<_>, Vec<_>) =
             on_hosts.into_iter().partition(|entry| entry.labels.contains_key("project"));
-        entries.insert(HOSTS_JOB.to_owned(), shared);
+        let mut files = vec![write(HOSTS_JOB, &shared)?];
         if !owned.is_empty() {
-            entries.insert(EXPORTERS_JOB.to_owned(), owned);
+            files.push(write(EXPORTERS_JOB, &owned)?);
         }
+        Ok(Self(files))
     }
-    let central = central(context, &mut projects)?;
-    if !central.is_empty() {
-        entries.insert(CENTRAL_JOB.to_owned(), central);
-    }
-    add_declared(context, &claims, &mut projects, &mut entries)?;
-    entries.into_iter().map(|(job, entries)| write(&job, &entries)).collect()
-}
-
-/// Adds each declared target to the entries of its pool.
-fn add_declared(
-    context: &Context<'_>,
-    claims: &Claims<'_>,
-    projects: &mut Projects<'_>,
-    entries: &mut BTreeMap<String, Vec<Entry>>,
-) -> Result<(), RenderError> {
-    let mut checked: BTreeMap<String, Vec<Target>> = BTreeMap::new();
-    for website in website_checks::all(context.state) {
-        if context.state.get(Kind::ScrapeJob, &website.target.job).is_some() {
-            entries.entry(website_checks::pool_name(&website.target.job)).or_default();
-        }
-        for address in &website.target.targets {
-            let target = Target { targets: Vec::new(), ..website.target.clone() };
-            checked.entry(address.clone()).or_default().push(target);
-        }
-    }
-    for resource in context.state.of(Kind::Target) {
-        let Target { job, project, mut targets, mut labels, shard, check } = spec(resource)?;
-        if job == OWN_JOB {
-            continue;
-        }
-        let pool = if let Some(check) = check {
-            labels.extend(website_checks::labels(context, resource.name.as_str(), &job, &check));
-            website_checks::pool_name(&job)
-        } else {
-            // A plain probe would write to the same series as the check of its address.
-            let is_same =
-                |it: &Target| it.job == job && it.project == project && it.labels == labels;
-            targets.retain(|it| !checked.get(it).is_some_and(|all| all.iter().any(is_same)));
-            claims.pool_of(&job, &project)
-        };
-        if let Some(of_job) = entries.get_mut(&pool) {
-            labels.extend(projects.labels(&project).clone());
-            labels.extend(shard.map(|shard| (share::NAMED.to_owned(), shard.to_string())));
-            of_job.extend(declared(context, targets, labels));
-        }
-    }
-    Ok(())
-}
-
-/// The entries of a declared target: one for all its addresses, except those that need a label of their own.
-fn declared(context: &Context<'_>, mut targets: Vec<String>, labels: Labels) -> Vec<Entry> {
-    let mut entries = Vec::new();
-    targets.retain(|address| {
-        let Some(encoded) = encoded_address(context, address) else { return true };
-        let mut labels = labels.clone();
-        labels.insert(ENCODED_ADDRESS.to_owned(), encoded);
-        entries.push(Entry { targets: vec![address.clone()], labels });
-        false
-    });
-    entries.extend((!targets.is_empty()).then_some(Entry { targets, labels }));
-    entries
 }
 
 /// The dimension labels of each project, looked up once instead of once a target.
@@ -126,7 +76,11 @@ struct Projects<'a> {
     labels: BTreeMap<String, Labels>,
 }
 
-impl Projects<'_> {
+impl<'a> Projects<'a> {
+    const fn of(state: &'a DeclaredState) -> Self {
+        Self { state, labels: BTreeMap::new() }
+    }
+
     fn labels(&mut self, project: &str) -> &Labels {
         self.labels.entry(project.to_owned()).or_insert_with(|| self.state.project_labels(project))
     }
@@ -275,20 +229,29 @@ fn entry(member: &Member, name: &str, (component, shard): (&str, Shard)) -> Entr
     Entry { targets: vec![socket(member.address, member.ports.scrape)], labels }
 }
 
-/// One entry a line, so that a difference of two versions reads well.
 fn write(job: &str, entries: &[Entry]) -> Result<(String, File), RenderError> {
-    let file = file_name(job);
+    Ok(list(job, &lines(job, entries)?))
+}
+
+/// One entry a line, so that a difference of two versions reads well. Each begins with its separator.
+fn lines(job: &str, entries: &[Entry]) -> Result<Vec<u8>, RenderError> {
     let encode = |source: serde_json::Error| RenderError::Encode {
-        file: format!("targets/{file}"),
+        file: format!("targets/{}", file_name(job)),
         reason: source.to_string(),
     };
-    let mut bytes = b"[".to_vec();
-    for (position, entry) in entries.iter().enumerate() {
-        bytes.extend_from_slice(if position == 0 { b"\n" } else { b",\n" });
+    let mut bytes = Vec::new();
+    for entry in entries {
+        bytes.extend_from_slice(b",\n");
         serde_json::to_writer(&mut bytes, entry).map_err(encode)?;
     }
-    bytes.extend_from_slice(if entries.is_empty() { b"]\n" } else { b"\n]\n" });
-    Ok((file, File::new(bytes, None)))
+    Ok(bytes)
+}
+
+fn list(job: &str, lines: &[u8]) -> (String, File) {
+    let bytes = lines
+        .strip_prefix(b",")
+        .map_or_else(|| b"[]\n".to_vec(), |lines| [b"[", lines, b"\n]\n"].concat());
+    (file_name(job), File::new(bytes, None))
 }
 
 #[cfg(test)]

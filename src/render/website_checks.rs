@@ -3,7 +3,9 @@
 //! A module may hold a login, so it must be used for its own target's addresses only. Hence the pool has none of the
 //! job's relabelling, and every declared job that may query the exporter drops targets that name such a module.
 
-use super::{Component, Context, blackbox_exporter, secrets, web_config};
+use super::{
+    Component, Context, blackbox_exporter, secrets, target_index::TargetIndex, web_config,
+};
 use serde_json::{Map, Value, json};
 use std::{ops::RangeInclusive, path::Path};
 use watchkeep_model::{
@@ -32,7 +34,8 @@ pub(super) struct Website<'a> {
 }
 
 pub(super) fn all(state: &DeclaredState) -> impl Iterator<Item = Website<'_>> {
-    state.of(Kind::Target).filter(|it| it.spec["check"].is_object()).filter_map(|object| {
+    TargetIndex::of(state).with_check.clone().into_iter().filter_map(|name| {
+        let object = state.get(Kind::Target, name.as_str())?;
         let mut target: Target = object.spec_as().ok()?;
         let check = *target.check.take()?;
         Some(Website { object, target, check })

@@ -58,7 +58,7 @@ async fn catalog(cache: &Cache, state: Arc<DeclaredState>) -> Result<Arc<Catalog
         return Ok(Arc::clone(catalog));
     }
     let of = Arc::clone(&state);
-    let catalog = Arc::new(off_runtime(move || Catalog::of(&of)).await?);
+    let catalog = off_runtime(move || Catalog::cached(&of)).await?;
     *last = Some((state, Arc::clone(&catalog)));
     Ok(catalog)
 }

@@ -13,7 +13,7 @@ mod buckets;
 mod known;
 
 use buckets::Shape;
-pub(crate) use known::MetricIndex;
+pub(crate) use known::{MetricIndex, recorded};
 
 /// Functions that give how fast a counter grows.
 const OF_COUNTERS: [&str; 3] = ["rate", "irate", "increase"];

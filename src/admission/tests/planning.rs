@@ -204,7 +204,7 @@ fn a_change_says_which_programs_notice_and_how() {
         [("prometheus".to_owned(), Effect::Targets, vec!["targets/node.json".to_owned()])]
     );
     let rules = "kind: rule-group\nname: r\nspec: {project: web, rules: [{record: a, expr: up}]}\n";
-    let files = vec!["prometheus.yml".to_owned(), "rules/r.yml".to_owned()];
+    let files = vec!["rules/r.yml".to_owned()];
     assert_eq!(effects(rules), [("prometheus".to_owned(), Effect::Reload, files)]);
     let settings = "kind: settings\nname: default\nspec: {prometheus: {retention_time: 30d}}\n";
     let process = vec!["process.json".to_owned()];

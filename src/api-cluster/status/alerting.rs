@@ -8,7 +8,6 @@ use watchkeep_admission::rules::confinement::reads_other_projects;
 use watchkeep_api_alerts::alerts::everywhere;
 use watchkeep_health::unrouted;
 use watchkeep_model::{Kind, Resource, cluster::DeclaredState, observed::Fault};
-use watchkeep_render::shares;
 use watchkeep_web::{
     AppState,
     deps::{Deps, off_runtime},
@@ -43,7 +42,7 @@ impl GroupFaults {
     fn of(&self, state: Arc<DeclaredState>) -> Vec<Fault> {
         let mut last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let faults = match last.take() {
-            Some((before, faults)) if shares(&before, &state, &[Kind::RuleGroup]) => faults,
+            Some((before, faults)) if before.shares(&state, &[Kind::RuleGroup]) => faults,
             _ => state.of(Kind::RuleGroup).filter_map(group_fault).collect(),
         };
         *last = Some((state, faults.clone()));

@@ -42,6 +42,13 @@ pub struct Catalog {
 }
 
 impl Catalog {
+    /// Computed once for all states with the same monitors and maintenances.
+    #[must_use]
+    pub fn cached(state: &DeclaredState) -> Arc<Self> {
+        let kinds = [Kind::Host, Kind::Target, Kind::Exporter, Kind::Project, Kind::Maintenance];
+        state.cached(&kinds, |_| Self::of(state))
+    }
+
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
         let monitors = monitor::all(state);

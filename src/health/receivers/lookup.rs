@@ -10,6 +10,7 @@ use std::{
 };
 use tokio::time::{Instant, timeout_at};
 use watchkeep_model::{
+    Kind,
     cluster::DeclaredState,
     label::{self, DIMENSIONS, Labels},
     matcher::Matcher,
@@ -27,8 +28,15 @@ const CONCURRENT_QUERIES: usize = 4;
 #[derive(Default)]
 pub struct AudienceCache(Mutex<HashMap<AlertingRule, Entry>>);
 
+/// The same for all states with the same objects: every write makes a new state, also that of a receipt.
+struct Version;
+
+fn version(state: &DeclaredState) -> Weak<Version> {
+    Arc::downgrade(&state.cached(Kind::ALL, |_| Version))
+}
+
 struct Entry {
-    state: Weak<DeclaredState>,
+    state: Weak<Version>,
     at: Instant,
     audiences: Arc<[Audience]>,
 }
@@ -68,7 +76,7 @@ impl AudienceCache {
         let routing = tokio::task::spawn_blocking(move || route(&of, &tree, results));
         for (rule, audiences, was_queried) in routing.await.unwrap_or_default() {
             if was_queried {
-                let (state, audiences) = (Arc::downgrade(state), Arc::clone(&audiences));
+                let (state, audiences) = (version(state), Arc::clone(&audiences));
                 self.entries().insert(rule.clone(), Entry { state, at: Instant::now(), audiences });
             }
             found.insert(rule, audiences);
@@ -81,7 +89,7 @@ impl AudienceCache {
         state: &Arc<DeclaredState>,
         rules: &[AlertingRule],
     ) -> HashMap<AlertingRule, Arc<[Audience]>> {
-        let (mut entries, state) = (self.entries(), Arc::downgrade(state));
+        let (mut entries, state) = (self.entries(), version(state));
         entries.retain(|_, entry| entry.at.elapsed() < FRESH && entry.state.ptr_eq(&state));
         let known = |rule| entries.get_key_value(rule);
         let known = rules.iter().filter_map(known);

@@ -7,11 +7,13 @@ use super::{a_moment, answer};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use std::time::Duration;
+use tokio::time::{Instant, sleep};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_observe::{exposition::samples, http::LocalHttp};
 
 /// Evaluations until a group fires again what it fired.
 const EVALUATIONS: f64 = 3.0;
+const LONGEST_REST: Duration = Duration::from_secs(10);
 /// What fired a moment ago and does not any more, although its condition holds.
 const PENDING_AGAIN: &str = "ALERTS{alertstate=\"pending\"} and ignoring (alertstate) \
      last_over_time(ALERTS{alertstate=\"firing\"}[10m])";
@@ -43,11 +45,12 @@ pub(super) async fn catch_up(http: &LocalHttp, url: &str) {
     let targets = format!("{url}/api/v1/targets?state=active");
     let metrics = format!("{url}/metrics");
     loop {
+        let began = Instant::now();
         let discovered = all_discovered(&answer(http, &metrics).await);
         if all_scraped(&answer(http, &targets).await, discovered) {
             break;
         }
-        a_moment().await;
+        rest_after(began).await;
     }
     evaluate(http, url).await;
     let query = utf8_percent_encode(PENDING_AGAIN, NON_ALPHANUMERIC);
@@ -60,9 +63,18 @@ pub(super) async fn catch_up(http: &LocalHttp, url: &str) {
 /// Returns once every rule group has restored its alerts, and was evaluated after this call. Also for Thanos Rule.
 pub(super) async fn evaluate(http: &LocalHttp, url: &str) {
     let since = Duration::from_millis(now_unix_ms()).as_secs_f64();
-    while !all_evaluated(&answer(http, &format!("{url}/metrics")).await, since) {
-        a_moment().await;
+    loop {
+        let began = Instant::now();
+        if all_evaluated(&answer(http, &format!("{url}/metrics")).await, since) {
+            return;
+        }
+        rest_after(began).await;
     }
+}
+
+/// The responses of a large site have megabytes, so polling takes at most a fiftieth of the time, within a limit.
+async fn rest_after(began: Instant) {
+    tokio::join!(a_moment(), sleep((began.elapsed() * 50).min(LONGEST_REST)));
 }
 
 /// Whether a scrape pool has received its targets. All pools get theirs in the same step.

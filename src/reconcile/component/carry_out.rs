@@ -13,6 +13,7 @@ use crate::{
     reload::{self, ReloadFailure},
     tree::{self, TreeError},
 };
+use std::sync::Arc;
 use watchkeep_model::observed::RefusedBy;
 use watchkeep_render::Component;
 
@@ -155,20 +156,23 @@ impl ComponentTask {
     }
 
     /// Folders and live files: nothing a program could refuse.
-    pub(super) async fn prepare(&self, component: &Component) -> Result<(), TreeError> {
-        let (data, live, files) =
-            (component.data_dir.clone(), component.live_dir.clone(), component.live_files.clone());
-        let (shared, run_as) = (component.shared_dir.clone(), component.process.run_as);
+    pub(super) async fn prepare(&self, component: &Arc<Component>) -> Result<(), TreeError> {
+        let component = Arc::clone(component);
         let work = move || {
-            make_data_dir(&data, run_as)?;
-            shared.map_or(Ok(()), |dir| make_data_dir(&dir, run_as))?;
-            live.map_or(Ok(false), |dir| tree::write_live(&dir, &files)).map(|_| ())
+            let Component { data_dir, shared_dir, live_dir, live_files, process, .. } = &*component;
+            make_data_dir(data_dir, process.run_as)?;
+            shared_dir.iter().try_for_each(|dir| make_data_dir(dir, process.run_as))?;
+            live_dir.iter().try_for_each(|dir| tree::write_live(dir, live_files).map(drop))
         };
         tokio::task::spawn_blocking(work).await.unwrap_or(Ok(()))
     }
 
     /// Nothing to refuse either: targets say so when a password is missing.
-    pub(super) async fn fill_secrets(&mut self, component: &Component) {
+    pub(super) async fn fill_secrets(&mut self, component: &Arc<Component>) {
+        if component.secrets.is_empty() {
+            self.without.clear();
+            return;
+        }
         let (files, component) = (self.parts.secret_files.clone(), component.clone());
         let before = std::mem::take(&mut self.without);
         let fill = move || files.fill(&component, &before);

@@ -93,6 +93,8 @@ pub struct ComponentTask {
     without: Vec<Fault>,
     /// Index with which an unbroken row of refusals began.
     refused_since: Option<u64>,
+    /// What was rendered when the live files were last compared with the disk, and when that was.
+    prepared: Option<(Arc<Component>, Version, Instant)>,
 }
 
 impl ComponentTask {
@@ -118,6 +120,7 @@ impl ComponentTask {
             without: Vec::new(),
             live_spec: known.map(|entry| entry.spec),
             refusal: None,
+            prepared: None,
         }
     }
 
@@ -162,17 +165,32 @@ impl ComponentTask {
 
     async fn pass(&mut self, wanted: &DesiredComponent) {
         let component = &*wanted.component;
-        let version = Version {
-            files: tree::hash(&component.files),
-            process: process_hash(&component.process),
-        };
+        // Every declared change starts a pass, and few change what is rendered.
+        let prepared = self
+            .prepared
+            .take()
+            .filter(|(of, _, at)| Arc::ptr_eq(of, &wanted.component) && at.elapsed() < LOOK_AGAIN);
+        let version = prepared.as_ref().map_or_else(
+            || Version {
+                files: tree::hash(&component.files),
+                process: process_hash(&component.process),
+            },
+            |(_, version, _)| version.clone(),
+        );
         if self.refusal.as_ref().and_then(|r| r.retry).is_some_and(|at| Instant::now() >= at) {
             self.present.refused = None;
         }
         self.failed = self.failed.take().filter(|failed| !failed.is_worth_a_try(now_unix_ms()));
-        self.fill_secrets(component).await;
-        let outcome = match self.prepare(component).await {
-            Ok(()) => self.carry_out(component, &version, wanted.index).await,
+        self.fill_secrets(&wanted.component).await;
+        let prepared = match prepared {
+            Some((.., at)) => Ok(at),
+            None => self.prepare(&wanted.component).await.map(|()| Instant::now()),
+        };
+        let outcome = match prepared {
+            Ok(at) => {
+                self.prepared = Some((Arc::clone(&wanted.component), version.clone(), at));
+                self.carry_out(component, &version, wanted.index).await
+            }
             Err(error) => Err(Refusal::passing(&error)),
         };
         match outcome {

@@ -7,7 +7,8 @@ use super::previous_state::Change;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::{
     Kind, Resource,
-    cluster::DeclaredState,
+    cluster::{DeclaredState, dimension_labels},
+    label::Labels,
     spec::{Settings, Target},
 };
 
@@ -41,7 +42,9 @@ impl Scope {
             match entry.key.kind {
                 Kind::ScrapeJob if before.is_some() => scope.all(entry.key.name.as_str()),
                 Kind::Target => scope.target(before, after),
-                Kind::Project => scope.project(&change.before, entry.key.name.as_str()),
+                Kind::Project if labels(before) != labels(after) => {
+                    scope.project(&change.before, entry.key.name.as_str())
+                }
                 Kind::Settings if scrapes_otherwise(before, after) => {
                     for job in change.before.of(Kind::ScrapeJob) {
                         scope.all(job.name.as_str());
@@ -86,10 +89,8 @@ impl Scope {
 
     /// A project's labels go on its targets, where relabelling can see them.
     fn project(&mut self, before: &DeclaredState, project: &str) {
-        for resource in before.of(Kind::Target) {
-            if let Ok(target) = resource.spec_as::<Target>()
-                && target.project == project
-            {
+        for resource in before.of(Kind::Target).filter(|it| it.spec["project"] == project) {
+            if let Ok(target) = resource.spec_as::<Target>() {
                 self.only(&target.job, target.targets);
             }
         }
@@ -100,6 +101,10 @@ impl Scope {
 pub fn declared(state: &DeclaredState) -> impl Iterator<Item = (String, String)> {
     let targets = state.of(Kind::Target).filter_map(|target| target.spec_as::<Target>().ok());
     targets.flat_map(|it| it.targets.into_iter().map(move |address| (it.job.clone(), address)))
+}
+
+fn labels(project: Option<&Resource>) -> Option<Labels> {
+    project.map(|it| dimension_labels(it.name.as_str(), &it.spec))
 }
 
 fn scrapes_otherwise(before: Option<&Resource>, after: Option<&Resource>) -> bool {

@@ -1,7 +1,7 @@
 //! `prometheus.yml`.
 
 use super::{Which, remote, retention, scraping};
-use crate::{ALERTMANAGER, Context, File, RenderError, process::socket, thanos, web_config, yaml};
+use crate::{ALERTMANAGER, Context, RenderError, process::socket, rules, thanos, web_config, yaml};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, path::Path};
@@ -14,7 +14,7 @@ struct Config<'a> {
     global: Global<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
     storage: Option<Value>,
-    rule_files: Vec<&'a String>,
+    rule_files: [&'static str; 1],
     alerting: Alerting,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     remote_write: Vec<Value>,
@@ -41,7 +41,6 @@ pub(super) fn file(
     context: &Context<'_>,
     which: Which,
     version: (u32, u32),
-    rule_files: &BTreeMap<String, File>,
     live_dir: &Path,
 ) -> Result<Vec<u8>, RenderError> {
     let settings = &context.settings.prometheus;
@@ -61,7 +60,7 @@ pub(super) fn file(
                 external_labels: external_labels(context, which),
             },
             storage,
-            rule_files: rule_files.keys().collect(),
+            rule_files: [rules::PATTERN],
             alerting: Alerting {
                 alert_relabel_configs: if thanos::are_told_apart(context) {
                     thanos::alert_relabeling(context)

@@ -178,7 +178,7 @@ impl Builder<'_> {
 
     fn teams(&self) -> Result<Vec<Branch>, RenderError> {
         let mut branches = Vec::new();
-        for resource in self.state.of(Kind::Project) {
+        for resource in self.state.of(Kind::Project).filter(|it| it.spec["team"].is_string()) {
             let project: Project = spec(resource)?;
             let team = project.team.and_then(|name| self.state.get(Kind::Team, &name));
             let Some(team) = team else { continue };

@@ -6,7 +6,7 @@
 //! which that holds.
 
 use super::{Branch, Matching, tree};
-use crate::{RenderError, shares};
+use crate::RenderError;
 use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind,
@@ -72,7 +72,7 @@ pub struct Notified {
 /// # Errors
 /// [`RenderError::Spec`]: a stored object does not have the shape of its kind.
 pub fn shifts(before: &DeclaredState, after: &DeclaredState) -> Result<Vec<Shift>, RenderError> {
-    if shares(before, after, &ASKED) {
+    if before.shares(after, &ASKED) {
         return Ok(Vec::new());
     }
     let (old, new) = (tree(before)?, tree(after)?);

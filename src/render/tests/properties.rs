@@ -2,7 +2,8 @@
 
 use crate::{NOT_READ, RenderError, fixture, render, surely_same};
 use proptest::prelude::*;
-use watchkeep_model::{Kind, NodeId};
+use serde_json::{Value, json};
+use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, derived::Derived};
 
 proptest! {
     #[test]
@@ -21,6 +22,109 @@ proptest! {
         prop_assert_eq!(&expected, &render(&shuffled, NodeId(node), &facts).unwrap());
         prop_assert_eq!(&expected, &render(&shuffled, NodeId(node), &facts).unwrap());
     }
+}
+
+/// One of a few objects that depend on each other, in one of a few forms; the last form is its deletion.
+fn object(which: usize, n: usize, form: usize) -> (Kind, String, Option<Value>) {
+    let project = format!("p{}", (n + form) % 2);
+    let address = format!("https://site-{}.example/a+b", form % 2);
+    let expr = ["up == 0", "sum(up) > 3", "probe_success == 0", "total > 5"][form % 4];
+    let (kind, name, spec) = match which {
+        0 => (
+            Kind::Project,
+            "p",
+            json!({"title": format!("T{form}"), "environment": format!("e{}", form / 2)}),
+        ),
+        1 => (
+            Kind::Target,
+            "t",
+            json!({"job": "job0", "project": project, "targets": [address], "shard": (form == 3).then_some(0)}),
+        ),
+        2 => (
+            Kind::Target,
+            "c",
+            json!({"job": "job0", "project": project, "targets": [address], "check": {"alert_after": format!("{}m", form + 1)}}),
+        ),
+        3 => (
+            Kind::ScrapeJob,
+            "job",
+            json!({"honor_labels": form.is_multiple_of(2), "scrape_timeout": format!("{}s", form + 1)}),
+        ),
+        4 => (
+            Kind::RuleGroup,
+            "g",
+            json!({"project": project, "rules": [{"alert": format!("A{n}"), "expr": expr}]}),
+        ),
+        5 => (
+            Kind::RuleGroup,
+            "r",
+            json!({"project": project, "rules": [{"record": "total", "expr": expr}]}),
+        ),
+        6 => (
+            Kind::Threshold,
+            "h",
+            json!({"alert": format!("A{n}"), "project": project, "value": form}),
+        ),
+        7 => (
+            Kind::Host,
+            "m",
+            json!({"agent": format!("{n:032}"), "address": format!("127.0.0.{}", form + 1), "port": 8422}),
+        ),
+        8 => (
+            Kind::Exporter,
+            "e",
+            json!({"program": "redis_exporter", "project": project, "hosts": [format!("m{n}")]}),
+        ),
+        _ => {
+            let prometheus =
+                json!({"shards": form % 2 + 1, "scrape_timeout": format!("{}s", form + 1)});
+            return (Kind::Settings, "default".to_owned(), Some(json!({"prometheus": prometheus})));
+        }
+    };
+    (kind, format!("{name}{n}"), (form < 4).then_some(spec))
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(48))]
+
+    #[test]
+    fn rendering_after_each_change_equals_rendering_from_nothing(
+        changes in prop::collection::vec((0..10_usize, 0..2_usize, 0..5_usize, 0..12_u8), 20..60),
+    ) {
+        let mut state = fixture::cluster(1);
+        let (mut facts, other) = (fixture::facts(), fixture::with_thanos());
+        for (which, n, form, machine) in changes {
+            match object(which, n, form) {
+                (kind, name, Some(spec)) => fixture::put(&mut state, kind, &name, spec),
+                (kind, name, None) => drop(state.resources.entry(kind).or_default().remove(name.as_str())),
+            }
+            match machine {
+                0 => facts = other.clone(),
+                1 => facts.builds.values_mut().for_each(|build| build.version = format!("{}.0.0", form % 4)),
+                // Not every state is rendered.
+                2 | 3 => continue,
+                _ => {}
+            }
+            let fresh = DeclaredState { derived: Derived::default(), ..state.clone() };
+            prop_assert_eq!(render(&state, NodeId(1), &facts).unwrap(), render(&fresh, NodeId(1), &facts).unwrap());
+        }
+    }
+}
+
+#[test]
+fn the_title_of_a_project_changes_no_byte() {
+    let mut before = fixture::cluster(3);
+    fixture::shop(&mut before);
+    let mut after = DeclaredState { derived: Derived::default(), ..before.clone() };
+    for project in before.of(Kind::Project) {
+        let mut spec = Value::clone(&project.spec);
+        spec["title"] = "Another".into();
+        fixture::put(&mut after, Kind::Project, project.name.as_str(), spec);
+    }
+    assert!(surely_same(&before, &after));
+    let [before, after] =
+        [before, after].map(|state| render(&state, NodeId(1), &fixture::facts()).unwrap());
+    assert_eq!(before, after);
 }
 
 #[test]

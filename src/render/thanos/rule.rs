@@ -6,8 +6,7 @@
 use super::{BUILD, RULE, bucket, labels, server_tls};
 use crate::{
     Component, Context, File, PROMETHEUS, ProgramState, Reload, RenderError, Rendered, Replica,
-    cross_target::{self, Groups},
-    heartbeat,
+    cross_target, heartbeat,
     known::{ComponentKind, Port},
     process::{Frame, MIB, Process, socket},
     prometheus::{self, api},
@@ -65,13 +64,11 @@ fn component(
         stop_grace: Duration::from_mins(1),
         order: 52,
     });
-    let groups = Groups::evaluated(context.state);
-    // In the format of Prometheus 2, which every version of Thanos and promtool reads.
-    component.files = rules::files(context, (2, 0), |name| groups.contains(name))?;
+    component.files = rules::files(context, rules::Evaluator::ThanosRule)?;
     component.files.extend(heartbeat::rule_file(context, RULE)?);
     // The groups return to Prometheus with one shard, so promtool judges them.
     if let Ok(checker) = Frame::sharing(context, PROMETHEUS.build, RULE, &["promtool"]) {
-        let list = json!({"rule_files": component.files.keys().collect::<Vec<_>>()});
+        let list = json!({"rule_files": [rules::PATTERN]});
         let list = File::new(yaml::file(prometheus::CONFIG, &list)?, None);
         component.files.insert(prometheus::CONFIG.to_owned(), list);
         component.checks.push(prometheus::check(&checker));
@@ -105,7 +102,7 @@ fn arguments(
     let mut args = vec![
         "rule".to_owned(),
         frame.data_flag("--data-dir"),
-        frame.config_flag("--rule-file", &format!("{}/*.yml", rules::DIR)),
+        frame.config_flag("--rule-file", rules::PATTERN),
         format!("--eval-interval={}", settings.evaluation_interval),
         format!("--tsdb.retention={}", settings.retention_time),
         // As in Prometheus: otherwise alerts with a short `for` are pending again after a restart.

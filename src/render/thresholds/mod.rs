@@ -17,9 +17,10 @@ use rule::{INSTANCE, Selector};
 use std::{
     cmp::{Ordering, Reverse},
     collections::BTreeMap,
+    sync::Arc,
 };
 use watchkeep_model::{
-    Kind,
+    Kind, Resource,
     cluster::DeclaredState,
     label::Labels,
     matcher::Matcher,
@@ -135,6 +136,27 @@ pub struct Thresholds {
 }
 
 impl Thresholds {
+    /// The kinds that they are read from.
+    pub(crate) const SOURCES: [Kind; 5] =
+        [Kind::Threshold, Kind::Target, Kind::Host, Kind::Exporter, Kind::Project];
+
+    pub(crate) fn cached(state: &DeclaredState) -> Arc<Self> {
+        state.cached(&Self::SOURCES, |_| Self::of(state))
+    }
+
+    /// Whether they are about any rule of a group.
+    pub(crate) fn may_change(&self, group: &Resource) -> bool {
+        let mut rules = group.spec["rules"].as_array().into_iter().flatten();
+        rules.any(|rule| {
+            self.is_about(rule["alert"].as_str(), rule["expr"].as_str().unwrap_or_default())
+        })
+    }
+
+    fn is_about(&self, alert: Option<&str>, expression: &str) -> bool {
+        alert.is_some_and(|it| self.by_alert.contains_key(it))
+            || !self.delays.is_empty() && expression.contains("probe_success")
+    }
+
     /// All of them.
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {

@@ -20,10 +20,7 @@ impl Thresholds {
         let mut rules = std::mem::take(&mut group.rules);
         let mut copies = Vec::new();
         for rule in &mut rules {
-            let has_thresholds =
-                rule.alert.as_ref().is_some_and(|it| self.by_alert.contains_key(it));
-            let may_have_delays = !self.delays.is_empty() && rule.expr.contains("probe_success");
-            if has_thresholds || may_have_delays {
+            if self.is_about(rule.alert.as_deref(), &rule.expr) {
                 let parsed = AlertRule::new(state, group, rule);
                 copies.extend(parsed.and_then(|it| self.rewrite(&it, rule)).unwrap_or_default());
             }

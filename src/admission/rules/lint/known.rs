@@ -1,9 +1,10 @@
 //! What is known of metrics: what targets say of theirs, and what rules record.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, sync::Arc};
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
+    derived::PerObject,
     metric::{MetricFacts, MetricKind},
     spec::RuleGroup,
 };
@@ -22,6 +23,16 @@ const SYNTHETIC: [&str; 10] = [
     "ALERTS_FOR_STATE",
 ];
 
+/// The metrics that the enabled rules of a group record.
+pub(crate) struct Recorded(Vec<String>);
+
+pub(crate) fn recorded(state: &DeclaredState) -> Arc<PerObject<Recorded>> {
+    state.per_object(Kind::RuleGroup, |group| {
+        let rules = group.spec_as::<RuleGroup>().into_iter().flat_map(|group| group.rules);
+        Recorded(rules.filter(|rule| !rule.disabled).filter_map(|rule| rule.record).collect())
+    })
+}
+
 /// What is known of metrics: scraped ones and recorded ones.
 pub(crate) struct MetricIndex<'a> {
     facts: &'a dyn MetricFacts,
@@ -30,11 +41,10 @@ pub(crate) struct MetricIndex<'a> {
 
 impl<'a> MetricIndex<'a> {
     pub(crate) fn of(state: &DeclaredState, facts: &'a dyn MetricFacts) -> Self {
-        let groups = state.of(Kind::RuleGroup);
-        let rules = groups.filter_map(|group| group.spec_as::<RuleGroup>().ok());
-        let running = rules.flat_map(|group| group.rules).filter(|rule| !rule.disabled);
-        let recorded = running.filter_map(|rule| rule.record);
-        Self { facts, recorded: recorded.collect() }
+        Self {
+            facts,
+            recorded: recorded(state).values.values().flat_map(|it| it.0.clone()).collect(),
+        }
     }
 
     /// Type of a series by its name, also of one that a family's type implies.

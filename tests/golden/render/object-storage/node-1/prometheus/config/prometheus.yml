@@ -6,7 +6,8 @@ global:
   external_labels:
     watchkeep_origin: 0011223344556677/1
     watchkeep_replica: a
-rule_files: []
+rule_files:
+- rules/*.yml
 alerting:
   alert_relabel_configs:
   - source_labels:

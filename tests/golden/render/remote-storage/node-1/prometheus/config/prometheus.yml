@@ -6,7 +6,8 @@ global:
   external_labels:
     cluster: lab$$1
     replica: a
-rule_files: []
+rule_files:
+- rules/*.yml
 alerting:
   alert_relabel_configs:
   - action: labeldrop

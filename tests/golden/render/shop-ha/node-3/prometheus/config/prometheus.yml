@@ -7,7 +7,7 @@ global:
     cluster: lab$$1
     replica: b
 rule_files:
-- rules/web.yml
+- rules/*.yml
 alerting:
   alert_relabel_configs:
   - action: labeldrop

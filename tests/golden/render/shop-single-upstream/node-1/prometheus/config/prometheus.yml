@@ -12,7 +12,7 @@ storage:
       time: 15d
       size: 60GB
 rule_files:
-- rules/web.yml
+- rules/*.yml
 alerting:
   alert_relabel_configs:
   - action: labeldrop

@@ -5,7 +5,8 @@ global:
   evaluation_interval: 15s
   external_labels:
     watchkeep_replica: a
-rule_files: []
+rule_files:
+- rules/*.yml
 alerting:
   alert_relabel_configs:
   - source_labels:

@@ -6,7 +6,8 @@ global:
   external_labels:
     watchkeep_replica: b
     watchkeep_shard: "1"
-rule_files: []
+rule_files:
+- rules/*.yml
 alerting:
   alert_relabel_configs:
   - source_labels:

@@ -1,0 +1,126 @@
+//! The lists of the declared scrape jobs.
+
+use super::{Entry, Projects, lines, list};
+use crate::{
+    Build, Context, File, OWN_JOB, RenderError,
+    blackbox_exporter::{BLACKBOX_EXPORTER, ENCODED_ADDRESS, encoded_address},
+    claims::Claims,
+    parts::Parts,
+    share, spec, website_checks,
+};
+use std::collections::BTreeMap;
+use watchkeep_model::{Kind, Resource, label::Labels, spec::Target};
+
+const SOURCES: [Kind; 4] = [Kind::Target, Kind::ScrapeJob, Kind::Project, Kind::Settings];
+
+struct Lists {
+    /// Addresses are encoded for its version.
+    prober: Option<Build>,
+    targets: Parts<Lines>,
+    files: BTreeMap<String, File>,
+}
+
+/// One target's part of a list.
+struct Lines {
+    job: String,
+    project: String,
+    has_check: bool,
+    /// A check of another target has one of its addresses.
+    is_checked_elsewhere: bool,
+    bytes: Vec<u8>,
+}
+
+/// For each address with website checks: their targets.
+type Checked = BTreeMap<String, Vec<Target>>;
+
+/// One file for each pool, also without targets.
+pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, RenderError> {
+    let (state, prober) = (context.state, context.facts.builds.get(BLACKBOX_EXPORTER.build));
+    let has_same_prober = |lists: &Lists| lists.prober.as_ref() == prober;
+    let render = |outdated: Option<&Lists>| {
+        let (mut checked, mut projects) = (Checked::new(), Projects::of(state));
+        for website in website_checks::all(state) {
+            for address in &website.target.targets {
+                let target = Target { targets: Vec::new(), ..website.target.clone() };
+                checked.entry(address.clone()).or_default().push(target);
+            }
+        }
+        let outdated = outdated.filter(|it| has_same_prober(it)).map(|it| &it.targets);
+        // What has to do with a check depends on other objects.
+        let is_valid = |target: &Resource, it: &Lines| {
+            !(it.has_check || it.is_checked_elsewhere || is_checked(target, &checked))
+        };
+        let make = |target: &Resource| of_target(context, target, &checked, &mut projects);
+        let targets = Parts::of(state, Kind::Target, outdated, is_valid, make)?;
+        Ok(Lists { prober: prober.cloned(), files: join(context, &targets), targets })
+    };
+    Ok(state.cached_if(&SOURCES, has_same_prober, render)?.files.clone())
+}
+
+fn is_checked(target: &Resource, checked: &Checked) -> bool {
+    let mut addresses = target.spec["targets"].as_array().into_iter().flatten();
+    addresses.any(|address| address.as_str().is_some_and(|it| checked.contains_key(it)))
+}
+
+fn of_target(
+    context: &Context<'_>,
+    resource: &Resource,
+    checked: &Checked,
+    projects: &mut Projects<'_>,
+) -> Result<Lines, RenderError> {
+    let Target { job, project, mut targets, mut labels, shard, check } = spec(resource)?;
+    if let Some(check) = &check {
+        labels.extend(website_checks::labels(context, resource.name.as_str(), &job, check));
+    } else {
+        // A plain probe would write to the same series as the check of its address.
+        let is_same = |it: &Target| it.job == job && it.project == project && it.labels == labels;
+        targets.retain(|it| !checked.get(it).is_some_and(|all| all.iter().any(is_same)));
+    }
+    labels.extend(projects.labels(&project).clone());
+    labels.extend(shard.map(|shard| (share::NAMED.to_owned(), shard.to_string())));
+    let bytes = lines(&job, &entries(context, targets, labels))?;
+    Ok(Lines {
+        job,
+        project,
+        has_check: check.is_some(),
+        is_checked_elsewhere: is_checked(resource, checked),
+        bytes,
+    })
+}
+
+/// The entries of a declared target: one for all its addresses, except those that need a label of their own.
+fn entries(context: &Context<'_>, mut targets: Vec<String>, labels: Labels) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    targets.retain(|address| {
+        let Some(encoded) = encoded_address(context, address) else { return true };
+        let mut labels = labels.clone();
+        labels.insert(ENCODED_ADDRESS.to_owned(), encoded);
+        entries.push(Entry { targets: vec![address.clone()], labels });
+        false
+    });
+    entries.extend((!targets.is_empty()).then_some(Entry { targets, labels }));
+    entries
+}
+
+fn join(context: &Context<'_>, targets: &Parts<Lines>) -> BTreeMap<String, File> {
+    let claims = Claims::of(context.state);
+    let mut pools: BTreeMap<String, Vec<u8>> = BTreeMap::new();
+    for job in context.state.of(Kind::ScrapeJob) {
+        let before = pools.len();
+        pools.extend(claims.pools(job.name.as_str()).map(|pool| (pool.name(), Vec::new())));
+        if pools.len() == before {
+            pools.insert(job.name.to_string(), Vec::new());
+        }
+    }
+    for Lines { job, project, has_check, bytes, .. } in
+        targets.iter().filter(|it| it.job != OWN_JOB)
+    {
+        let pool = match has_check {
+            false => pools.get_mut(&claims.pool_of(job, project)),
+            true if context.state.get(Kind::ScrapeJob, job).is_none() => None,
+            true => Some(pools.entry(website_checks::pool_name(job)).or_default()),
+        };
+        pool.into_iter().for_each(|pool| pool.extend_from_slice(bytes));
+    }
+    pools.iter().map(|(pool, lines)| list(pool, lines)).collect()
+}
