@@ -71,10 +71,14 @@ impl Groups {
     }
 }
 
-/// Whether the cluster has a Thanos Rule. After a return to one shard it stays for as long as the former shards, with
-/// the series that it has recorded.
+/// Whether Thanos Rule has anything to evaluate, and is missed if it does not run.
 #[must_use]
 pub fn has_evaluator(state: &DeclaredState) -> bool {
+    !Groups::evaluated(state).0.is_empty()
+}
+
+/// Whether it may have recorded series. After a return to one shard they are kept as long as the former shards.
+pub(crate) fn may_have_series(state: &DeclaredState) -> bool {
     Shard::count(state) > 1 && !Groups::declared(state).0.is_empty()
 }
 

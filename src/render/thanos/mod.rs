@@ -71,9 +71,13 @@ pub struct Source<'a> {
     pub member: &'a Member,
 }
 
-/// The sidecars of all shards, and both replicas of Rule where it runs.
+/// The sidecars of all shards, and both replicas of Rule where it evaluates anything.
 #[must_use]
 pub fn sources(state: &DeclaredState) -> Vec<Source<'_>> {
+    sources_with(state, cross_target::has_evaluator(state))
+}
+
+fn sources_with(state: &DeclaredState, has_rule: bool) -> Vec<Source<'_>> {
     let mut sources = Vec::new();
     for ((shard, _), node) in Placement::of(state).prometheus {
         let Some(member) = state.members.get(&node) else { continue };
@@ -83,7 +87,7 @@ pub fn sources(state: &DeclaredState) -> Vec<Source<'_>> {
             member,
         };
         sources.push(source(shard.prometheus(), shard.ports(&member.ports).grpc));
-        if shard == Shard::FIRST && cross_target::has_evaluator(state) {
+        if shard == Shard::FIRST && has_rule {
             sources.push(source(RULE, member.ports.thanos_rule_grpc));
         }
     }

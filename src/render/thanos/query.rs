@@ -1,6 +1,6 @@
 //! Query: asks the sidecars of all replicas, and the object store, and makes one answer of theirs.
 
-use super::{BUILD, QUERY, labels, runs, server_tls, sources, store_of, uploads};
+use super::{BUILD, QUERY, labels, runs, server_tls, sources_with, store_of, uploads};
 use crate::{
     Component, Context, File, RenderError, Rendered,
     known::{ComponentKind, Port},
@@ -95,7 +95,7 @@ fn component(context: &Context<'_>, frame: &Frame<'_>) -> Result<Component, Rend
 fn endpoints(context: &Context<'_>) -> Value {
     let tls = &context.facts.component_tls;
     let store = uploads(context).then(|| store_of(context.member));
-    let endpoints: Vec<Value> = sources(context.state)
+    let endpoints: Vec<Value> = sources_with(context.state, super::rule::runs(context))
         .into_iter()
         .map(|source| source.address)
         .chain(store)

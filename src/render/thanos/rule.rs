@@ -34,15 +34,18 @@ pub(crate) static THANOS_RULE: ComponentKind = ComponentKind {
     api: &[api::RULES, api::ALERTS],
     told: &[],
     made_of: &[Kind::RuleGroup, Kind::Threshold],
-    is_on: |context, member, _| {
-        context.placement.has(member.id, Shard::FIRST) && cross_target::has_evaluator(context.state)
-    },
+    is_on: |context, member, _| context.placement.has(member.id, Shard::FIRST) && runs(context),
     add,
 };
 
+pub(super) fn runs(context: &Context<'_>) -> bool {
+    cross_target::has_evaluator(context.state)
+        || super::runs(context) && cross_target::may_have_series(context.state)
+}
+
 fn add(context: &Context<'_>, rendered: &mut Rendered) -> Result<(), RenderError> {
     let first = context.placement.on(context.member.id).find(|(shard, _)| *shard == Shard::FIRST);
-    let Some((_, replica)) = first.filter(|_| cross_target::has_evaluator(context.state)) else {
+    let Some((_, replica)) = first.filter(|_| runs(context)) else {
         return Ok(());
     };
     let frame = Frame::sharing(context, BUILD, RULE, &["thanos"]);
@@ -65,7 +68,9 @@ fn component(
         order: 52,
     });
     component.files = rules::files(context, rules::Evaluator::ThanosRule)?;
-    component.files.extend(heartbeat::rule_file(context, RULE)?);
+    if cross_target::has_evaluator(context.state) {
+        component.files.extend(heartbeat::rule_file(context, RULE)?);
+    }
     // The groups return to Prometheus with one shard, so promtool judges them.
     if let Ok(checker) = Frame::sharing(context, PROMETHEUS.build, RULE, &["promtool"]) {
         let list = json!({"rule_files": [rules::PATTERN]});
@@ -142,4 +147,31 @@ fn alertmanager(entry: &Value) -> Value {
         "static_configs": entry["static_configs"][0]["targets"],
         "timeout": entry["timeout"],
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{fixture, render};
+    use watchkeep_model::{NodeId, UnixMs, shard::Settled};
+
+    #[test]
+    fn after_a_return_to_one_shard_it_only_keeps_its_series_and_is_not_missed() {
+        let mut state = fixture::cluster(1);
+        let rules = json!({"project": "web", "rules": [{"record": "all", "expr": "sum(up)"}]});
+        fixture::put(&mut state, Kind::RuleGroup, "sum", rules);
+        for (shards, evaluator) in [(2, RULE), (1, "prometheus")] {
+            state.meta.settled = Some(Settled { shards, running: 2, since: UnixMs(0) });
+            let all = render(&state, NodeId(1), &fixture::with_thanos()).unwrap().components;
+            let with_group = all.values().filter(|it| it.files.contains_key("rules/sum.yml"));
+            assert_eq!(with_group.map(|it| it.name.as_str()).collect::<Vec<_>>(), [evaluator]);
+            let endpoints = &all[crate::thanos::QUERY].live_files["endpoints.yml"].bytes;
+            assert!(
+                all.contains_key(RULE) && str::from_utf8(endpoints).unwrap().contains(":10910")
+            );
+            assert_eq!(cross_target::has_evaluator(&state), shards == 2);
+            let without_thanos = render(&state, NodeId(1), &fixture::facts()).unwrap();
+            assert_eq!(without_thanos.missing.iter().any(|it| it.name == RULE), shards == 2);
+        }
+    }
 }
