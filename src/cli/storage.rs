@@ -125,15 +125,21 @@ fn shown(state: &Value) -> String {
     if state["type"].is_null() {
         return format!("no place is declared; see `watchkeep manual cluster`\n{local}");
     }
-    let part = |name: &str, fields: &[&str]| match state[name].as_array() {
-        Some(items) if !items.is_empty() => format!("\n{name}\n{}", table(&state[name], fields)),
+    let part = |name: &str, note: &str, fields: &[&str]| match state[name].as_array() {
+        Some(items) if !items.is_empty() => {
+            format!("\n{name}{note}\n{}", table(&state[name], fields))
+        }
         _ => String::new(),
     };
     let uploads = match uploads_nothing(state) {
         true => "\nno node runs Thanos, so nothing is uploaded\n".to_owned(),
-        false => part("uploads", &["node", "program", "blocks", "last", "error"]),
+        false => part(
+            "uploads",
+            " (since each sidecar started)",
+            &["node", "program", "blocks", "last", "error"],
+        ),
     };
-    let stores = part("stores", &["node", "blocks", "left_out", "error"]);
+    let stores = part("stores", "", &["node", "blocks", "left_out", "error"]);
     let compact = json!([state["compact"]]);
     let compact = match state["compact"].is_null() {
         true => "nobody compacts at the moment\n".to_owned(),
@@ -155,7 +161,11 @@ fn shown(state: &Value) -> String {
         Some(n @ 1..) => format!("\nblocks of another cluster, which graphs show, too: {n}\n"),
         _ => String::new(),
     };
-    let nodes = part("nodes", &["node", "state", "free", "pieces", "waiting", "error"]);
+    let nodes = part(
+        "nodes",
+        " (FREE is that of the disk)",
+        &["node", "state", "free", "pieces", "waiting", "error"],
+    );
     format!(
         "series are kept in {place}\n{uploads}{stores}\ncompact\n{compact}\
          {gaps}{overlaps}{foreign}{nodes}{local}"
@@ -191,6 +201,8 @@ fn place(text: &str) -> Result<Value, Stop> {
 
 fn table(list: &Value, fields: &[&str]) -> String {
     let shown = |item: &Value, field: &str| match item[field].as_u64() {
+        // Counts of a program that does not respond arrive as 0.
+        Some(0) if item["error"].as_str().is_some_and(|it| !it.is_empty()) => "?".to_owned(),
         Some(bytes) if field == "free" => format!("{} GiB", bytes >> 30),
         Some(bytes) if field == "size" => size(bytes),
         _ => cell(&item[field]),
@@ -237,12 +249,14 @@ mod tests {
         assert!(shown(&json!({"type": null})).contains("no place is declared"));
         let state = json!({"type": "s3", "place": "s3.example/metrics", "uploads": [
             {"node": "a", "program": "prometheus", "blocks": 3, "last": null, "error": ""}],
-            "stores": [], "compact": {"node": "b", "halted": true, "error": "overlaps"},
+            "stores": [{"node": "d", "blocks": 0, "left_out": 0, "error": "unreachable"}],
+            "compact": {"node": "b", "halted": true, "error": "overlaps"},
             "blocks": {"gaps": [], "gaps_total": 0, "foreign": 4, "overlaps_total": 21, "overlaps": [
                 {"from": "06:00", "to": "08:00", "program": null, "blocks": ["01A", "01B"]}]}});
         let text = shown(&state);
         assert!(text.contains("a     prometheus  3") && text.contains("overlaps"), "{text}");
         assert!(!text.contains("nodes") && !text.contains("without metrics"), "{text}");
+        assert!(text.contains("d     ?       ?"), "{text}");
         assert!(text.contains("two blocks (21)") && text.contains("01A 01B"), "{text}");
         assert!(text.contains("another cluster, which graphs show, too: 4"), "{text}");
         let site = json!({"type": "site", "place": "Garage (9 GiB)", "uploads": [],
