@@ -61,8 +61,10 @@ fn config(context: &Context<'_>, place: &StoragePlace, ca: &Path) -> Value {
         }
         StoragePlace::Site(_) => {
             let endpoint = garage::s3_of(context.member).to_string();
+            // Garage can hold a request that it sent to a node that has just died. The client would repeat it only
+            // after two minutes.
             let config = json!({"bucket": garage::BUCKET, "endpoint": endpoint, "insecure": true,
-                "region": garage::REGION});
+                "http_config": {"response_header_timeout": "30s"}, "region": garage::REGION});
             return json!({"config": config, "type": "S3"});
         }
     };
