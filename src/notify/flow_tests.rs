@@ -318,6 +318,28 @@ async fn deposed_leader_that_does_not_know_it_sends_nothing_more() {
 }
 
 #[tokio::test]
+async fn claim_whose_response_arrives_after_the_next_leader_has_sent_sends_nothing() {
+    let inbox = inbox().await;
+    inbox.set_mode(Mode { status: 503, delay_ms: 0 });
+    let shared = Shared::new(declared(&[("hook", hook(&inbox))]));
+    let (first, second) = (Node::start(&shared, 1).await, Node::start(&shared, 2).await);
+    let (respond, signal) = tokio::sync::oneshot::channel();
+    *shared.late_response.lock().unwrap() = Some(("begin a delivery", signal));
+    assert_eq!(first.post(&[("X", "firing", 1_000)], "").await, 200);
+    eventually("the claim", || shared.late_response.lock().unwrap().is_none()).await;
+    inbox.set_mode(Mode { status: 200, delay_ms: 0 });
+    shared.lead(NodeId(2));
+    assert_eq!(second.ended(1).await[0].state, State::Delivered);
+    // The attempt's next write follows its message, if it sends one.
+    let (wrote, mut writes) = tokio::sync::mpsc::unbounded_channel();
+    *shared.before_write.lock().unwrap() =
+        Some(Box::new(move |why| wrote.send(why).map_err(|_| WriteError::Closed)));
+    respond.send(()).unwrap();
+    assert_eq!(within("the next write", writes.recv()).await, Some("confirm a slow claim"));
+    assert_eq!(inbox.messages(0).len(), 1);
+}
+
+#[tokio::test]
 async fn channel_that_hangs_delays_no_other() {
     let hanging = Faulty::start(vec![FakeResponse::Hang]).await;
     let inbox = inbox().await;

@@ -159,8 +159,21 @@ async fn begin(
             delivery.resume(attempt);
             Ok(revision)
         }
-        None => claim(sending, delivery, revision, daily_count).await,
+        None => {
+            let claimed = claim(sending, delivery, revision, daily_count).await?;
+            if !delivery.attempts.last().is_some_and(|attempt| is_fresh(sending, attempt)) {
+                confirm_fence(sending).await?;
+            }
+            Ok(claimed)
+        }
     }
+}
+
+/// A leader that was cut off learns only afterwards that its claim was committed, when the next leader has long
+/// sent the message.
+async fn confirm_fence(sending: &SendingTerm) -> Result<(), WriteError> {
+    let (fence, deadline) = (vec![sending.fence.clone()], sending.tuning.write_deadline);
+    sending.cluster.write("confirm a slow claim", fence, Vec::new(), deadline).await.map(drop)
 }
 
 /// Leaves `delivery` to the way that follows, if there is one, without another attempt.
@@ -211,8 +224,7 @@ fn gave_up(error: &dyn std::error::Error) -> Option<Class> {
     None
 }
 
-/// Whether an attempt that was written with its delivery may still be made. A leader that has taken over since
-/// waits for it, but not for long.
+/// Whether a claimed attempt may still be made. A leader that has taken over since waits for it, but not for long.
 fn is_fresh(sending: &SendingTerm, attempt: &Attempt) -> bool {
     let patience = u64::try_from(sending.tuning.grace.as_millis()).unwrap_or(u64::MAX);
     UnixMs(now_unix_ms()).since(attempt.at) <= patience / 4

@@ -9,7 +9,7 @@ use std::{
     sync::{Arc, Mutex},
     time::{Duration, Instant},
 };
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{mpsc, oneshot, watch};
 use watchkeep_model::{
     NodeId, Revision,
     cluster::DeclaredState,
@@ -34,6 +34,8 @@ pub(crate) struct Shared {
     pub(crate) rows_fail: Mutex<bool>,
     /// Called before each write with its reason; an error refuses it.
     pub(crate) before_write: Mutex<Option<BeforeWrite>>,
+    /// The next write with this reason is applied, but its response waits for the signal.
+    pub(crate) late_response: Mutex<Option<(&'static str, oneshot::Receiver<()>)>>,
 }
 
 pub(crate) type BeforeWrite = Box<dyn FnMut(&'static str) -> Result<(), WriteError> + Send>;
@@ -51,6 +53,7 @@ impl Shared {
             services: Mutex::default(),
             rows_fail: Mutex::default(),
             before_write: Mutex::default(),
+            late_response: Mutex::default(),
         })
     }
 
@@ -201,7 +204,12 @@ impl Cluster for Memory {
     ) -> BoxFuture<'_, Result<Revision, WriteError>> {
         Box::pin(async move {
             tokio::task::yield_now().await;
-            self.apply(why, &preconditions, changes)
+            let written = self.apply(why, &preconditions, changes);
+            let late = self.shared.late_response.lock().unwrap().take_if(|(of, _)| *of == why);
+            if let Some((_, signal)) = late {
+                signal.await.unwrap();
+            }
+            written
         })
     }
 
