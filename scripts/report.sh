@@ -55,7 +55,8 @@ report() {
   cases "$FAILED" "concat('--- ', $name, ' ---
 ', substring(concat(failure, error), 1, 3000), '
 ', substring(system-err[string-length() > string-length(../failure) + 80], 1, 6000))"
-  cases "$FAILED" "concat('FAILED: ', $name)"
+  # With the start of the cause, since a cut log may keep no more than these lines.
+  cases "$FAILED" "concat('FAILED: ', $name, ': ', substring(normalize-space(concat(failure, error)), 1, 600))"
   cases "$SKIPPED" "concat('SKIPPED: ', $name, ' needs ', substring-before(substring-after(., '$NEEDS'), '
 '))"
   cases 'true()' "concat(@time, ' ', $name)" | sort -rn >"$WATCHKEEP_TEST_REPORTS/times.txt"

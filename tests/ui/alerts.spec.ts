@@ -26,6 +26,14 @@ async function firing(api: APIRequestContext, name: string): Promise<Seen> {
   return look();
 }
 
+/** The replicas load a rule at different moments: an alert that ends on one before it begins on the other fires twice. */
+async function untilRecorded(api: APIRequestContext, group: string, fingerprint: string) {
+  const get = async (path: string, params: Record<string, string>) => (await api.get(path, { params })).json();
+  const query = `prometheus_rule_group_last_evaluation_samples{rule_group=~".*;${group}"} > 0`;
+  await expect.poll(async () => (await get("/prometheus/api/v1/query", { query })).data.result).toHaveLength(2);
+  await expect.poll(async () => (await get("/api/v1/alert-history", { fingerprint })).items).not.toHaveLength(0);
+}
+
 test("an alert that is over has its page, and stands in the list of past ones", async ({ page, api }) => {
   const name = `Passing${Date.now().toString(36)}`;
   const group = name.toLowerCase();
@@ -37,6 +45,7 @@ test("an alert that is over has its page, and stands in the list of past ones", 
   const runbook = page.getByRole("dialog", { name }).getByRole("link", { name: "Open the runbook" });
   await expect(runbook).toHaveAttribute("href", annotations.runbook_url);
   expect((await api.post(`/api/v1/alerts/${fingerprint}/acknowledge`, { data: {} })).ok()).toBe(true);
+  await untilRecorded(api, group, fingerprint);
   await put(api, "rule-groups", "rule-group", group, rule("vector(1) > 1"));
   const state = async () => (await (await api.get(`/api/v1/alerts/${fingerprint}`)).json()).state;
   await expect.poll(state).toBe("resolved");
