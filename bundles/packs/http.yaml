@@ -9,6 +9,7 @@ about:
 fields:
   - name: targets
     type: list
+    example: https://shop.example.org/health
     title: {en: Addresses, zh: 网址}
     help: {en: "Such as https://www.shop.example/", zh: "例如 https://www.shop.example/"}
   - name: project

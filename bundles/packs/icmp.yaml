@@ -9,6 +9,7 @@ about:
 fields:
   - name: targets
     type: list
+    example: 10.0.1.1
     title: {en: Addresses, zh: 地址}
     help: {en: "Such as 10.0.1.1", zh: "例如 10.0.1.1"}
   - name: project

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use watchkeep_bundle::{
     Accepted, Arch, Item,
     catalog::{self, Form},
-    manifest::ItemKind,
+    manifest::{Description, ItemKind},
     version,
 };
 use watchkeep_model::spec::{HOST_EXPORTER, Settings};
@@ -31,18 +31,28 @@ pub struct Program {
 /// # Errors
 /// The store cannot be read.
 pub fn exporters(store: &Store) -> Result<Vec<Program>, StoreError> {
+    Ok(of_items(announced(store)?, Settings::of(&store.state()).bundles.online))
+}
+
+/// The items that nodes have accepted, once for each of them.
+pub(crate) fn announced(store: &Store) -> Result<impl Iterator<Item = Item>, StoreError> {
     let rows = store.rows(Space::Bundle, b"", ROWS)?.into_iter();
-    let items = rows.filter_map(|(_, _, row)| serde_json::from_slice::<Accepted>(&row).ok());
-    let downloads = Settings::of(&store.state()).bundles.online;
-    Ok(of_items(items.map(|accepted| accepted.item), downloads))
+    Ok(rows.filter_map(|(_, _, row)| Some(serde_json::from_slice::<Accepted>(&row).ok()?.item)))
 }
 
 /// A cluster that `downloads` has those of the catalogue as soon as one is declared.
 fn of_items(items: impl Iterator<Item = Item>, downloads: bool) -> Vec<Program> {
     let catalogue = catalog::entries().unwrap_or_default();
     let mut found: BTreeMap<String, BTreeMap<String, Vec<String>>> = BTreeMap::new();
+    let describe =
+        |it: &catalog::Entry| Description { title: it.title.clone(), form: it.form.clone() };
+    let mut descriptions: BTreeMap<String, Description> =
+        catalogue.iter().map(|entry| (entry.name.to_string(), describe(entry))).collect();
+    let mut items: Vec<Item> = items.collect();
+    items.sort_by(|a, b| version::compare(&a.version, &b.version));
     for item in items {
         if item.kind == ItemKind::Exporter && item.name.as_str() != HOST_EXPORTER {
+            descriptions.extend(item.install.description.map(|it| (item.name.to_string(), it)));
             let versions = found.entry(item.name.to_string()).or_default();
             let machines = versions.entry(item.version.clone()).or_default();
             let arch = item.arch.to_string();
@@ -63,7 +73,7 @@ fn of_items(items: impl Iterator<Item = Item>, downloads: bool) -> Vec<Program> 
         }
     }
     let program = |(name, versions): (String, BTreeMap<String, Vec<String>>)| {
-        let known = catalogue.iter().find(|entry| entry.name.as_str() == name);
+        let known = descriptions.get(&name);
         let mut versions: Vec<_> = versions.into_iter().collect();
         versions.sort_by(|(a, _), (b, _)| version::compare(b, a));
         Program {

@@ -65,6 +65,7 @@ fn spec_schema(kind: Kind) -> Schema {
         Kind::Inhibition => schema_for!(spec::Inhibition),
         Kind::Threshold => schema_for!(spec::Threshold),
         Kind::Maintenance => schema_for!(spec::Maintenance),
+        Kind::PackDefinition => schema_for!(spec::PackDefinition),
         Kind::Dependency => schema_for!(spec::Dependency),
         Kind::Token => schema_for!(spec::Token),
     }

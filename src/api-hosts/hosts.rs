@@ -12,6 +12,7 @@ use serde::Serialize;
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_access::Identity;
 use watchkeep_admission::kept_fault;
+use watchkeep_admission::packs::OfferedPacks;
 use watchkeep_discovery::REFUSED;
 use watchkeep_model::{
     Kind, Resource,
@@ -119,7 +120,8 @@ impl HostView {
         let reports = Reports::now(&front.cache::<Cache>(), deps).await?;
         let reads_logs = identity.access.within(RoleName::Operator).is_all();
         let state = deps.whole();
-        let (monitored, deployments) = (Coverage::of(state.clone()), deployments::all(deps)?);
+        let monitored = Coverage::of(state.clone(), OfferedPacks::read(&deps.store)?.packs);
+        let deployments = deployments::all(deps)?;
         let renewals = version_rollouts::all(deps, &reports, reads_logs)?;
         let refused = if reads_logs { refused(&deps.store)? } else { BTreeMap::new() };
         Ok(Self { reports, state, monitored, deployments, renewals, reads_logs, refused })

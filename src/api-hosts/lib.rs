@@ -9,6 +9,7 @@ pub mod hosts;
 mod http_sd;
 mod install;
 mod pack_list;
+mod pack_update;
 mod packs;
 mod source_pulls;
 mod sources;
@@ -27,6 +28,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         http_sd::routes,
         install::routes,
         pack_list::routes,
+        pack_update::routes,
         packs::routes,
         version_rollouts::routes,
         source_pulls::routes,

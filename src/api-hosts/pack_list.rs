@@ -4,7 +4,7 @@ use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::{Identity, Policy};
-use watchkeep_admission::programs;
+use watchkeep_admission::{packs::OfferedPacks, programs};
 use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
@@ -12,7 +12,7 @@ use watchkeep_model::{
     resource::Key,
     spec::RoleName,
 };
-use watchkeep_pack::{self as pack, Field, PACK, Pack, SERVICE};
+use watchkeep_pack::{Field, PACK, Pack, SERVICE};
 use watchkeep_web::{
     error::Problem,
     extract::{Query, ScopedDeps},
@@ -39,6 +39,10 @@ pub(crate) struct PackQuery {
 pub(crate) struct PackLine {
     /// `mysqld`, `http`, …
     name: String,
+    /// None for a built-in one.
+    version: Option<String>,
+    /// A newer version that a bundle has brought.
+    update: Option<String>,
     /// What is monitored.
     title: String,
     /// What one learns of it.
@@ -103,6 +107,7 @@ async fn list_packs(
     let there: BTreeSet<String> =
         programs::exporters(&deps.store)?.into_iter().map(|program| program.name).collect();
     let services = services(&deps.state());
+    let offered = OfferedPacks::read(&deps.store)?;
     let line = |pack: &Pack| {
         let services = services.get(pack.name.as_str()).into_iter().flatten();
         let service = |(name, objects): (&String, &Vec<Key>)| PackService {
@@ -112,10 +117,11 @@ async fn list_packs(
         PackLine {
             services: services.map(service).collect(),
             program_missing: pack.program().is_some_and(|program| !there.contains(program)),
+            update: offered.update(pack.name.as_str()).map(|(version, _)| version.to_owned()),
             ..PackLine::new(pack, language)
         }
     };
-    Ok(axum::Json(pack::all().iter().map(line).collect()))
+    Ok(axum::Json(offered.packs.iter().map(|pack| line(pack)).collect()))
 }
 
 impl PackLine {
@@ -133,6 +139,8 @@ impl PackLine {
         };
         Self {
             name: pack.name.to_string(),
+            version: Some(pack.version.clone()).filter(|it| !it.is_empty()),
+            update: None,
             title: say(&pack.title),
             about: say(&pack.about),
             fields: pack.fields.iter().map(field).collect(),

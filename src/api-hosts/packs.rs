@@ -11,7 +11,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::{Identity, Policy};
-use watchkeep_admission::{Delete, Expect, Put, Request, authorize::may_touch};
+use watchkeep_admission::{
+    Delete, Expect, Put, Request, authorize::may_touch, packs::OfferedPacks,
+};
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
     Kind, Name, Resource, UnixMs,
@@ -92,7 +94,8 @@ async fn monitor(
     Query(query): Query<MonitorQuery>,
     request: axum::extract::Request,
 ) -> Result<Response, Problem> {
-    let pack = find(&pack)?;
+    let offered = OfferedPacks::read(&deps.store)?;
+    let pack = find(&offered, &pack)?;
     let dry_run = flag("dry_run", query.dry_run.as_deref())?;
     let (parts, body) = request.into_parts();
     let author = Author::of(identity, &parts)?;
@@ -100,7 +103,11 @@ async fn monitor(
     let language = preferences::language(&deps, identity, &parts.headers, query.language);
     let request = axum::extract::Request::from_parts(parts, body);
     let SecretJson(form) = SecretJson::<Monitored>::from_request(request, &front).await?;
-    let (service, declaration) = declared(pack, form, language)?;
+    let (service, mut declaration) = declared(pack, form, language)?;
+    // With the label, it goes with the last service, like all that they share.
+    let labels = [(PACK.to_owned(), pack.name.to_string())].into();
+    let definition = offered.undeclared(pack.name.as_str()).cloned();
+    declaration.shared.extend(definition.map(|it| Declared { labels, ..it }));
     refuse_second_copy(&deps.state(), pack, &service)?;
     let mut batch = author.request(&format!("monitors {service}"));
     if !dry_run {
@@ -130,8 +137,8 @@ async fn monitor(
     })
 }
 
-fn find(name: &str) -> Result<&'static Pack, Problem> {
-    pack::get(name).ok_or_else(|| {
+pub(super) fn find<'p>(offered: &'p OfferedPacks, name: &str) -> Result<&'p Pack, Problem> {
+    offered.packs.get(name).map(|pack| &**pack).ok_or_else(|| {
         let shown: String = name.chars().take(80).collect();
         Problem::missing(format!("pack `{shown}`"))
     })
@@ -269,12 +276,13 @@ async fn stop_monitoring(
     Query(query): Query<StopQuery>,
     request: axum::extract::Request,
 ) -> Result<Response, Problem> {
-    let pack = find(&pack)?;
     let dry_run = flag("dry_run", query.dry_run.as_deref())?;
     let (parts, _) = request.into_parts();
     let author = Author::of(identity, &parts)?;
     // Whoever has just declared it may have done so on another node.
     deps.store.barrier(watchkeep_web::deps::WRITE_DEADLINE).await?;
+    let offered = OfferedPacks::read(&deps.store)?;
+    let pack = find(&offered, &pack)?;
     let seen = services(&deps.state());
     let own = seen.get(pack.name.as_str()).and_then(|services| services.get(&service));
     let Some(own) = own else {

@@ -242,6 +242,7 @@ fn spec_schema(kind: Kind, generator: &mut SchemaGenerator) -> schemars::Schema 
         Kind::Inhibition => generator.subschema_for::<spec::Inhibition>(),
         Kind::Threshold => generator.subschema_for::<spec::Threshold>(),
         Kind::Maintenance => generator.subschema_for::<spec::Maintenance>(),
+        Kind::PackDefinition => generator.subschema_for::<spec::PackDefinition>(),
         Kind::Dependency => generator.subschema_for::<spec::Dependency>(),
         Kind::Token => generator.subschema_for::<spec::Token>(),
     }

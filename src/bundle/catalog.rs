@@ -6,7 +6,7 @@ use super::{
     version,
 };
 use rust_embed::RustEmbed;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::{
     cmp::Ordering,
     collections::{BTreeMap, BTreeSet},
@@ -46,6 +46,9 @@ pub struct Entry {
     /// Where a version writes what older ones cannot read.
     #[serde(default)]
     pub data: Vec<DataFormat>,
+    /// It comes from a folder, so the binary that gets the bundle may not know it.
+    #[serde(skip)]
+    pub is_added: bool,
 }
 
 /// A change of what a program keeps on the disk.
@@ -59,16 +62,16 @@ pub struct DataFormat {
 }
 
 /// What people usually say of an exporter.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Form {
-    /// The port that is known for it.
+    /// The port that is known for it. Level 5.
     pub port: Option<u16>,
-    /// Flags with examples.
+    /// Flags with examples. Level 5.
     pub parameters: BTreeMap<String, String>,
-    /// Variables with examples.
+    /// Variables with examples. Level 5.
     pub environment: BTreeMap<String, String>,
-    /// Variables that hold a secret.
+    /// Variables that hold a secret. Level 5.
     pub secrets: Vec<String>,
 }
 
@@ -78,7 +81,8 @@ pub struct Form {
 pub struct Upstream {
     /// Taken unless another is asked for.
     pub version: String,
-    /// Of the archive.
+    /// Of the archive. Empty for a program that is only taken from a folder.
+    #[serde(default)]
     pub url: String,
     /// Of the release's own sums: lines `<hex>  <file>`, or a bare digest. None = it has none.
     pub sums: Option<String>,
@@ -86,10 +90,12 @@ pub struct Upstream {
     #[serde(default)]
     pub is_program: bool,
     /// Leading path components to drop.
+    #[serde(default)]
     pub strip: u32,
     /// Our name of a program → its path after that.
     pub programs: BTreeMap<String, String>,
     /// The archives we know of.
+    #[serde(default)]
     pub archives: Vec<Archive>,
 }
 
@@ -202,7 +208,7 @@ pub fn entries_with(folder: Option<&Path>) -> Result<Vec<Entry>> {
             let text = text_file::read(&path).map_err(io_error("read", &path))?;
             let entry = parse(&path.display().to_string(), text.as_bytes())?;
             entries.retain(|built_in| built_in.name != entry.name);
-            entries.push(entry);
+            entries.push(Entry { is_added: true, ..entry });
         }
     }
     entries.sort_by(|a, b| a.name.cmp(&b.name));

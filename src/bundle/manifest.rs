@@ -4,6 +4,7 @@
 //! believed that does not follow from it. It holds no time: the same input gives the same bytes.
 
 use super::{
+    catalog::Form,
     error::{BundleError, Result},
     sum,
 };
@@ -127,6 +128,21 @@ pub struct Install {
     /// What this build lacks or needs: `no_ui`, `no_consul_sd`, `needs_glibc_2.34`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub traits: BTreeSet<String>,
+    /// Of a program that the built-in catalogue does not know, or knows otherwise: its part of the entry. Level 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub description: Option<Description>,
+    /// Of a pack: the content of its file. Here, every node reads it from the store, without the blob. Level 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pack: Option<serde_json::Value>,
+}
+
+/// How a program is offered to people.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Description {
+    /// Level 5.
+    pub title: String,
+    /// Level 5.
+    pub form: Form,
 }
 
 /// A directory of the tree that programs expect at a fixed place.
@@ -278,11 +294,7 @@ fn key(item: &Item) -> (&str, &str, Arch) {
 
 impl Item {
     fn check(&self) -> std::result::Result<(), String> {
-        let version_char = |c: char| c.is_ascii_alphanumeric() || "+-.~:_".contains(c);
-        if self.version.is_empty()
-            || self.version.len() > 64
-            || !self.version.chars().all(version_char)
-        {
+        if !is_version(&self.version) {
             return Err("its version is not 1 to 64 of A-Z a-z 0-9 + - . ~ : _".to_owned());
         }
         if !sum::is_sum(&self.sha256) || self.path != format!("blobs/{}", self.sha256) {
@@ -301,6 +313,13 @@ impl Item {
             None => Ok(()),
         }
     }
+}
+
+/// Whether an item may have this version.
+#[must_use]
+pub fn is_version(text: &str) -> bool {
+    let fits = |c: char| c.is_ascii_alphanumeric() || "+-.~:_".contains(c);
+    (1..=64).contains(&text.len()) && text.chars().all(fits)
 }
 
 fn is_absolute(path: &str) -> bool {

@@ -27,6 +27,7 @@ mod notify;
 mod objects;
 mod on_call;
 pub mod output;
+mod pack;
 pub mod recover;
 mod region;
 mod remote_storages;
@@ -106,6 +107,8 @@ enum Command {
     Host(host::HostArgs),
     /// Monitor a database, web server, website or device
     Monitor(Box<monitor::MonitorArgs>),
+    /// Write, check, install and update packs
+    Pack(pack::PackArgs),
     /// Put an exporter on many hosts, wave by wave
     Deploy(Box<deploy::DeployArgs>),
     /// Create, list and revoke tokens
@@ -278,6 +281,7 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         Command::Host(args) => host::run(common, args),
         Command::Settings(args) => settings::run(common, &args),
         Command::Monitor(args) => monitor::run(common, &args),
+        Command::Pack(args) => pack::run(common, &args),
         Command::Deploy(args) => deploy::run(common, &args),
         Command::Token(args) => token::run(common, args),
         Command::Login(args) => account::login(common, &args),

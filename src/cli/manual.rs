@@ -31,9 +31,9 @@ macro_rules! pages {
 }
 
 /// All of them, in the order of the README's table. The portal has the same list.
-pub(super) static PAGES: [Page; 13] = pages!(
+pub(super) static PAGES: [Page; 14] = pages!(
     "install" "cluster" "monitor" "thresholds" "see" "notify" "maintenance" "access"
-    "hosts" "backup" "upgrade" "channel" "measure"
+    "hosts" "packs" "backup" "upgrade" "channel" "measure"
 );
 
 /// Flags of `manual`.
@@ -60,7 +60,8 @@ pub(super) fn run(common: &Common, args: &ManualArgs) -> Outcome {
     let language = args.language.as_deref().map_or_else(locale, language);
     let Some(topic) = &args.topic else {
         let pages = PAGES.iter().map(|page| (page.topic, page.text(language)));
-        let packs = pack::all().iter().map(|it| (it.name.as_str(), it.manual.of(language)));
+        let packs =
+            pack::built_in::all().iter().map(|it| (it.name.as_str(), it.manual.of(language)));
         let row = |(topic, text): (&str, &str)| vec![topic.to_owned(), title(text)];
         let rows: Vec<Vec<String>> = pages.chain(packs).map(row).collect();
         match common.output {
@@ -110,7 +111,7 @@ fn text(topic: &str, language: Language) -> Result<String, Stop> {
     if let Some(page) = PAGES.iter().find(|page| page.topic == topic) {
         return Ok(page.text(language).to_owned());
     }
-    if let Some(pack) = pack::get(topic) {
+    if let Some(pack) = pack::built_in::get(topic) {
         return Ok(pack.manual.of(language).to_owned());
     }
     if let Some(page) = codes::page(&topic.to_uppercase()) {
@@ -120,7 +121,7 @@ fn text(topic: &str, language: Language) -> Result<String, Stop> {
             Language::Zh => format!("{code}：{title}\n\n{meaning}\n\n处理办法：{advice}"),
         });
     }
-    let packs = pack::all().iter().map(|pack| pack.name.as_str());
+    let packs = pack::built_in::all().iter().map(|pack| pack.name.as_str());
     let topics: Vec<&str> = PAGES.iter().map(|page| page.topic).chain(packs).collect();
     let topics = topics.join(", ");
     Err(Stop::Usage(format!(

@@ -16,7 +16,7 @@ use watchkeep_model::{
     Kind, Name, Resource, cluster::DeclaredState, host::StoredHost, language::Language,
     name::NameError, spec::Host,
 };
-use watchkeep_pack::{Coverage, DetectedService, FieldKind, InputValue};
+use watchkeep_pack::{Coverage, DetectedService, FieldKind, InputValue, Packs};
 use watchkeep_render as render;
 use watchkeep_store::{
     Store,
@@ -112,7 +112,7 @@ impl Finder {
     /// What of these packs could be monitored and is not, nor ever was by this.
     fn missing(&self, packs: &[String]) -> Result<Vec<(Resource, DetectedService)>, Failure> {
         let state = self.store.state();
-        let monitored = Coverage::of(state.clone());
+        let monitored = Coverage::of(state.clone(), Packs::of(&state));
         let mut missing = Vec::new();
         for host in state.of(Kind::Host) {
             let agent = host.spec_as::<Host>()?.agent;
@@ -136,7 +136,7 @@ impl Finder {
         language: Language,
         refused: &mut RefusalCache,
     ) -> Result<(), Failure> {
-        let (key, pack, state) = (key(&host.name, &found), found.pack, self.store.state());
+        let (key, pack, state) = (key(&host.name, &found), found.pack.clone(), self.store.state());
         let puts = match declare(host, found, language, &state) {
             Ok(Some(puts)) => Ok(puts),
             Ok(None) => return Ok(()),

@@ -48,6 +48,7 @@ kinds! {
     1 Contact "contact" "contacts" "A person, with the addresses under which they are reached.",
     1 Team "team" "teams" "People who look after projects together.",
     1 Project "project" "projects" "A project with its owner and the dimension labels its series carry.",
+    5 PackDefinition "pack-definition" "pack-definitions" "A pack that came from a file or a bundle, in the version that its objects were made with.",
     3 Host "host" "hosts" "A monitored machine that runs the agent.",
     3 Exporter "exporter" "exporters" "An exporter out of the bundle, and the hosts that run it.",
     1 ScrapeJob "scrape-job" "scrape-jobs" "How a group of targets is scraped (Prometheus' scrape_config).",

@@ -12,6 +12,12 @@ pub const DIMENSIONS: [&str; 6] =
 /// The four of them that the portal's scope picker offers.
 pub const SCOPE: [&str; 4] = ["department", "project", "owner", "environment"];
 
+/// A Prometheus metric name of the classic character set: that of labels, and `:`.
+#[must_use]
+pub fn is_metric_name(text: &str) -> bool {
+    is_label_name(&text.replace(':', "_"))
+}
+
 /// A Prometheus label name of the classic character set: `[a-zA-Z_][a-zA-Z0-9_]*`.
 #[must_use]
 pub fn is_label_name(text: &str) -> bool {

@@ -57,14 +57,27 @@ impl Language {
     }
 }
 
-/// A text in all languages.
+/// A text in all languages: `{en: …, zh: …}`, or one string for both.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(try_from = "Value")]
 pub struct Text {
     /// English.
     pub en: String,
     /// Chinese.
     pub zh: String,
+}
+
+impl TryFrom<Value> for Text {
+    type Error = &'static str;
+
+    fn try_from(value: Value) -> Result<Self, Self::Error> {
+        let text = |language: Language| {
+            let text = value.as_str().or_else(|| language.said(&value));
+            text.map(str::to_owned)
+                .ok_or("must be a text, or one for each language: {en: …, zh: …}")
+        };
+        Ok(Self { en: text(Language::En)?, zh: text(Language::Zh)? })
+    }
 }
 
 impl Text {

@@ -1,6 +1,6 @@
 //! What runs on hosts and nothing monitors yet, though a pack could.
 
-use super::{DetectedService, found};
+use super::{DetectedService, Packs, found};
 use std::{
     collections::BTreeSet,
     sync::{Arc, OnceLock},
@@ -15,6 +15,7 @@ use watchkeep_model::{
 /// What is monitored. Read when somebody asks.
 pub struct Coverage {
     state: Arc<DeclaredState>,
+    packs: Arc<Packs>,
     /// Programs, each with the hosts that run it.
     exporters: OnceLock<Vec<(String, Choice)>>,
     /// Addresses of targets.
@@ -24,15 +25,16 @@ pub struct Coverage {
 impl Coverage {
     /// As of this state.
     #[must_use]
-    pub fn of(state: Arc<DeclaredState>) -> Self {
-        Self { state, exporters: OnceLock::new(), targets: OnceLock::new() }
+    pub fn of(state: Arc<DeclaredState>, packs: Arc<Packs>) -> Self {
+        Self { state, packs, exporters: OnceLock::new(), targets: OnceLock::new() }
     }
 
     /// What of `listening` on a host is missing here.
     #[must_use]
     pub fn missing(&self, host: &Resource, listening: &[Listening]) -> Vec<DetectedService> {
         let address = host.spec_as::<Host>().ok().and_then(|spec| spec.address.parse().ok());
-        let mut found = address.map(|address| found(listening, address)).unwrap_or_default();
+        let mut found =
+            address.map(|address| found(&self.packs, listening, address)).unwrap_or_default();
         found.retain(|found| !self.has(host, found));
         found
     }

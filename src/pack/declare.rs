@@ -15,7 +15,7 @@ pub const PACK: &str = "pack";
 /// Label of those that monitor one thing: what it is called.
 pub const SERVICE: &str = "service";
 /// The field that is the name of the service.
-const NAME: &str = "name";
+pub(super) const NAME: &str = "name";
 /// Longest name that is made of an address.
 const LONGEST: usize = 60;
 
@@ -70,7 +70,7 @@ impl Pack {
     }
 
     /// The objects that its services share.
-    pub(super) fn shared(&self, language: Language) -> Result<Vec<Declared>, NameError> {
+    pub(crate) fn shared(&self, language: Language) -> Result<Vec<Declared>, NameError> {
         let declare = |Template { kind, name, spec, .. }: &Template| {
             let (labels, spec) = (self.labels(None), language.spoken(spec));
             Ok(Declared { kind: *kind, name: name.parse()?, labels, spec })

@@ -5,7 +5,7 @@ use super::FormValues;
 use serde_json::{Map, Value};
 
 /// A field of a mapping that is none: the mapping is there only where the named field is filled in.
-const WHEN: &str = "when";
+pub(super) const WHEN: &str = "when";
 
 /// Fills in a template; `None` = nothing of it is left.
 pub(super) fn fill(template: &Value, answers: &FormValues) -> Option<Value> {

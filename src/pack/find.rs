@@ -1,11 +1,11 @@
 //! What runs on a host → the packs that monitor it.
 
-use super::{FILES, Field, FieldKind, Pack, all};
+use super::{Field, FieldKind, Pack, Packs, built_in::FILES};
 use serde::Deserialize;
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::{IpAddr, SocketAddr},
-    sync::LazyLock,
+    sync::{Arc, LazyLock},
 };
 use watchkeep_model::host::{Listening, Package};
 
@@ -28,7 +28,7 @@ pub(super) struct Finds {
     /// What of the form is known by that. `${address}` is where it listens, as seen from its machine;
     /// `${host}` is where the nodes reach the machine.
     #[serde(default)]
-    fills: BTreeMap<String, String>,
+    pub(super) fills: BTreeMap<String, String>,
     /// Packages of Linux distributions with the file that runs, by the name of the product. Numbers in their
     /// names do not count: `postgresql` is `postgresql-17`, too.
     #[serde(default)]
@@ -55,7 +55,7 @@ pub struct Product {
 #[derive(Debug)]
 pub struct DetectedService {
     /// By what.
-    pub pack: &'static Pack,
+    pub pack: Arc<Pack>,
     /// What it is, where the host knows that for sure.
     pub product: Option<Product>,
     /// Where it listens.
@@ -66,8 +66,8 @@ pub struct DetectedService {
 
 /// What listens on the host at `host` and can be monitored, at most once a pack.
 #[must_use]
-pub fn found(listening: &[Listening], host: IpAddr) -> Vec<DetectedService> {
-    all().iter().filter_map(|pack| pack.finds.as_ref()?.among(listening, host, pack)).collect()
+pub fn found(packs: &Packs, listening: &[Listening], host: IpAddr) -> Vec<DetectedService> {
+    packs.iter().filter_map(|pack| pack.finds.as_ref()?.among(listening, host, pack)).collect()
 }
 
 /// Whether a package of this name has a program that a pack monitors. For hosts: it reads little of the packs.
@@ -105,7 +105,7 @@ impl Finds {
         &self,
         listening: &[Listening],
         host: IpAddr,
-        pack: &'static Pack,
+        pack: &Arc<Pack>,
     ) -> Option<DetectedService> {
         let is_usual = |it: &Listening| self.port == Some(it.port);
         let is_it = |it: &&Listening| {
@@ -125,7 +125,12 @@ impl Finds {
         let fill = |text: &String| text.replace("${address}", &address).replace("${host}", &host);
         let values = self.fills.iter().map(|(field, text)| (field.clone(), fill(text)));
         let product = it.package.as_ref().and_then(|package| self.product(package));
-        Some(DetectedService { pack, product, port: it.port, values: values.collect() })
+        Some(DetectedService {
+            pack: pack.clone(),
+            product,
+            port: it.port,
+            values: values.collect(),
+        })
     }
 
     fn product(&self, package: &Package) -> Option<Product> {
@@ -149,7 +154,7 @@ mod tests {
             package: None,
         });
         let listening: Vec<Listening> = listening.collect();
-        let found = found(&listening, [10, 0, 0, 7].into()).into_iter();
+        let found = found(&Packs::default(), &listening, [10, 0, 0, 7].into()).into_iter();
         found.map(|it| format!("{} {} {:?}", it.pack.name, it.port, it.values)).collect()
     }
 
@@ -168,7 +173,7 @@ mod tests {
             let address = [127, 0, 0, 1].into();
             let (process, package) = (process.to_owned(), Some(package));
             let listening = [Listening { port: 3306, address, process, package }];
-            let mut found = found(&listening, address).into_iter();
+            let mut found = found(&Packs::default(), &listening, address).into_iter();
             found.find_map(|it| it.product).map(|it| format!("{} {}", it.name, it.version))
         };
         for (process, package, version, wanted) in [
@@ -186,7 +191,7 @@ mod tests {
 
     #[test]
     fn hosts_know_the_packages_of_all_packs() {
-        let packages = all().iter().filter_map(|pack| pack.finds.as_ref());
+        let packages = crate::built_in::all().iter().filter_map(|pack| pack.finds.as_ref());
         let names: Vec<&String> = packages.flat_map(|it| it.packages.values().flatten()).collect();
         assert!(names.len() > 10 && names.iter().all(|name| is_packaged(name)));
         let unique: BTreeSet<String> = names.iter().map(|name| without_numbers(name)).collect();
@@ -197,7 +202,7 @@ mod tests {
 
     #[test]
     fn what_needs_no_password_needs_nobody() {
-        let alone = |name: &str| super::super::get(name).unwrap().needs_nobody();
+        let alone = |name: &str| crate::built_in::get(name).unwrap().needs_nobody();
         assert!(alone("redis") && alone("nginx") && alone("rabbitmq"));
         assert!(!alone("mysqld") && !alone("http"));
     }

@@ -29,6 +29,9 @@ pub struct Field {
     /// What most take; empty = nothing.
     #[serde(default)]
     pub default: String,
+    /// A valid value, with which the pack is checked; needed only if any text will not do.
+    #[serde(default)]
+    pub example: String,
     /// All that it takes; empty = anything.
     #[serde(default)]
     pub choices: Vec<String>,
@@ -40,7 +43,7 @@ pub struct Field {
     pub advanced: bool,
     /// A field that must be filled in if this one is.
     #[serde(default)]
-    needs: Option<String>,
+    pub(super) needs: Option<String>,
 }
 
 /// What a field takes.
@@ -160,6 +163,25 @@ impl FormValues {
     /// Sets a field that nobody fills in.
     pub(super) fn set(&mut self, field: &str, text: &str) {
         self.texts.insert(field.to_owned(), text.to_owned());
+    }
+
+    /// Sets a field to what an object has in its place.
+    pub(super) fn recover(&mut self, field: &str, value: &Value) {
+        let field = field.to_owned();
+        match value {
+            Value::String(text) => drop(self.texts.insert(field, text.clone())),
+            other => drop(self.others.insert(field, other.clone())),
+        }
+    }
+
+    /// Notes that a password was given, though nobody can read it.
+    pub(super) fn recover_secret(&mut self, field: &str) {
+        self.secrets.insert(field.to_owned(), Secret::new(String::new()));
+    }
+
+    /// Gives a field its default. One that is invalid leaves it empty.
+    pub(super) fn set_default(&mut self, field: &Field) {
+        let _ = self.take(field, None, None);
     }
 
     /// What it is about: the first host, else the first address.

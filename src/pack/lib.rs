@@ -1,6 +1,6 @@
-//! Packs: what it takes to monitor one kind of thing. `bundles/packs/NAME.yaml`, compiled in, has all of
-//! it: a form, the objects that are declared once it is filled in, rules with their tests, a dashboard and
-//! a page of the manual.
+//! Packs: what it takes to monitor one kind of thing. One YAML file has all of it: a form, the objects
+//! that are declared once it is filled in, rules with their tests, a dashboard and a page of the manual. Those of
+//! `bundles/packs` are built in; others come in bundles, and are stored as `pack-definition`.
 //!
 //! ```text
 //! form ─► Answers ─► declare ─► objects of this service (exporter, secret, target …)   labels pack, service
@@ -11,43 +11,37 @@
 //! What is declared are ordinary objects: people change them like any other, and a label says what goes
 //! together. Rules and dashboards are there once, for all that a pack monitors, so that a threshold is
 //! changed in one place. Their tests stay with the product: as objects they would refuse every changed
-//! threshold. A release that changes a pack's rules lists the changes under `updates`, for clusters that have them
-//! already.
+//! threshold. A new definition is merged with the objects that the old one made (`upgrade`). A built-in pack has no
+//! stored old version, so it lists its changes under `updates`.
 //!
 //! Pure. `web` declares with it, `cli` prints its pages.
 
+pub mod built_in;
+mod check;
 mod coverage;
 mod declare;
 mod fill;
 mod find;
 mod form;
+mod merge;
 mod monitor;
+mod packs;
 mod update;
+mod upgrade;
 
 pub use coverage::Coverage;
 pub use declare::{Declaration, PACK, SERVICE};
 pub use find::{DetectedService, Product, found, is_packaged};
 pub use form::{Field, FieldError, FieldKind, FormValues, InputValue};
-pub use monitor::{MonitorSpec, MonitorType, of_job};
+pub use monitor::{MonitorSpec, MonitorType};
+pub use packs::Packs;
 pub use update::Update;
+pub use upgrade::Upgrade;
 
 use find::Finds;
 use serde::Deserialize;
 use serde_json::Value;
-use std::sync::LazyLock;
 use watchkeep_model::{Kind, Name, language::Text};
-
-macro_rules! files {
-    ($($name:literal)*) => {
-        [$(($name, include_str!(concat!("../../bundles/packs/", $name, ".yaml")))),*]
-    };
-}
-
-/// In the order in which they are shown.
-static FILES: &[(&str, &str)] = &files!(
-    "node" "http" "tcp" "icmp" "dns" "certificate" "mysqld" "postgres" "redis" "nginx"
-    "apache" "haproxy" "rabbitmq" "process" "systemd" "snmp"
-);
 
 /// Everything to monitor one kind of thing.
 #[derive(Debug, Clone, Deserialize)]
@@ -55,6 +49,9 @@ static FILES: &[(&str, &str)] = &files!(
 pub struct Pack {
     /// Equal to the file's name.
     pub name: Name,
+    /// Empty for a built-in one.
+    #[serde(default)]
+    pub version: String,
     /// What is monitored.
     pub title: Text,
     /// What its monitors are, and when they are up.
@@ -84,6 +81,9 @@ pub struct Pack {
     pub tests: Vec<Value>,
     /// What to prepare, and what one gets: Markdown that begins with a title.
     pub manual: Text,
+    /// SPDX expression, for the list of a bundle.
+    #[serde(default)]
+    pub licence: String,
 }
 
 /// An object with `${field}` in its texts.
@@ -102,27 +102,25 @@ struct Template {
     when: Option<String>,
 }
 
-/// All of them.
-#[must_use]
-pub fn all() -> &'static [Pack] {
-    static READ: LazyLock<Vec<Pack>> = LazyLock::new(|| {
-        let read = |(name, text): &(&str, &str)| {
-            // A test reads each of them.
-            let pack = serde_saphyr::from_str(text);
-            pack.inspect_err(|error| tracing::error!(%error, "bundles/packs/{name}.yaml")).ok()
-        };
-        FILES.iter().filter_map(read).collect()
-    });
-    &READ
-}
-
-/// The pack of this name.
-#[must_use]
-pub fn get(name: &str) -> Option<&'static Pack> {
-    all().iter().find(|pack| pack.name.as_str() == name)
-}
-
 impl Pack {
+    /// Reads the spec of a `pack-definition`.
+    ///
+    /// # Errors
+    /// It has another shape.
+    pub fn from_spec(name: &Name, spec: &Value) -> serde_json::Result<Self> {
+        Self::deserialize(Self::file(name, spec))
+    }
+
+    /// The content of the file that has this name and spec.
+    #[must_use]
+    pub fn file(name: &Name, spec: &Value) -> Value {
+        let mut file = spec.clone();
+        if let Some(fields) = file.as_object_mut() {
+            fields.insert("name".to_owned(), name.as_str().into());
+        }
+        file
+    }
+
     /// The program that hosts run for it; none where what is monitored answers by itself.
     #[must_use]
     pub fn program(&self) -> Option<&str> {

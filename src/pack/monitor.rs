@@ -1,8 +1,8 @@
 //! What a pack says about its monitors.
 
-use super::{Pack, all};
+use super::Pack;
 use serde::Deserialize;
-use watchkeep_model::{Kind, monitor::MACHINE_JOBS};
+use watchkeep_model::Kind;
 
 /// The key `monitor` of a pack.
 #[derive(Debug, Clone, Deserialize)]
@@ -56,31 +56,5 @@ impl Pack {
     pub fn job(&self) -> Option<&str> {
         let target = self.own.iter().find(|object| object.kind == Kind::Target);
         target.and_then(|target| target.spec["job"].as_str()).or_else(|| self.program())
-    }
-}
-
-/// The pack whose series have this `job`.
-#[must_use]
-pub fn of_job(job: &str) -> Option<&'static Pack> {
-    match MACHINE_JOBS.contains(&job) {
-        true => all().iter().find(|pack| pack.monitor.monitor_type == MonitorType::Machine),
-        false => all().iter().find(|pack| pack.job() == Some(job)),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_pack_names_its_own_alert_and_the_metric_that_it_reads() {
-        for pack in all() {
-            let groups = pack.own.iter().chain(&pack.shared);
-            let mut rules = groups.filter_map(|it| it.spec["rules"].as_array()).flatten();
-            let rule = rules.find(|rule| rule["alert"] == *pack.monitor.alert).unwrap();
-            let reads = |metric: &String| rule["expr"].as_str().unwrap().contains(metric);
-            assert!(pack.monitor.up.as_ref().is_none_or(reads), "{}", pack.name);
-            assert_eq!(of_job(pack.job().unwrap_or("node")).unwrap().name, pack.name);
-        }
     }
 }

@@ -1,6 +1,9 @@
 //! The files of the packs. What they declare is tested in `admission`, which can plan it.
 
-use super::*;
+use super::{
+    built_in::{FILES, all},
+    *,
+};
 use std::collections::BTreeSet;
 
 /// Every value with the name of its field.
@@ -27,10 +30,9 @@ fn every_file_is_a_pack_that_is_called_like_it() {
         let pack: Result<Pack, _> = serde_saphyr::from_str(text);
         let pack = pack.unwrap_or_else(|error| panic!("{name}: {error}"));
         assert_eq!(pack.name.as_str(), *name);
-        let file: Value = serde_saphyr::from_str(text).unwrap();
-        for field in file["finds"]["fills"].as_object().into_iter().flat_map(|fills| fills.keys()) {
-            assert!(pack.field(field).is_some(), "{name}: {field}");
-        }
+        assert_eq!(pack.problems(&Packs::default()), [], "{name}");
+        let job = pack.job().unwrap_or("node");
+        assert_eq!(Packs::default().of_job(job).unwrap().name, pack.name);
     }
     let folder = watchkeep_base::testing::repository_path("bundles/packs");
     let files = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());
@@ -63,27 +65,8 @@ fn both_languages_have_the_same_in_them() {
 }
 
 #[test]
-fn every_field_is_one_of_the_form_and_has_a_use() {
+fn shared_objects_have_no_placeholders() {
     for pack in all() {
-        let mut used = BTreeSet::new();
-        for object in &pack.own {
-            let value = object.value.iter();
-            for part in [&object.spec, &Value::from(object.name.as_str())].into_iter().chain(value)
-            {
-                walk(part, "", &mut |field, value| {
-                    let text = value.as_str().unwrap_or_default();
-                    used.extend(between(text, "${", "}").into_iter().map(str::to_owned));
-                    used.extend(Some(text.to_owned()).filter(|_| field == "when"));
-                });
-            }
-            used.extend(object.when.clone());
-        }
-        used.remove("name");
-        let fields: BTreeSet<String> = pack.fields.iter().map(|it| it.name.clone()).collect();
-        assert_eq!(used, fields, "{}", pack.name);
-        for object in &pack.shared {
-            assert!(!object.spec.to_string().contains("${"), "{}", pack.name);
-            assert!(object.value.is_none() && object.when.is_none(), "{}", pack.name);
-        }
+        assert!(pack.shared.iter().all(|it| !it.spec.to_string().contains("${")), "{}", pack.name);
     }
 }

@@ -13,6 +13,7 @@ use watchkeep_model::{
     matcher::{Matcher, Op},
     monitor::{Monitor, matcher_sets},
 };
+use watchkeep_pack::Packs;
 
 /// Below the two minutes that the packs' alerts wait.
 const FOR: &str = "1m";
@@ -38,7 +39,8 @@ pub(super) fn rule_file(
 ) -> Result<Option<(String, File)>, RenderError> {
     let language = context.settings.language.unwrap_or_default();
     let rules = with_parents(context.state, |parents| {
-        parents.iter().map(|it| rule(it, parents, language, version)).collect::<Vec<_>>()
+        let packs = Packs::of(context.state);
+        parents.iter().map(|it| rule(it, parents, &packs, language, version)).collect::<Vec<_>>()
     });
     let Some(rules) = rules else { return Ok(None) };
     // No declared group can have this name.
@@ -47,8 +49,14 @@ pub(super) fn rule_file(
     Ok(Some((path, File::new(bytes, None))))
 }
 
-fn rule(parent: &Parent<'_>, all: &[Parent<'_>], language: Language, version: (u32, u32)) -> Value {
-    let mut expr = is_down(parent.monitor);
+fn rule(
+    parent: &Parent<'_>,
+    all: &[Parent<'_>],
+    packs: &Packs,
+    language: Language,
+    version: (u32, u32),
+) -> Value {
+    let mut expr = is_down(parent.monitor, packs);
     let above: Vec<&str> = ancestors(parent, all).map(|it| it.monitor.id.as_str()).collect();
     if !above.is_empty() {
         // Both fail at once, and this one must not be the first to fire.
@@ -86,14 +94,13 @@ fn ancestors<'a, 'm>(
     all.iter().filter(move |other| is_above(other, parent))
 }
 
-fn is_down(monitor: &Monitor) -> String {
-    let own =
-        watchkeep_pack::of_job(monitor.label("job")).and_then(|pack| pack.monitor.up.as_deref());
+fn is_down(monitor: &Monitor, packs: &Packs) -> String {
+    let own = packs.of_job(monitor.label("job")).and_then(|pack| pack.monitor.up.as_deref());
     let mut metrics = BTreeSet::from(["probe_success"]);
     // For a probe, `up` is about the prober.
     if own != Some("probe_success") {
         metrics.insert("up");
-        metrics.extend(watchkeep_pack::all().iter().filter_map(|pack| pack.monitor.up.as_deref()));
+        metrics.extend(packs.iter().filter_map(|pack| pack.monitor.up.as_deref()));
     }
     let name = Matcher::any_of("__name__", &metrics.into_iter().collect::<Vec<_>>());
     let matchers = texts([name].into_iter().chain(matcher_sets([monitor]).into_iter().flatten()));

@@ -16,6 +16,7 @@ use watchkeep_admission::{
     Action, Code, Conflict, Delete, Expect, FieldError, ObjectPlan, Outcome, Request, SubmitError,
     attempt_ids,
     authorize::{Authorizer, has_credential},
+    packs,
 };
 use watchkeep_base::clock::now;
 use watchkeep_base::unguessable;
@@ -114,7 +115,12 @@ pub fn keyed(parts: &[&str]) -> u128 {
 ///
 /// # Errors
 /// Every refusal as a problem; with `partial` only when nothing at all is good.
-pub async fn submit(deps: &Deps, author: &Author, request: Request) -> Result<Outcome, Problem> {
+pub async fn submit(
+    deps: &Deps,
+    author: &Author,
+    mut request: Request,
+) -> Result<Outcome, Problem> {
+    let notes = add_pack_upgrades(deps, author, &mut request).await?;
     let authorizer = deps.authorizer(&author.identity);
     if authorizer.needs_current_state(&request) {
         deps.store.barrier(WRITE_DEADLINE).await?;
@@ -122,7 +128,24 @@ pub async fn submit(deps: &Deps, author: &Author, request: Request) -> Result<Ou
     let (request, unseen) = authorize(authorizer, request).await?;
     let mut outcome = judged(deps, author, request).await?;
     outcome.plan.objects.extend(unseen.into_iter().map(not_there));
+    outcome.warnings.extend(notes);
     Ok(outcome)
+}
+
+/// Only for who may change definitions: the objects and notes name the services of all projects.
+async fn add_pack_upgrades(
+    deps: &Deps,
+    author: &Author,
+    request: &mut Request,
+) -> Result<Vec<String>, Problem> {
+    let kinds = request.puts.iter().map(|it| it.declared.kind);
+    let mut kinds = kinds.chain(request.deletes.iter().map(|it| it.key.kind));
+    if !kinds.any(|kind| kind == Kind::PackDefinition) {
+        return Ok(Vec::new());
+    }
+    author.identity.must_change(Kind::PackDefinition, "changing the definition of a pack")?;
+    deps.store.barrier(WRITE_DEADLINE).await?;
+    packs::add_upgrades(&deps.whole(), request).map_err(|error| refused(&[error]))
 }
 
 /// The request as its author may make it, and the objects to delete that the author cannot see.
@@ -189,11 +212,17 @@ pub fn confine_errors(deps: &Deps, own: &BTreeSet<String>, errors: &mut [FieldEr
 }
 
 /// What [`submit`] would do. Errors are part of the outcome; a conflict is a problem.
-pub async fn foresee(deps: &Deps, author: &Author, request: Request) -> Result<Outcome, Problem> {
+pub async fn foresee(
+    deps: &Deps,
+    author: &Author,
+    mut request: Request,
+) -> Result<Outcome, Problem> {
+    let notes = add_pack_upgrades(deps, author, &mut request).await?;
     let (request, unseen) = authorize(deps.authorizer(&author.identity), request).await?;
     let own = own_keys(&request);
     let mut outcome = deps.admission.dry_run(request).await.map_err(failed)?;
     confine_errors(deps, &own, &mut outcome.plan.errors);
+    outcome.warnings.extend(notes);
     outcome.plan.objects.extend(unseen.into_iter().map(not_there));
     outcome.plan.conflicts.first().map_or(Ok(()), |conflict| Err(conflicted(conflict)))?;
     Box::pin(narrowing::add_warnings(deps, &mut outcome)).await;

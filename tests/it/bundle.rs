@@ -42,6 +42,7 @@ fn request(origin: Origin, out: PathBuf) -> Request {
         cache: cache(),
         network,
         catalogue,
+        packs: Vec::new(),
     }
 }
 

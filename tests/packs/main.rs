@@ -52,7 +52,7 @@ struct Options {
 async fn main() -> ExitCode {
     let options = Options::parse();
     let _ = rustls::crypto::ring::default_provider().install_default();
-    if let Some(name) = options.names.iter().find(|name| pack::get(name).is_none()) {
+    if let Some(name) = options.names.iter().find(|name| pack::built_in::get(name).is_none()) {
         eprintln!("error: there is no pack `{name}`");
         return ExitCode::from(2);
     }
@@ -60,7 +60,7 @@ async fn main() -> ExitCode {
         let name = pack.name.as_str();
         options.names.is_empty() || options.names.iter().any(|it| it == name)
     };
-    let wanted: Vec<&'static Pack> = pack::all().iter().filter(is_wanted).collect();
+    let wanted: Vec<&'static Pack> = pack::built_in::all().iter().filter(is_wanted).collect();
     let site = Site::for_many("127-packs", 1).await;
     declare(&site).await;
     if all(&site, &wanted) {
@@ -77,7 +77,7 @@ async fn declare(site: &Site) {
                     scrape_timeout: 2s, evaluation_interval: 2s}, safety: {undo: false}}\n";
     // One for each pack, so that its state and its availability are about that pack alone.
     let project = |pack: &Pack| format!("---\nkind: project\nname: {}\nspec: {{}}\n", pack.name);
-    let projects: String = pack::all().iter().map(project).collect();
+    let projects: String = pack::built_in::all().iter().map(project).collect();
     fs::write(site.node.home.join("site.yaml"), format!("{settings}{projects}")).unwrap();
     eventually("the settings to be taken", PATIENCE, || async {
         let done = site.node.run(&site.programs, "watchkeep apply -f site.yaml");
@@ -141,7 +141,8 @@ fn dashboards(site: &Site, packs: &[&'static Pack]) -> bool {
     let shared: BTreeSet<&str> = packs.iter().filter_map(|it| it.dashboard.as_deref()).collect();
     let mut are_full = true;
     for dashboard in shared {
-        let mut its = pack::all().iter().filter(|it| it.dashboard.as_deref() == Some(dashboard));
+        let mut its =
+            pack::built_in::all().iter().filter(|it| it.dashboard.as_deref() == Some(dashboard));
         if !its.all(tried) {
             println!("dashboard {dashboard}: NOT LOOKED AT, since not all of its packs were tried");
             continue;

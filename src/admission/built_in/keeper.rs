@@ -145,7 +145,8 @@ fn pack_updates(
     let settings = watchkeep_render::settings(state).ok();
     let language = settings.and_then(|settings| settings.language).unwrap_or_default();
     let mut puts = Vec::new();
-    for pack in watchkeep_pack::all() {
+    let built_in = watchkeep_pack::built_in::all().iter();
+    for pack in built_in.filter(|it| state.get(Kind::PackDefinition, it.name.as_str()).is_none()) {
         puts.extend(pack.updated(state, edition, language)?);
     }
     Ok(puts)

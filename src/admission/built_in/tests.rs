@@ -151,7 +151,7 @@ async fn a_newer_release_changes_what_nobody_here_has_changed() {
 
 #[test]
 fn every_update_of_a_pack_has_an_edition_that_is_delivered() {
-    for pack in watchkeep_pack::all() {
+    for pack in watchkeep_pack::built_in::all() {
         assert!(pack.updates.iter().all(|update| update.edition <= EDITION), "{}", pack.name);
     }
 }
@@ -192,7 +192,7 @@ async fn a_pack_of_an_earlier_release_is_updated_once_and_keeps_what_was_changed
     assert!(is_inhibited(&site));
 
     site.write(Change::Delete(inhibition.clone())).await;
-    let pack = watchkeep_pack::get("node").unwrap();
+    let pack = watchkeep_pack::built_in::get("node").unwrap();
     let later = pack.updated(&site.store.state(), 8, Language::En).unwrap();
     assert!(later.is_empty(), "a later edition brings back nothing that was removed");
     site.store.close().await.unwrap();

@@ -14,7 +14,10 @@ use watchkeep_model::Kind;
 use watchkeep_model::{
     UnixMs, cluster::DeclaredState, fixture, language::Language, process::RunOnce, promql,
 };
-use watchkeep_pack::*;
+use watchkeep_pack::{
+    built_in::{all, get},
+    *,
+};
 use watchkeep_render::checkers;
 
 /// Every value with the name of its field.
@@ -27,38 +30,8 @@ fn walk<'v>(value: &'v Value, field: &'v str, see: &mut dyn FnMut(&'v str, &'v V
     }
 }
 
-/// What people fill in.
-fn filled(pack: &Pack, whole: bool) -> FormValues {
-    let (mut values, mut secrets) = (BTreeMap::new(), BTreeMap::new());
-    // Advanced fields exclude each other; `tuning` has their tests.
-    let asked = pack.fields.iter().filter(|field| !field.advanced && (whole || !field.optional));
-    for Field { name, kind, default, choices, .. } in asked {
-        let address = match pack.name.as_str() {
-            "http" => "https://shop.example.org/health",
-            "icmp" => "10.0.1.1",
-            _ => "10.0.1.1:443",
-        };
-        let text = match kind {
-            FieldKind::Secret => {
-                secrets.insert(name.clone(), Secret::new("pass\"word".to_owned()));
-                continue;
-            }
-            FieldKind::Hosts => "db-1",
-            FieldKind::List => address,
-            FieldKind::Words => "nginx, java",
-            FieldKind::Project => "web",
-            FieldKind::Text if !default.is_empty() => default,
-            FieldKind::Flag => "true",
-            FieldKind::Headers => "Accept: text/plain",
-            FieldKind::Text | FieldKind::Lines => choices.first().map_or("x", String::as_str),
-        };
-        values.insert(name.clone(), InputValue::One(text.to_owned()));
-    }
-    pack.answers(values, secrets).unwrap()
-}
-
 fn declared(pack: &Pack, whole: bool, language: Language) -> Declaration {
-    let answers = filled(pack, whole);
+    let answers = pack.example(whole).unwrap();
     let name = pack.usual_name(&answers).parse().unwrap();
     pack.declare(&name, answers, language).unwrap()
 }
@@ -79,9 +52,10 @@ pub(super) fn rules(pack: &Pack) -> Vec<Value> {
 #[test]
 fn what_a_pack_declares_is_valid_and_holds_no_password() {
     for pack in all() {
-        for (whole, language, state) in
+        for (whole, language, mut state) in
             [(true, Language::En, site()), (false, Language::Zh, fixture::two_shards())]
         {
+            fixture::put(&mut state, Kind::Project, "example", json!({}));
             let Declaration { own, shared, values } = declared(pack, whole, language);
             for secret in own.iter().filter(|it| it.kind == Kind::Secret) {
                 assert!(values.iter().any(|(name, _)| *name == secret.name), "{}", secret.name);
@@ -130,7 +104,7 @@ fn every_pack_has_a_dashboard_that_is_drawn_whole() {
 #[test]
 fn every_program_is_in_the_catalogue() {
     let entries = catalog::entries().unwrap();
-    for program in all().iter().filter_map(Pack::program) {
+    for program in all().iter().filter_map(|pack| pack.program()) {
         assert!(entries.iter().any(|entry| entry.name.as_str() == program), "{program}");
     }
 }
@@ -154,7 +128,7 @@ fn every_alert_is_tested() {
 
 #[test]
 fn every_summary_says_where_in_one_line_and_has_no_prefix_for_small_numbers() {
-    for rule in all().iter().flat_map(rules) {
+    for rule in all().iter().flat_map(|pack| rules(pack)) {
         let summary = rule["annotations"]["summary"].as_str().unwrap();
         assert!(summary.contains("$labels.instance") && !summary.contains('\n'), "{summary}");
         // `humanize` writes 0.17 as "170m".
@@ -228,8 +202,8 @@ fn an_unfit_form_is_refused_with_every_field_and_no_answer() {
 #[test]
 fn a_service_is_called_after_its_place_unless_it_has_a_name() {
     let pack = get("mysqld").unwrap();
-    let answers = filled(pack, false);
-    assert_eq!(pack.usual_name(&answers), "mysqld-db-1");
+    let answers = pack.example(false).unwrap();
+    assert_eq!(pack.usual_name(&answers), "mysqld-example");
     let made = pack.declare(&"orders".parse().unwrap(), answers, Language::En).unwrap();
     let own: Vec<String> = made
         .own
@@ -237,7 +211,44 @@ fn a_service_is_called_after_its_place_unless_it_has_a_name() {
         .map(|it| format!("{}/{} {}", it.kind, it.name, it.labels[SERVICE]))
         .collect();
     assert_eq!(own, ["secret/orders orders", "exporter/orders orders"]);
-    assert_eq!(made.own[1].spec["hosts"], json!(["db-1"]));
+    assert_eq!(made.own[1].spec["hosts"], json!(["example"]));
     assert_eq!(made.own[1].spec.get("project"), None);
     assert!(made.shared.iter().all(|it| !it.labels.contains_key(SERVICE)));
+}
+
+#[test]
+fn an_upgrade_keeps_the_language_the_form_and_the_password_of_a_service() {
+    let old = get("redis").unwrap();
+    let mut state = site();
+    let Declaration { own, shared, .. } = declared(old, true, Language::Zh);
+    let request = Request {
+        puts: own.into_iter().chain(shared).map(Put::new).collect(),
+        ..Request::default()
+    };
+    fixture::put(&mut state, Kind::Project, "example", json!({}));
+    let state = admission::plan(&state, &request).candidate;
+    assert_eq!(old.upgrade(old, &state).unwrap(), Upgrade::default());
+
+    let text = include_str!("../../../bundles/packs/redis.yaml")
+        .replace("REDIS_USER: \"${user}\"", "USER: \"${user}\", LEVEL: \"${level}\"")
+        .replace("fields:\n", "fields:\n  - {name: level, title: Level, default: warn}\n")
+        .replace("variable: REDIS_PASSWORD", "variable: PASSWORD")
+        .replace("Redis 无法连接", "Redis 已中断")
+        .replace("kind: dashboard\n    name: redis", "kind: dashboard\n    name: valkey");
+    let upgrade = old.upgrade(&serde_saphyr::from_str(&text).unwrap(), &state).unwrap();
+    let spec = |kind| &upgrade.puts.iter().find(|it| it.kind == kind).unwrap().spec;
+    let environment =
+        json!({"REDIS_ADDR": "redis://127.0.0.1:6379", "USER": "example", "LEVEL": "warn"});
+    assert_eq!(spec(Kind::Exporter)["environment"], environment);
+    assert_eq!(
+        spec(Kind::Exporter)["secrets"],
+        json!([{"secret": "redis-example", "variable": "PASSWORD"}])
+    );
+    assert!(spec(Kind::RuleGroup).to_string().contains("Redis 已中断"));
+    assert!(spec(Kind::Dashboard).to_string().contains("命中率"));
+    assert_eq!(
+        upgrade.deletes.iter().map(ToString::to_string).collect::<Vec<_>>(),
+        ["dashboard/redis"]
+    );
+    assert_eq!((upgrade.puts.len(), &*upgrade.notes), (3, &[][..]));
 }

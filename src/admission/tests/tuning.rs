@@ -55,7 +55,7 @@ fn a_threshold_must_fit_a_rule_that_its_project_may_affect() {
 #[test]
 fn every_rule_of_the_packs_takes_never_and_a_value_unless_it_tests_for_equality() {
     let mut n_values = 0;
-    for pack in watchkeep_pack::all() {
+    for pack in watchkeep_pack::built_in::all() {
         for rule in super::packs::rules(pack) {
             let mut state = shop();
             put(&mut state, Kind::RuleGroup, "pack", json!({"rules": [rule]}));
@@ -73,7 +73,7 @@ fn every_rule_of_the_packs_takes_never_and_a_value_unless_it_tests_for_equality(
 }
 
 fn website(mut values: Value, secret: Option<&str>) -> Result<Declaration, Vec<FieldError>> {
-    let pack = watchkeep_pack::get("http").unwrap();
+    let pack = watchkeep_pack::built_in::get("http").unwrap();
     values["targets"] = json!("https://shop.example/");
     values["project"] = json!("web");
     let secrets: BTreeMap<_, _> = secret

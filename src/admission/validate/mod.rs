@@ -14,6 +14,7 @@ mod labels;
 mod matcher;
 mod monitor_sets;
 pub mod notification;
+mod pack;
 mod regexp;
 mod region;
 mod remote_storage;
@@ -63,6 +64,7 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
             contacts::contact(contact, state, found);
         }),
         Kind::Project => with(value, found, dimensions::project),
+        Kind::PackDefinition => pack::check(declared, state, found),
         Kind::Host => with(value, found, |it: &spec::Host, found| {
             host::check(it, &declared.labels, state, found);
         }),

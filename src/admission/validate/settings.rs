@@ -10,7 +10,7 @@ use watchkeep_model::{
     spec::{OutgoingSettings, Settings, VirtualIp},
     wall_clock,
 };
-use watchkeep_pack::{self as pack, Pack};
+use watchkeep_pack::Packs;
 use watchkeep_render::known;
 
 pub(super) fn check(
@@ -42,7 +42,7 @@ pub(super) fn check(
     ] {
         duration::check(findings, &format!("alertmanager/{field}"), Some(text), least);
     }
-    monitored(&settings.monitor, findings);
+    monitored(&settings.monitor, state, findings);
     for (position, key) in settings.bundles.trusted_keys.iter().enumerate() {
         if let Err(error) = key.parse::<PublicKey>() {
             let message = format!("{error}; `watchkeep bundle keygen` makes a pair");
@@ -79,12 +79,13 @@ fn downloads(names: &[String], findings: &mut Findings) {
 }
 
 /// Names of packs for what hosts run.
-fn monitored(packs: &[String], findings: &mut Findings) {
-    for (position, name) in packs.iter().enumerate() {
-        if pack::get(name).is_some_and(Pack::needs_nobody) {
+fn monitored(names: &[String], state: &DeclaredState, findings: &mut Findings) {
+    for (position, name) in names.iter().enumerate() {
+        let packs = Packs::of(state);
+        if packs.get(name).is_some_and(|pack| pack.needs_nobody()) {
             continue;
         }
-        let able = pack::all().iter().filter(|pack| pack.needs_nobody());
+        let able = packs.iter().filter(|pack| pack.needs_nobody());
         let able: Vec<&str> = able.map(|pack| pack.name.as_str()).collect();
         let message = format!("must be one that needs nobody to fill it in: {}", able.join(", "));
         findings.spec(format_args!("monitor/{position}"), Code::BadValue, message);

@@ -11,6 +11,7 @@ mod debian;
 mod download;
 mod gpg;
 mod index;
+mod packs;
 mod path;
 mod release;
 #[cfg(test)]
@@ -22,13 +23,14 @@ mod work;
 
 pub use debian::DebianOptions;
 pub use download::{Network, OnProgress, ServerUrl};
+pub use packs::{MAX_PACK_BYTES, PackSource};
 
 use super::{
     catalog::{self, Entry},
     error::{BundleError, Result},
     install,
     library::{Accepted, Library},
-    manifest::{Arch, Install, Item, ItemKind, Manifest, Source},
+    manifest::{Arch, Description, Install, Item, ItemKind, Manifest, Source},
     sign::CATALOGUE,
     sum, unpack, wkb,
 };
@@ -58,8 +60,10 @@ pub struct Request {
     pub cache: PathBuf,
     /// How upstream is reached.
     pub network: Network,
-    /// Folder with entries that replace those of the built-in catalogue.
+    /// Folder with entries that add to the built-in catalogue or replace its own.
     pub catalogue: Option<PathBuf>,
+    /// `only` names them as `pack-NAME`.
+    pub packs: Vec<PackSource>,
 }
 
 /// Where the programs come from.
@@ -124,9 +128,13 @@ struct Built {
 /// `Build` for a request that does not fit, `Fetch`, `WrongSum`, `Tool`, `ToolMissing`, `Archive`,
 /// `Io`. An older bundle at `out` is then untouched.
 pub async fn build(request: Request, say: Say<'_>) -> Result<Manifest> {
-    let entries = chosen(catalog::entries_with(request.catalogue.as_deref())?, &request)?;
     let bench = Bench::new(request.arch, &request.cache, request.network.clone(), say)?;
-    let built = match &request.origin {
+    let mut packs = packs::build(&bench, &request.packs)?;
+    let entries = chosen(catalog::entries_with(request.catalogue.as_deref())?, &packs, &request)?;
+    packs.retain(|pack| {
+        request.only.is_empty() || request.only.contains(&pack.item.name.to_string())
+    });
+    let mut built = match &request.origin {
         Origin::Debian(options) => debian::build(&bench, &entries, options).await?,
         Origin::Upstream(versions) => upstream::build(&bench, &entries, versions).await?,
         Origin::Path(dir, versions) => {
@@ -135,6 +143,13 @@ pub async fn build(request: Request, say: Say<'_>) -> Result<Manifest> {
             path::build(&bench, &entries, dir, versions, own.transpose()?)?
         }
     };
+    built.extend(packs);
+    if let (true, Origin::Path(dir, _)) = (built.is_empty(), &request.origin) {
+        return Err(BundleError::Build(format!(
+            "{} holds no release archive, component folder or programs that the catalogue knows",
+            dir.display()
+        )));
+    }
     for one in built.iter().filter(|one| one.item.kind != ItemKind::Binary) {
         install::rehearse(&one.archive, &one.item, &bench.work.path("rehearsal"))?;
     }
@@ -184,14 +199,16 @@ pub async fn download(
 }
 
 /// The entries to build, in the catalogue's order.
-fn chosen(entries: Vec<Entry>, request: &Request) -> Result<Vec<Entry>> {
+fn chosen(entries: Vec<Entry>, packs: &[Built], request: &Request) -> Result<Vec<Entry>> {
     let is_path = matches!(request.origin, Origin::Path(..));
     let known = |name: &String| {
         entries.iter().any(|entry| entry.name.as_str() == name)
+            || packs.iter().any(|pack| pack.item.name.as_str() == name)
             || is_path && name == watchkeep_binary::NAME
     };
     if let Some(unknown) = request.only.iter().find(|name| !known(name)) {
-        let names: Vec<_> = entries.iter().map(|entry| entry.name.as_str()).collect();
+        let packs = packs.iter().map(|pack| pack.item.name.as_str());
+        let names: Vec<_> = entries.iter().map(|entry| entry.name.as_str()).chain(packs).collect();
         let names = names.join(", ");
         return Err(BundleError::Build(format!("the catalogue has no {unknown}; it has {names}")));
     }
@@ -229,6 +246,8 @@ fn built(
     let (sha256, size) = File::open(archive)
         .and_then(|mut file| sum::of_reader(&mut file))
         .map_err(super::error::io_error("read", archive))?;
+    let description = Description { title: entry.title.clone(), form: entry.form.clone() };
+    let description = Some(description).filter(|_| entry.is_added);
     let item = Item {
         name: entry.name.clone(),
         version: version.to_owned(),
@@ -239,7 +258,7 @@ fn built(
         sha256,
         licence: entry.licence.clone(),
         source,
-        install,
+        install: Install { description, ..install },
     };
     Ok(Built { item, archive: archive.to_owned() })
 }

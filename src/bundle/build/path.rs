@@ -4,7 +4,7 @@
 //! - folders named like a component (`grafana/`), in upstream's layout, packed whole;
 //! - plain programs (`prometheus`, `promtool`), all those of a component, packed together.
 //!
-//! The last two do not say which version they are: it must be given.
+//! The last two do not say which version they are: it must be given, unless the entry lies in a folder.
 
 use super::{Bench, Built, built, upstream_install};
 use crate::{
@@ -38,12 +38,6 @@ pub(super) fn build(
         if !found_archive && let Some(files) = loose_files(entry, dir)? {
             items.push(packed(bench, entry, &files, versions, dir)?);
         }
-    }
-    if items.is_empty() {
-        return Err(BundleError::Build(format!(
-            "{} holds no release archive, component folder or programs that the catalogue knows",
-            dir.display()
-        )));
     }
     items.iter().for_each(|built| (bench.say)(&built.item.to_string()));
     Ok(items)
@@ -121,7 +115,8 @@ fn packed(
     versions: &BTreeMap<String, String>,
     dir: &Path,
 ) -> Result<Built> {
-    let version = versions.get(entry.name.as_str()).ok_or_else(|| {
+    let of_entry = entry.is_added.then_some(&entry.upstream.version);
+    let version = versions.get(entry.name.as_str()).or(of_entry).ok_or_else(|| {
         BundleError::Build(format!(
             "{} does not say the version of {name}: set it with --component-version {name}=VERSION",
             dir.display(),

@@ -75,6 +75,7 @@ mod tests {
                 cache: dir.path().join("cache"),
                 network: Default::default(),
                 catalogue: None,
+                packs: Vec::new(),
             }
         };
         build(request(&[], &[(NAME, "2.0.0")]), &|_| {}).await.unwrap_err();

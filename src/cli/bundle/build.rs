@@ -66,7 +66,7 @@ pub(super) struct DownloadFlags {
     /// Where downloads are kept [default: the user's cache folder]
     #[arg(long, env = "WATCHKEEP_CACHE", value_name = "DIR")]
     cache: Option<PathBuf>,
-    /// Folder with catalogue entries that replace the built-in ones
+    /// Folder with own packs and catalogue entries (`watchkeep manual packs`)
     #[arg(long, env = "WATCHKEEP_CATALOGUE", value_name = "DIR")]
     pub(super) catalogue: Option<PathBuf>,
 }
@@ -86,7 +86,8 @@ impl DownloadFlags {
         let mirror = mirror.map_err(|wrong| Stop::Usage(format!("the mirror: {wrong}")))?;
         let cache = self.cache.clone().map_or_else(default_cache, Ok)?.join("downloads");
         let (network, catalogue) = (Network { mirror, proxy: None }, self.catalogue.clone());
-        Ok(Request { origin, only: Vec::new(), arch, out, cache, network, catalogue })
+        let packs = catalogue.as_deref().map(crate::pack::sources).transpose()?.unwrap_or_default();
+        Ok(Request { origin, only: Vec::new(), arch, out, cache, network, catalogue, packs })
     }
 }
 

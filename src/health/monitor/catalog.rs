@@ -10,7 +10,7 @@ use watchkeep_model::{
     monitor::{self, IDENTITY, Monitor},
     spec::Maintenance,
 };
-use watchkeep_pack::Pack;
+use watchkeep_pack::{Pack, Packs};
 
 /// One monitor.
 #[derive(Debug)]
@@ -21,7 +21,7 @@ pub struct Entry {
     /// The label `job` may say otherwise.
     pub(super) scrape_job: String,
     /// Known by the name of its job.
-    pub(super) pack: Option<&'static Pack>,
+    pub(super) pack: Option<Arc<Pack>>,
     /// Positions in [`Catalog::schedules`].
     pub(super) maintenances: Vec<usize>,
 }
@@ -39,19 +39,27 @@ struct NamedSchedule {
 pub struct Catalog {
     pub(super) entries: Vec<Entry>,
     schedules: Vec<NamedSchedule>,
+    pub(super) packs: Arc<Packs>,
 }
 
 impl Catalog {
     /// Computed once for all states with the same monitors and maintenances.
     #[must_use]
     pub fn cached(state: &DeclaredState) -> Arc<Self> {
-        let kinds = [Kind::Host, Kind::Target, Kind::Exporter, Kind::Project, Kind::Maintenance];
+        let kinds = [
+            Kind::Host,
+            Kind::Target,
+            Kind::Exporter,
+            Kind::Project,
+            Kind::Maintenance,
+            Kind::PackDefinition,
+        ];
         state.cached(&kinds, |_| Self::of(state))
     }
 
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
-        let monitors = monitor::all(state);
+        let (monitors, packs) = (monitor::all(state), Packs::of(state));
         let mut schedules = Vec::new();
         let mut maintenances: HashMap<String, Vec<usize>> = HashMap::new();
         for object in state.of(Kind::Maintenance) {
@@ -72,13 +80,14 @@ impl Catalog {
                 || monitor.labels.clone().into_iter().filter(|(name, _)| is_public(name)).collect();
             Entry {
                 public_labels: (!monitor.labels.keys().all(is_public)).then(public),
-                pack: watchkeep_pack::of_job(&scrape_job),
+                pack: packs.of_job(&scrape_job).cloned(),
                 scrape_job,
                 maintenances: maintenances.remove(&monitor.id).unwrap_or_default(),
                 monitor,
             }
         };
-        Self { entries: monitors.shared().iter().cloned().map(entry).collect(), schedules }
+        let entries = monitors.shared().iter().cloned().map(entry).collect();
+        Self { entries, schedules, packs }
     }
 
     /// For each schedule: its name and the end of its window, if one is open.

@@ -16,6 +16,7 @@ use std::{
     time::Duration,
 };
 use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::Window, matcher::Matcher};
+use watchkeep_pack::Packs;
 
 /// A day is shown in so many buckets.
 const BUCKETS: u64 = 48;
@@ -106,7 +107,7 @@ impl History<'_> {
                 .for_each(|at| sums[*at].maintenance_ms = period.end.since(period.start) - outside);
             let group: Vec<_> = members.iter().map(|at| monitors[*at]).collect();
             for gap in gaps {
-                let parts = check_parts(&group, gap.end.since(gap.start));
+                let parts = check_parts(&group, &self.catalog.packs, gap.end.since(gap.start));
                 queries.push(async move {
                     Ok::<_, String>((members, self.query(&parts, Evaluation::At(gap.end)).await?))
                 });
@@ -129,7 +130,8 @@ impl History<'_> {
         let start = UnixMs(last.0.saturating_sub(BUCKETS * BUCKET_MS));
         let range =
             Evaluation::Range { first: UnixMs(start.0 + BUCKET_MS), last, step_ms: BUCKET_MS };
-        let samples = self.query(&check_parts(monitors, BUCKET_MS), range).await?;
+        let samples =
+            self.query(&check_parts(monitors, &self.catalog.packs, BUCKET_MS), range).await?;
         let period = Window { start, end: now };
         let windows = self.catalog.windows(period);
         let mut days: Vec<Day> =
@@ -182,14 +184,14 @@ pub(super) fn selector(monitors: &[&Status<'_>]) -> String {
 }
 
 /// The metric that has a sample for every check, and the one that must be 1 as well.
-fn metrics(status: &Status<'_>) -> (&'static str, Option<&'static str>) {
+fn metrics<'o>(status: &Status<'o>) -> (&'o str, Option<&'o str>) {
     match status.up_metric {
         Some(PROBE_SUCCESS) => (PROBE_SUCCESS, None),
         metric => (SCRAPE, metric),
     }
 }
 
-fn check_parts(monitors: &[&Status<'_>], range_ms: u64) -> Parts {
+fn check_parts(monitors: &[&Status<'_>], packs: &Packs, range_ms: u64) -> Parts {
     let mut wanted = BTreeSet::new();
     for (every, further) in monitors.iter().map(|status| metrics(status)) {
         wanted
@@ -197,15 +199,16 @@ fn check_parts(monitors: &[&Status<'_>], range_ms: u64) -> Parts {
     }
     let only = selector(monitors);
     let part = |(function, metric)| {
-        let expression = format!("{function}_over_time({})", results(metric, &only, range_ms));
+        let expression =
+            format!("{function}_over_time({})", results(packs, metric, &only, range_ms));
         (format!("{function}:{metric}"), expression)
     };
     wanted.into_iter().map(part).collect()
 }
 
 /// A range vector with 1 for up and 0 for down. Counts of processes become that in a subquery.
-fn results(metric: &str, only: &str, range_ms: u64) -> String {
-    let mut monitors = watchkeep_pack::all().iter().map(|pack| &pack.monitor);
+fn results(packs: &Packs, metric: &str, only: &str, range_ms: u64) -> String {
+    let mut monitors = packs.iter().map(|pack| &pack.monitor);
     let monitor = monitors.find(|it| it.up.as_deref() == Some(metric));
     let Some(label) = monitor.and_then(|it| it.program_label.as_ref()) else {
         return format!("{metric}{{{only}}}[{range_ms}ms]");

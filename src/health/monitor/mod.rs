@@ -47,9 +47,9 @@ pub struct Observation {
 #[derive(Debug, Clone)]
 pub struct Status<'o> {
     pub entry: &'o Entry,
-    pub pack: Option<&'static Pack>,
+    pub pack: Option<&'o Pack>,
     /// The metric that is 1 while it is up; `None` if a successful scrape is enough.
-    up_metric: Option<&'static str>,
+    up_metric: Option<&'o str>,
     pub scrape: Option<&'o ObservedScrape>,
     /// The worst first.
     pub alerts: Vec<&'o KnownAlert>,
@@ -78,16 +78,16 @@ impl Observation {
                 (!degrades(alert), severity(&alert.severity) != Some("critical"))
             });
         }
-        let open = self.catalog.open_windows(now);
+        let (open, packs) = (self.catalog.open_windows(now), &*self.catalog.packs);
         let status = |entry: &'o Entry| {
             let scrape = self.scrape(entry);
             let labels = entry.series_labels(scrape);
             let candidates = labels.get("instance").and_then(|it| by_instance.get(it.as_str()));
             let own = candidates.into_iter().flatten().filter(|it| entry.owns(labels, &it.labels));
             let own: Vec<&KnownAlert> = own.copied().collect();
-            let signal = self.signals.of(entry, labels);
-            let seen = signal.or_else(|| self.past_signals.of(entry, labels));
-            let pack = entry.pack.or_else(|| seen?.pack);
+            let signal = self.signals.of(entry, labels, packs);
+            let seen = signal.or_else(|| self.past_signals.of(entry, labels, packs));
+            let pack = entry.pack.as_deref().or_else(|| seen?.pack);
             let of_pack = pack.and_then(|pack| pack.monitor.up.as_deref());
             let up_metric =
                 of_pack.or_else(|| seen.filter(|it| it.pack.is_none()).map(|_| PROBE_SUCCESS));

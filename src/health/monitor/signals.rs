@@ -9,7 +9,7 @@ use std::{collections::BTreeSet, time::Duration};
 use watchkeep_model::{
     cluster::DeclaredState, label::Labels, monitor::MACHINE_JOBS, spec::HOST_EXPORTER,
 };
-use watchkeep_pack::Pack;
+use watchkeep_pack::{Pack, Packs};
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Every `node_exporter` has it. As for `HostDown`, a target that had it within a day is a machine.
@@ -31,9 +31,9 @@ pub struct Signals(pub(super) Samples);
 
 /// What they say of one monitor.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Signal {
+pub(super) struct Signal<'p> {
     /// `None` for a probe, whose metric many packs share.
-    pub(super) pack: Option<&'static Pack>,
+    pub(super) pack: Option<&'p Pack>,
     pub(super) is_up: bool,
     pub(super) failure: Option<ProbeFailure>,
 }
@@ -41,11 +41,13 @@ pub(super) struct Signal {
 impl Signals {
     /// Their latest values. Empty if Prometheus does not respond, which makes those monitors unknown.
     pub async fn current(replicas: &Replicas, state: &DeclaredState) -> Self {
-        let own = up_metrics().into_iter().map(|metric| (metric.to_owned(), metric.to_owned()));
+        let packs = Packs::of(state);
+        let own =
+            up_metrics(&packs).into_iter().map(|metric| (metric.to_owned(), metric.to_owned()));
         let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION]
             .map(|metric| (metric.to_owned(), format!("{metric} and {PROBE_SUCCESS} == 0")));
         // In other jobs, the exporter often counts every program that has ever run.
-        let processes = watchkeep_pack::all().iter().filter_map(|pack| {
+        let processes = packs.iter().filter_map(|pack| {
             let metric = pack.monitor.program_label.as_ref().and(pack.monitor.up.clone())?;
             let selector = format!(r#"{metric}{{job="{}"}}"#, pack.job()?);
             Some((metric, selector))
@@ -55,10 +57,11 @@ impl Signals {
 
     /// Those of the last day, in jobs whose names do not tell the pack.
     pub async fn past(replicas: &Replicas, state: &DeclaredState) -> Self {
-        let packs = watchkeep_pack::all().iter().filter_map(Pack::job);
+        let packs = Packs::of(state);
+        let jobs = packs.iter().filter_map(|pack| pack.job());
         let known: Vec<&str> =
-            packs.chain(MACHINE_JOBS).chain([watchkeep_render::OWN_JOB]).collect();
-        let metrics = up_metrics().into_iter().chain([MACHINE]);
+            jobs.chain(MACHINE_JOBS).chain([watchkeep_render::OWN_JOB]).collect();
+        let metrics = up_metrics(&packs).into_iter().chain([MACHINE]);
         let part = |metric: &str| {
             let selector = format!(r#"{metric}{{job!~"{}"}}"#, known.join("|"));
             (metric.to_owned(), format!("last_over_time({selector}[1d])"))
@@ -74,7 +77,12 @@ impl Signals {
         }))
     }
 
-    pub(super) fn of(&self, entry: &Entry, labels: &Labels) -> Option<Signal> {
+    pub(super) fn of<'p>(
+        &self,
+        entry: &Entry,
+        labels: &Labels,
+        packs: &'p Packs,
+    ) -> Option<Signal<'p>> {
         let series = self.0.of(entry, labels);
         if series.is_empty() {
             return None;
@@ -84,18 +92,18 @@ impl Signals {
             let is_up = success > 0.0;
             return Some(Signal { pack: None, is_up, failure: (!is_up).then(|| failure(&get)) });
         }
-        let of_pack = watchkeep_pack::all().iter().find_map(|pack| {
+        let of_pack = packs.iter().find_map(|pack| {
             let is_up = get(pack.monitor.up.as_deref()?)? > 0.0;
             Some(Signal { pack: Some(pack), is_up, failure: None })
         });
-        let pack = watchkeep_pack::of_job(HOST_EXPORTER);
+        let pack = packs.of_job(HOST_EXPORTER).map(|pack| &**pack);
         of_pack.or_else(|| get(MACHINE).map(|_| Signal { pack, is_up: true, failure: None }))
     }
 }
 
 /// Those that mean the same in every job.
-fn up_metrics() -> BTreeSet<&'static str> {
-    let monitors = watchkeep_pack::all().iter().map(|pack| &pack.monitor);
+fn up_metrics(packs: &Packs) -> BTreeSet<&str> {
+    let monitors = packs.iter().map(|pack| &pack.monitor);
     monitors.filter(|it| it.program_label.is_none()).filter_map(|it| it.up.as_deref()).collect()
 }
 

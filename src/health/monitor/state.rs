@@ -76,7 +76,7 @@ pub(super) struct Facts<'o> {
     pub(super) is_probe: bool,
     /// A successful scrape alone does not show that it is up.
     pub(super) needs_signal: bool,
-    pub(super) signal: Option<Signal>,
+    pub(super) signal: Option<Signal<'o>>,
     /// The worst one that fires, silenced or not.
     pub(super) alert: Option<&'o KnownAlert>,
 }

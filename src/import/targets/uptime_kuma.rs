@@ -86,7 +86,7 @@ impl Importer<'_, '_> {
 
     fn declare(&mut self, form: PackForm, title: &str, line: u32) -> Result<(), String> {
         let PackForm { pack, address, mut values, secrets, notes } = form;
-        let pack = watchkeep_pack::get(pack).ok_or("its pack is missing")?;
+        let pack = watchkeep_pack::built_in::get(pack).ok_or("its pack is missing")?;
         values.insert("targets".to_owned(), InputValue::Many(vec![address.clone()]));
         values.insert("project".to_owned(), InputValue::One(self.project.to_string()));
         let answers = pack.answers(values, secrets).map_err(|errors| {

@@ -12,6 +12,7 @@ mod http_check;
 mod notification;
 mod on_call;
 mod organisation;
+mod pack;
 mod region;
 mod remote_storage;
 mod report;
@@ -34,6 +35,7 @@ pub use http_check::{HttpCheck, JsonCondition};
 pub use notification::{Receiver, Secret};
 pub use on_call::{OnCallDays, QuietHours, QuietSeverity, Rotation, TurnLength};
 pub use organisation::{Contact, Department, Project, Team};
+pub use pack::PackDefinition;
 pub use region::Region;
 pub use remote_storage::{
     BasicLogin, RemoteQueue, RemoteRead, RemoteStorage, RemoteTls, TokenLogin,

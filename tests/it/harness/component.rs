@@ -11,7 +11,7 @@ use watchkeep_bundle::{Installed, Library, Trust};
 
 /// An unpacked program, and what it expects at fixed places: where that is, where it looks for it.
 pub struct Component {
-    path: PathBuf,
+    pub path: PathBuf,
     binds: Vec<(PathBuf, PathBuf)>,
 }
 

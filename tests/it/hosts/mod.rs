@@ -4,6 +4,7 @@
 mod down;
 mod many;
 mod night;
+mod pack;
 mod router;
 mod site;
 

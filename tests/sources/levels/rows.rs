@@ -19,6 +19,8 @@ const ROWS: &[(&str, &str, &str)] = &[
     ("bundle", "bundle/library.rs", "Accepted"),
     ("bundle-arch", "bundle/manifest.rs", "Arch"),
     ("bundle-bind", "bundle/manifest.rs", "TreeBind"),
+    ("bundle-description", "bundle/manifest.rs", "Description"),
+    ("bundle-form", "bundle/catalog.rs", "Form"),
     ("bundle-install", "bundle/manifest.rs", "Install"),
     ("bundle-item", "bundle/manifest.rs", "Item"),
     ("bundle-left", "bundle/rollback.rs", "Left"),

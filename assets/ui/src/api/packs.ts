@@ -26,6 +26,10 @@ export interface PackService {
 
 export interface Pack {
   name: string;
+  /** None for a built-in one. */
+  version?: string | null;
+  /** A newer version that a bundle has brought. */
+  update?: string | null;
   title: string;
   about: string;
   fields: PackField[];
@@ -75,4 +79,14 @@ export function foreseeStop(pack: string, service: string): Promise<Plan> {
 
 export function stopMonitoring(pack: string, service: string, why: string): Promise<Done> {
   return write("DELETE", pathTo(pack, service), { headers: reason(why) });
+}
+
+const updatePath = (pack: string) => `/api/v1/packs/${encodeURIComponent(pack)}/update`;
+
+export function foreseeUpdate(pack: string): Promise<Plan> {
+  return call<Plan>("POST", updatePath(pack), { params: { dry_run: true } });
+}
+
+export function updatePack(pack: string, why: string): Promise<Done> {
+  return write("POST", updatePath(pack), { headers: reason(why) });
 }

@@ -1568,6 +1568,45 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/pack-definitions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List pack-definitions.
+         * @description A pack that came from a file or a bundle, in the version that its objects were made with.
+         */
+        get: operations["list_pack_definition"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/pack-definitions/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read one of pack-definitions. */
+        get: operations["read_pack_definition"];
+        /** Create or replace one of pack-definitions. */
+        put: operations["put_pack_definition"];
+        post?: never;
+        /** Delete one of pack-definitions. */
+        delete: operations["delete_pack_definition"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/packs": {
         parameters: {
             query?: never;
@@ -1617,6 +1656,23 @@ export interface paths {
          *     shared.
          */
         delete: operations["stop_monitoring"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/packs/{pack}/update": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Update a pack and the objects that it made. What people have changed in them stays, and is named in `warnings`. */
+        post: operations["update_pack"];
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -5886,6 +5942,10 @@ export interface components {
             single: boolean;
             /** @description What is monitored. */
             title: string;
+            /** @description A newer version that a bundle has brought. */
+            update?: string | null;
+            /** @description None for a built-in one. */
+            version?: string | null;
         };
         /** @description One thing that is monitored. */
         PackService: {
@@ -7973,6 +8033,37 @@ export interface components {
             total: number;
             next?: string | null;
         };
+        /** @description A pack that came from a file or a bundle, in the version that its objects were made with. */
+        PackDefinitionInput: {
+            /** @constant */
+            kind?: "pack-definition";
+            name?: string;
+            labels?: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["PackDefinition"];
+        };
+        /** @description A pack that came from a file or a bundle, in the version that its objects were made with. */
+        PackDefinitionResource: {
+            /** @constant */
+            kind: "pack-definition";
+            name: string;
+            labels: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["PackDefinition"];
+            revision: string;
+            /** Format: date-time */
+            created: string;
+            /** Format: date-time */
+            updated: string;
+            by: string;
+        };
+        PackDefinitionPage: {
+            items: components["schemas"]["PackDefinitionResource"][];
+            total: number;
+            next?: string | null;
+        };
         /** @description A monitored machine that runs the agent. */
         HostInput: {
             /** @constant */
@@ -8846,6 +8937,10 @@ export interface components {
             environment?: string | null;
             /** @description Name of the team that looks after it. Not a label. */
             team?: string | null;
+        };
+        /** @description Spec of a `pack-definition`: the file of a pack without its `name`. `watchkeep manual packs` describes it. */
+        PackDefinition: {
+            [key: string]: unknown;
         };
         /** @description Spec of a `host`: a monitored machine that runs the agent. It declares itself when it enrols. */
         Host: {
@@ -17341,6 +17436,216 @@ export interface operations {
             };
         };
     };
+    list_pack_definition: {
+        parameters: {
+            query?: {
+                /** @description Items a page, 1 to 1000; default 50. */
+                limit?: number;
+                /** @description Items to skip. */
+                offset?: number;
+                /** @description `next` of the page before; instead of `offset`. */
+                cursor?: string;
+                /** @description Words that must all occur, whatever their case. */
+                q?: string;
+                /** @description The object's own labels: `team=web,stage!=test`. */
+                label?: string;
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                sort?: string;
+                /** @description `strong`: as of no earlier than this request. */
+                consistency?: string;
+                /** @description Only this department. */
+                department?: string;
+                /** @description Only this project. */
+                project?: string;
+                /** @description Only projects of this owner. */
+                owner?: string;
+                /** @description Only this environment. */
+                environment?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One page */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PackDefinitionPage"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_pack_definition: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The object, with its ETag */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PackDefinitionResource"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_pack_definition: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description ETag that the object must still have */
+                "If-Match"?: string;
+                /** @description `*`: create only */
+                "If-None-Match"?: string;
+                /** @description A repetition with the same key is done once */
+                "Idempotency-Key"?: string;
+                /** @description Reason for the history, percent-encoded */
+                "X-WK-Why"?: string;
+            };
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PackDefinitionInput"];
+            };
+        };
+        responses: {
+            /** @description Replaced, or as it was */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PackDefinitionResource"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PackDefinitionResource"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_pack_definition: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Deleted */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     list_packs: {
         parameters: {
             query?: {
@@ -17473,6 +17778,50 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    update_pack: {
+        parameters: {
+            query?: {
+                /** @description `true`: returns the plan, writes nothing. */
+                dry_run?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Name of the pack */
+                pack: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done, or what would be done */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Applied"];
+                };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
             503: {

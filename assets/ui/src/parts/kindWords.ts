@@ -12,6 +12,7 @@ export const kinds = [
   "host",
   "inhibition",
   "maintenance",
+  "pack-definition",
   "policy",
   "project",
   "receiver",

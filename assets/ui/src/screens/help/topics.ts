@@ -9,6 +9,7 @@ export const topics = [
   "maintenance",
   "access",
   "hosts",
+  "packs",
   "backup",
   "upgrade",
   "channel",

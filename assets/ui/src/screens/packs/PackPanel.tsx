@@ -20,6 +20,7 @@ import cells from "../../parts/Table.module.css";
 import { type Given, kindOf } from "./draft";
 import { PackForm } from "./PackForm";
 import style from "./Packs.module.css";
+import { PackUpdate } from "./PackUpdate";
 
 const PackManual = lazy(() => import("./PackManual"));
 
@@ -63,6 +64,7 @@ function Content({ pack, given, formOnly = false, close }: Omit<PackPanelProps, 
   return (
     <>
       <p>{pack.about}</p>
+      <PackUpdate pack={pack} />
       {pack.services.length > 0 && !formOnly ? (
         <>
           <h3 className={panel.section}>{t("packs.services")}</h3>

@@ -30,13 +30,15 @@ export function Packs() {
       {all.data ? (
         <Card flush>
           <Table label={t("packs.title")} head={head}>
-            {all.data.map(({ name, title, about, services }) => (
+            {all.data.map(({ name, title, about, services, version, update }) => (
               <tr key={name}>
                 <td>
                   <Link to="/packs/$name" params={{ name }} search={{}} className={cells.link}>
                     {title}
                   </Link>
                   <div className={style.quiet}>{about}</div>
+                  {version ? <div className={style.quiet}>{t("packs.version", { version })}</div> : null}
+                  {update ? <div>{t("packs.update_available", { version: update })}</div> : null}
                 </td>
                 <td data-quiet={services.length === 0 || undefined}>
                   {services.length === 0

@@ -1,0 +1,34 @@
+//! The packs of `bundles/packs`. A cluster may have more, or replace some: see [`Packs`](super::Packs).
+
+use super::Pack;
+use std::sync::{Arc, LazyLock};
+
+macro_rules! files {
+    ($($name:literal)*) => {
+        [$(($name, include_str!(concat!("../../bundles/packs/", $name, ".yaml")))),*]
+    };
+}
+
+/// In the order in which they are shown.
+pub(crate) static FILES: &[(&str, &str)] = &files!(
+    "node" "http" "tcp" "icmp" "dns" "certificate" "mysqld" "postgres" "redis" "nginx"
+    "apache" "haproxy" "rabbitmq" "process" "systemd" "snmp"
+);
+
+#[must_use]
+pub fn all() -> &'static [Arc<Pack>] {
+    static PACKS: LazyLock<Vec<Arc<Pack>>> = LazyLock::new(|| {
+        let read = |(name, text): &(&str, &str)| {
+            // A test reads each of them.
+            let pack = serde_saphyr::from_str(text).map(Arc::new);
+            pack.inspect_err(|error| tracing::error!(%error, "bundles/packs/{name}.yaml")).ok()
+        };
+        FILES.iter().filter_map(read).collect()
+    });
+    &PACKS
+}
+
+#[must_use]
+pub fn get(name: &str) -> Option<&'static Pack> {
+    all().iter().find(|pack| pack.name.as_str() == name).map(|pack| &**pack)
+}

@@ -1,0 +1,205 @@
+//! What is wrong with a pack as a whole. Whether the objects that it declares are valid is for admission to say.
+
+use super::{
+    FieldError, FieldKind, FormValues, InputValue, Pack, Packs, Template, declare::NAME, fill::WHEN,
+};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_base::redact::Secret;
+use watchkeep_model::{
+    Kind,
+    label::{is_label_name, is_metric_name},
+    monitor::MACHINE_JOBS,
+};
+
+/// Whoever fills in a form declares these with their own rights, so a pack must not bring accounts or settings.
+const KINDS: [Kind; 7] = [
+    Kind::Exporter,
+    Kind::Target,
+    Kind::Secret,
+    Kind::ScrapeJob,
+    Kind::RuleGroup,
+    Kind::Inhibition,
+    Kind::Dashboard,
+];
+
+/// By path in the file.
+type Problems = Vec<(String, String)>;
+
+impl Pack {
+    /// Each with its path in the file. `others` are the packs of the cluster.
+    #[must_use]
+    pub fn problems(&self, others: &Packs) -> Problems {
+        let mut problems = Vec::new();
+        self.check_kinds(&mut problems);
+        self.check_fields(&mut problems);
+        self.check_monitor(&mut problems);
+        self.check_job(others, &mut problems);
+        if ![&self.manual.en, &self.manual.zh].iter().all(|page| page.starts_with("# ")) {
+            problems.push(("manual".into(), "must begin with a title: `# …`".into()));
+        }
+        problems
+    }
+
+    /// The form as somebody might fill it in: all of it, or only what is required. Advanced fields may exclude each
+    /// other, and stay empty.
+    ///
+    /// # Errors
+    /// A default or an example that its field refuses.
+    pub fn example(&self, with_optional: bool) -> Result<FormValues, Vec<FieldError>> {
+        let (mut values, mut secrets) = (BTreeMap::new(), BTreeMap::new());
+        let fields = self.fields.iter();
+        for field in fields.filter(|it| !it.optional || with_optional && !it.advanced) {
+            let usual = match field.kind {
+                FieldKind::Secret => {
+                    secrets.insert(field.name.clone(), Secret::new("pass\"word".to_owned()));
+                    continue;
+                }
+                FieldKind::List => "example.org:443",
+                FieldKind::Flag => "true",
+                FieldKind::Headers => "Accept: text/plain",
+                _ => field.choices.first().map_or("example", String::as_str),
+            };
+            let given = [&field.example, &field.default].into_iter().find(|it| !it.is_empty());
+            let text = given.map_or(usual, String::as_str).to_owned();
+            values.insert(field.name.clone(), InputValue::One(text));
+        }
+        self.answers(values, secrets)
+    }
+
+    /// Where in the file the object of this kind and name comes from; `${name}` is `service`.
+    #[must_use]
+    pub fn path_of(&self, kind: Kind, name: &str, service: &str) -> Option<String> {
+        let is_it = |it: &Template| it.kind == kind && it.name.replace("${name}", service) == name;
+        self.templates().find(|(_, template)| is_it(template)).map(|(path, _)| path)
+    }
+
+    fn templates(&self) -> impl Iterator<Item = (String, &Template)> {
+        [("own", &self.own), ("shared", &self.shared)].into_iter().flat_map(|(part, templates)| {
+            templates.iter().enumerate().map(move |(at, it)| (format!("{part}/{at}"), it))
+        })
+    }
+
+    fn check_kinds(&self, problems: &mut Problems) {
+        for (path, template) in self.templates() {
+            let is_shared = path.starts_with("shared");
+            if !KINDS.contains(&template.kind) {
+                let kinds = KINDS.map(Kind::singular).join(", ");
+                problems.push((format!("{path}/kind"), format!("must be one of {kinds}")));
+            } else if is_shared && (template.kind == Kind::Secret || template.when.is_some()) {
+                problems.push((
+                    path,
+                    "belongs in `own`: shared objects do not depend on the form".into(),
+                ));
+            } else if template.value.is_some() != (template.kind == Kind::Secret) {
+                problems.push((path, "a secret needs a `value`, and nothing else has one".into()));
+            }
+        }
+        if self.own.is_empty() {
+            problems
+                .push(("own".into(), "needs an object for each service, such as a target".into()));
+        }
+    }
+
+    fn check_fields(&self, problems: &mut Problems) {
+        let mut used = BTreeSet::new();
+        for (at, template) in self.own.iter().enumerate() {
+            let mut public: BTreeSet<&str> = placeholders(&template.name).collect();
+            let mut conditions: BTreeSet<&str> = template.when.as_deref().into_iter().collect();
+            references(&template.spec, &mut public, &mut conditions);
+            let mut all: BTreeSet<&str> = public.union(&conditions).copied().collect();
+            template.value.iter().for_each(|it| references(it, &mut all, &mut conditions));
+            all.extend(conditions);
+            for name in all.iter().filter(|name| **name != NAME) {
+                let message = match self.field(name) {
+                    None => format!("`{name}` is not a field of the form"),
+                    Some(it) if it.kind == FieldKind::Secret && public.contains(name) => {
+                        format!("the password `{name}` may stand only in the `value` of a secret")
+                    }
+                    Some(_) => continue,
+                };
+                problems.push((format!("own/{at}"), message));
+            }
+            used.extend(all);
+        }
+        for (at, field) in self.fields.iter().enumerate() {
+            let is_repeated = self.fields[..at].iter().any(|it| it.name == field.name);
+            let message = if field.name == NAME || is_repeated {
+                format!("the name `{}` is taken", field.name)
+            } else if !used.contains(field.name.as_str()) {
+                format!("no object in `own` uses `${{{}}}`", field.name)
+            } else if let Some(other) = field.needs.as_ref().filter(|it| self.field(it).is_none()) {
+                format!("it needs `{other}`, which is not a field of the form")
+            } else {
+                continue;
+            };
+            problems.push((format!("fields/{at}"), message));
+        }
+        for name in self.finds.iter().flat_map(|it| it.fills.keys()) {
+            if self.field(name).is_none() {
+                problems.push((format!("finds/fills/{name}"), "is not a field of the form".into()));
+            }
+        }
+    }
+
+    /// The names go into queries.
+    fn check_monitor(&self, problems: &mut Problems) {
+        let monitor = &self.monitor;
+        let mut rules =
+            self.templates().filter_map(|(_, it)| it.spec["rules"].as_array()).flatten();
+        let rule = rules.find(|rule| rule["alert"] == *monitor.alert);
+        let reads = |metric: &str| rule.is_none_or(|it| it["expr"].to_string().contains(metric));
+        let mut add = |field: &str, message: &str| {
+            problems.push((format!("monitor/{field}"), message.to_owned()));
+        };
+        if rule.is_none() {
+            add("alert", "must be an alert of this pack");
+        }
+        match &monitor.up {
+            Some(metric) if !is_metric_name(metric) => add("up", "must be the name of a metric"),
+            Some(metric) if !reads(metric) => {
+                add("up", "must be read by the alert in `monitor.alert`")
+            }
+            _ => {}
+        }
+        if monitor.program_label.as_ref().is_some_and(|label| !is_label_name(label)) {
+            add("program_label", "must be the name of a label");
+        }
+    }
+
+    /// A monitor's pack is known by its job.
+    fn check_job(&self, others: &Packs, problems: &mut Problems) {
+        let Some(job) = self.job() else { return };
+        let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
+        let owner = others.iter().find(|it| it.name != self.name && it.job() == Some(job));
+        let message = match owner {
+            _ if !job.chars().all(is_plain) => "may have only letters, digits, - and _".to_owned(),
+            _ if MACHINE_JOBS.contains(&job) => "belongs to the pack `node`".to_owned(),
+            Some(owner) => format!("belongs to the pack `{}`", owner.name),
+            None => return,
+        };
+        problems.push(("own".into(), format!("the job or program `{job}` {message}")));
+    }
+}
+
+/// The names in `${…}`.
+fn placeholders(text: &str) -> impl Iterator<Item = &str> {
+    text.split("${").skip(1).map(|rest| rest.split_once('}').map_or(rest, |(name, _)| name))
+}
+
+/// Adds the fields whose values a template takes, and those that it is conditional on.
+fn references<'t>(
+    value: &'t Value,
+    values: &mut BTreeSet<&'t str>,
+    conditions: &mut BTreeSet<&'t str>,
+) {
+    match value {
+        Value::String(text) => values.extend(placeholders(text)),
+        Value::Array(items) => items.iter().for_each(|it| references(it, values, conditions)),
+        Value::Object(fields) => {
+            conditions.extend(fields.get(WHEN).and_then(Value::as_str));
+            fields.values().for_each(|it| references(it, values, conditions));
+        }
+        _ => {}
+    }
+}

@@ -1,0 +1,168 @@
+//! Brings the objects that one version of a pack made to another version, and keeps what people have changed.
+//!
+//! A service's form is not stored, since people edit its objects afterwards. Its values are read back from the
+//! places where the old templates have them; both versions are then filled in with these, and merged.
+
+use super::{
+    FieldKind, FormValues, PACK, Pack, SERVICE,
+    declare::NAME,
+    fill::WHEN,
+    merge::{Versions, merge},
+};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::{
+    Kind, Resource,
+    cluster::DeclaredState,
+    language::Language,
+    name::NameError,
+    resource::{Declared, Key},
+};
+
+/// What has to change.
+#[derive(Debug, Default, PartialEq)]
+pub struct Upgrade {
+    pub puts: Vec<Declared>,
+    pub deletes: Vec<Key>,
+    /// For the plan: where people's changes win, and what they have to do.
+    pub notes: Vec<String>,
+}
+
+impl Pack {
+    /// The objects of `state` that it has made; the definition is none of them.
+    pub fn objects<'s>(&self, state: &'s DeclaredState) -> impl Iterator<Item = &'s Resource> {
+        let kinds = Kind::ALL.iter().filter(|kind| **kind != Kind::PackDefinition);
+        let objects = kinds.flat_map(|kind| state.of(*kind));
+        objects.filter(|it| it.labels.get(PACK).is_some_and(|it| it == self.name.as_str()))
+    }
+
+    /// From this version to `new`. Nothing changes while the pack is not in use.
+    ///
+    /// # Errors
+    /// An object of one of them has an invalid name.
+    pub fn upgrade(&self, new: &Self, state: &DeclaredState) -> Result<Upgrade, NameError> {
+        let mut groups: BTreeMap<Option<&String>, Vec<&Resource>> = BTreeMap::new();
+        for object in self.objects(state) {
+            groups.entry(object.labels.get(SERVICE)).or_default().push(object);
+        }
+        let mut upgrade = Upgrade::default();
+        if groups.is_empty() {
+            return Ok(upgrade);
+        }
+        groups.entry(None).or_default();
+        for (service, current) in groups {
+            let declare = |pack: &Self, language| match service {
+                None => pack.shared(language),
+                Some(service) => {
+                    let values = self.recovered(pack, service, &current);
+                    Ok(pack.declare(&service.parse()?, values, language)?.own)
+                }
+            };
+            let (english, chinese) = (declare(self, Language::En)?, declare(self, Language::Zh)?);
+            let is_chinese = common_texts(&chinese, &current) > common_texts(&english, &current);
+            let (old, language) =
+                if is_chinese { (chinese, Language::Zh) } else { (english, Language::En) };
+            upgrade.add(state, &old, &current, &declare(new, language)?);
+        }
+        Ok(upgrade)
+    }
+
+    /// The form of a service that this version made, for `target`: fields that are new there have their defaults.
+    fn recovered(&self, target: &Self, service: &str, current: &[&Resource]) -> FormValues {
+        let mut values = FormValues::default();
+        for field in target.fields.iter().filter(|it| self.field(&it.name).is_none()) {
+            values.set_default(field);
+        }
+        for template in &self.own {
+            let name = template.name.replace("${name}", service);
+            let is_it = |it: &&&Resource| it.kind == template.kind && it.name.as_str() == name;
+            let Some(object) = current.iter().find(is_it) else { continue };
+            recover(&template.spec, &object.spec, &mut values);
+            let condition = template.when.as_deref().and_then(|name| self.field(name));
+            if let Some(field) = condition.filter(|it| it.kind == FieldKind::Secret) {
+                values.recover_secret(&field.name);
+            }
+        }
+        values
+    }
+}
+
+impl Upgrade {
+    fn add(
+        &mut self,
+        state: &DeclaredState,
+        old: &[Declared],
+        current: &[&Resource],
+        new: &[Declared],
+    ) {
+        let key = |it: &Declared| Key { kind: it.kind, name: it.name.clone() };
+        for wanted in old.iter().chain(new).map(key).collect::<BTreeSet<Key>>() {
+            let [old, new] = [old, new].map(|all| all.iter().find(|it| key(it) == wanted));
+            let present = current.iter().find(|it| it.key() == wanted);
+            if present.is_none() && state.get(wanted.kind, wanted.name.as_str()).is_some() {
+                self.notes.push(format!("{wanted} stays as it is: it does not belong to the pack"));
+                continue;
+            }
+            let [old_spec, new_spec] = [old, new].map(|it| it.map(|it| &it.spec));
+            let current = present.map(|it| &*it.spec);
+            let mut kept = Vec::new();
+            let versions = Versions { old: old_spec, current, new: new_spec };
+            let spec = merge(versions, &wanted.to_string(), &mut kept);
+            self.notes.extend(kept.iter().map(|it| format!("{it} was changed here, and stays so")));
+            if spec.as_ref() == current {
+                continue;
+            }
+            let labels = present.map(|it| &it.labels).or(new.map(|it| &it.labels));
+            let (Some(spec), Some(labels)) = (spec, labels.cloned()) else {
+                self.deletes.push(wanted);
+                continue;
+            };
+            if wanted.kind == Kind::Secret && present.is_none() {
+                self.notes
+                    .push(format!("{wanted} is new: set its value with `watchkeep secret set`"));
+            }
+            self.puts.push(Declared { kind: wanted.kind, name: wanted.name, labels, spec });
+        }
+    }
+}
+
+/// Reads the values of a template's fields from what it became.
+fn recover(template: &Value, value: &Value, values: &mut FormValues) {
+    match (template, value) {
+        (Value::Object(fields), Value::Object(present)) => {
+            for (name, template) in fields.iter().filter(|(name, _)| *name != WHEN) {
+                present.get(name).into_iter().for_each(|value| recover(template, value, values));
+            }
+        }
+        (Value::Array(items), Value::Array(present)) if items.len() == present.len() => {
+            items.iter().zip(present).for_each(|(item, value)| recover(item, value, values));
+        }
+        (Value::String(template), _) => {
+            let Some((before, rest)) = template.split_once("${") else { return };
+            let Some((field, after)) = rest.split_once('}') else { return };
+            let inner = |text: &str| Some(text.strip_prefix(before)?.strip_suffix(after)?.into());
+            let is_alone = before.is_empty() && after.is_empty();
+            let found = if is_alone { Some(value.clone()) } else { value.as_str().and_then(inner) };
+            if let Some(found) = found.filter(|_| field != NAME) {
+                values.recover(field, &found);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// How many texts of `declared` the objects still have.
+fn common_texts(declared: &[Declared], current: &[&Resource]) -> usize {
+    fn add<'v>(value: &'v Value, texts: &mut BTreeSet<&'v str>) {
+        match value {
+            Value::String(text) => drop(texts.insert(text)),
+            Value::Array(items) => items.iter().for_each(|it| add(it, texts)),
+            Value::Object(fields) => fields.values().for_each(|it| add(it, texts)),
+            _ => {}
+        }
+    }
+    let (mut wanted, mut present) = (BTreeSet::new(), BTreeSet::new());
+    declared.iter().for_each(|it| add(&it.spec, &mut wanted));
+    current.iter().for_each(|it| add(&it.spec, &mut present));
+    wanted.intersection(&present).count()
+}
