@@ -66,6 +66,7 @@ fn spec_schema(kind: Kind) -> Schema {
         Kind::Threshold => schema_for!(spec::Threshold),
         Kind::Maintenance => schema_for!(spec::Maintenance),
         Kind::PackDefinition => schema_for!(spec::PackDefinition),
+        Kind::Job => schema_for!(spec::Job),
         Kind::Dependency => schema_for!(spec::Dependency),
         Kind::Token => schema_for!(spec::Token),
     }

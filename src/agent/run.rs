@@ -196,7 +196,8 @@ impl Agent {
         let papers = self.papers().await?;
         let identity = papers.identity(&self.kept.key)?;
         let metrics = Arc::clone(&self.options.metrics);
-        let port = ScrapePort::start(listener, &identity, metrics, shutdown.clone())?;
+        let port =
+            ScrapePort::start(listener, &identity, metrics, Arc::new(|_| None), shutdown.clone())?;
         self.port.send_replace(Some(port.clone()));
         let ca_hash = papers.ca_hash()?;
         let nodes = self.connect(&identity, &ca_hash)?;

@@ -221,6 +221,7 @@ const fn topics(space: Space) -> &'static [&'static str] {
         // What a host says is also how its exporters do.
         Space::Host => &["hosts", "exporters"],
         Space::Deployment | Space::Renewal => &["exporters"],
+        Space::Job => &["jobs"],
         Space::Upgrade => &["upgrade"],
         _ => &[],
     }

@@ -1,4 +1,4 @@
-//! Routes for what is monitored: hosts, exporters, packs, discovery sources and the Consul API.
+//! Routes for what is monitored: hosts, exporters, jobs, packs, discovery sources and the Consul API.
 
 pub mod consul;
 mod deployment_check;
@@ -8,6 +8,7 @@ mod found;
 pub mod hosts;
 mod http_sd;
 mod install;
+mod jobs;
 mod pack_list;
 mod pack_update;
 mod packs;
@@ -27,6 +28,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         exporters::routes,
         http_sd::routes,
         install::routes,
+        jobs::routes,
         pack_list::routes,
         pack_update::routes,
         packs::routes,

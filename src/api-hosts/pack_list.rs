@@ -55,6 +55,8 @@ pub(crate) struct PackLine {
     program_missing: bool,
     /// It is added once, for everything of its kind.
     single: bool,
+    /// A service must be given a name.
+    needs_name: bool,
     /// The dashboard that comes with the product; none where one is declared with the first service.
     dashboard: Option<String>,
     /// What to prepare, and what one gets: Markdown.
@@ -147,6 +149,7 @@ impl PackLine {
             program: pack.program().map(str::to_owned),
             program_missing: false,
             single: pack.is_single(),
+            needs_name: pack.needs_name(),
             dashboard: pack.dashboard.clone(),
             manual: say(&pack.manual),
             services: Vec::new(),

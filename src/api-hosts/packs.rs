@@ -175,6 +175,9 @@ fn declared(
         Problem::invalid(wrong.into_iter().map(item).collect())
     })?;
     let named = form.name.filter(|name| !name.is_empty());
+    if named.is_none() && pack.needs_name() {
+        return Err(Problem::invalid(vec![ProblemItem::new("name", "WK-1005", "is missing")]));
+    }
     let named = named.unwrap_or_else(|| pack.usual_name(&answers));
     let bad_name = |error: watchkeep_model::name::NameError| {
         Problem::invalid(vec![ProblemItem::new("name", "WK-1004", error.to_string())])

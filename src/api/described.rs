@@ -243,6 +243,7 @@ fn spec_schema(kind: Kind, generator: &mut SchemaGenerator) -> schemars::Schema 
         Kind::Threshold => generator.subschema_for::<spec::Threshold>(),
         Kind::Maintenance => generator.subschema_for::<spec::Maintenance>(),
         Kind::PackDefinition => generator.subschema_for::<spec::PackDefinition>(),
+        Kind::Job => generator.subschema_for::<spec::Job>(),
         Kind::Dependency => generator.subschema_for::<spec::Dependency>(),
         Kind::Token => generator.subschema_for::<spec::Token>(),
     }

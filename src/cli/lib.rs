@@ -18,6 +18,7 @@ mod help;
 mod host;
 mod import;
 mod install;
+mod job;
 mod keys;
 mod level;
 mod maintenance;
@@ -107,6 +108,10 @@ enum Command {
     Host(host::HostArgs),
     /// Monitor a database, web server, website or device
     Monitor(Box<monitor::MonitorArgs>),
+    /// Show the last run and the address of a job that reports
+    Job(job::JobArgs),
+    /// Run a command, and report it as a run of a job
+    Run(job::RunArgs),
     /// Write, check, install and update packs
     Pack(pack::PackArgs),
     /// Put an exporter on many hosts, wave by wave
@@ -281,6 +286,8 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         Command::Host(args) => host::run(common, args),
         Command::Settings(args) => settings::run(common, &args),
         Command::Monitor(args) => monitor::run(common, &args),
+        Command::Job(args) => job::show(common, &args),
+        Command::Run(args) => job::run(common, &args),
         Command::Pack(args) => pack::run(common, &args),
         Command::Deploy(args) => deploy::run(common, &args),
         Command::Token(args) => token::run(common, args),

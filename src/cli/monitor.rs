@@ -92,6 +92,9 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     if let Some(service) = &args.remove {
         return stop(common, args, &client, &format!("{services}/{}", part(service)));
     }
+    if pack["needs_name"] == true && args.name.is_none() {
+        return Err(Stop::Usage(format!("give the {name} a name with --name")));
+    }
     let values = values(pack, args)?;
     let secrets = secrets(pack, args)?;
     let secrets: BTreeMap<&str, &str> =
@@ -116,6 +119,9 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     }
     let service = answer["service"].as_str().unwrap_or_default();
     output::talk(&format!("{service} is monitored"));
+    if name == "job" {
+        output::talk(&format!("`watchkeep job {service}` shows the address that it has to call"));
+    }
     Ok(Exit::Done)
 }
 

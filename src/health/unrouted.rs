@@ -143,6 +143,9 @@ fn series_dimensions(state: &DeclaredState, object: &Resource) -> Vec<Labels> {
     {
         return vec![with(state.project_labels(&target.project), &target.labels)];
     }
+    if object.kind == Kind::Job {
+        return vec![state.project_labels(object.spec["project"].as_str().unwrap_or_default())];
+    }
     let exporter = (object.kind == Kind::Exporter).then(|| object.spec_as::<Exporter>().ok());
     let Some(exporter) = exporter.flatten() else { return Vec::new() };
     if let Some(project) = &exporter.project {

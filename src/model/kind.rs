@@ -53,6 +53,7 @@ kinds! {
     3 Exporter "exporter" "exporters" "An exporter out of the bundle, and the hosts that run it.",
     1 ScrapeJob "scrape-job" "scrape-jobs" "How a group of targets is scraped (Prometheus' scrape_config).",
     1 Target "target" "targets" "Addresses to scrape for a job and a project (one file_sd entry).",
+    5 Job "job" "jobs" "A job that reports when it has run, such as a backup.",
     4 Source "source" "sources" "Another system that says which targets there are: Consul, DNS, HTTP SD, or a list at an address.",
     3 RemoteStorage "remote-storage" "remote-storages" "Storage elsewhere that gets all series, too (Prometheus' remote_write).",
     4 Region "region" "regions" "Another Watchkeep cluster that this one, its centre, looks at.",

@@ -16,6 +16,7 @@ pub mod heartbeat;
 pub mod host;
 pub mod id;
 mod jinja;
+pub mod job;
 pub mod kind;
 pub mod label;
 pub mod language;

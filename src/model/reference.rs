@@ -87,6 +87,7 @@ const FIELDS: &[(Kind, &str, Kind)] = &[
     (Kind::Policy, "lines/*/active_time_intervals/*", Kind::TimeInterval),
     (Kind::Policy, "lines/*/mute_time_intervals/*", Kind::TimeInterval),
     (Kind::Maintenance, "project", Kind::Project),
+    (Kind::Job, "project", Kind::Project),
     (Kind::Dependency, "project", Kind::Project),
     (Kind::Settings, "alertmanager/default_receiver", Kind::Receiver),
     (Kind::Settings, "storage/place/secret_key", Kind::Secret),

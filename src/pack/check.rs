@@ -13,7 +13,7 @@ use watchkeep_model::{
 };
 
 /// Whoever fills in a form declares these with their own rights, so a pack must not bring accounts or settings.
-const KINDS: [Kind; 7] = [
+const KINDS: [Kind; 8] = [
     Kind::Exporter,
     Kind::Target,
     Kind::Secret,
@@ -21,6 +21,7 @@ const KINDS: [Kind; 7] = [
     Kind::RuleGroup,
     Kind::Inhibition,
     Kind::Dashboard,
+    Kind::Job,
 ];
 
 /// By path in the file.
@@ -148,7 +149,8 @@ impl Pack {
         let mut rules =
             self.templates().filter_map(|(_, it)| it.spec["rules"].as_array()).flatten();
         let rule = rules.find(|rule| rule["alert"] == *monitor.alert);
-        let reads = |metric: &str| rule.is_none_or(|it| it["expr"].to_string().contains(metric));
+        let reads =
+            |metric: &str| self.templates().any(|(_, it)| it.spec.to_string().contains(metric));
         let mut add = |field: &str, message: &str| {
             problems.push((format!("monitor/{field}"), message.to_owned()));
         };
@@ -157,9 +159,7 @@ impl Pack {
         }
         match &monitor.up {
             Some(metric) if !is_metric_name(metric) => add("up", "must be the name of a metric"),
-            Some(metric) if !reads(metric) => {
-                add("up", "must be read by the alert in `monitor.alert`")
-            }
+            Some(metric) if !reads(metric) => add("up", "is read by no rule or panel of this pack"),
             _ => {}
         }
         if monitor.program_label.as_ref().is_some_and(|label| !is_label_name(label)) {
@@ -170,7 +170,7 @@ impl Pack {
     /// A monitor's pack is known by its job.
     fn check_job(&self, others: &Packs, problems: &mut Problems) {
         let Some(job) = self.job() else { return };
-        let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
+        let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-' | ':');
         let owner = others.iter().find(|it| it.name != self.name && it.job() == Some(job));
         let message = match owner {
             _ if !job.chars().all(is_plain) => "may have only letters, digits, - and _".to_owned(),

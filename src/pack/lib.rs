@@ -134,6 +134,13 @@ impl Pack {
         self.own.iter().any(|object| object.kind == Kind::RuleGroup)
     }
 
+    /// Whether its form has no host or address that a service could be named after.
+    #[must_use]
+    pub fn needs_name(&self) -> bool {
+        let is_place = |field: &Field| matches!(field.kind, FieldKind::Hosts | FieldKind::List);
+        !self.is_single() && !self.fields.iter().any(is_place)
+    }
+
     /// The field of this name.
     #[must_use]
     pub fn field(&self, name: &str) -> Option<&Field> {

@@ -2,7 +2,7 @@
 
 use super::Pack;
 use serde::Deserialize;
-use watchkeep_model::Kind;
+use watchkeep_model::{Kind, job};
 
 /// The key `monitor` of a pack.
 #[derive(Debug, Clone, Deserialize)]
@@ -30,6 +30,8 @@ pub enum MonitorType {
     Database,
     Service,
     Device,
+    /// Something that reports when it has run.
+    Job,
     /// Any other `/metrics`.
     Application,
 }
@@ -45,6 +47,7 @@ impl MonitorType {
             Self::Database => "database",
             Self::Service => "service",
             Self::Device => "device",
+            Self::Job => "job",
             Self::Application => "application",
         }
     }
@@ -54,6 +57,9 @@ impl Pack {
     /// The label `job` of its services' series; `None` for machines, which have several.
     #[must_use]
     pub fn job(&self) -> Option<&str> {
+        if self.own.iter().any(|object| object.kind == Kind::Job) {
+            return Some(job::POOL);
+        }
         let target = self.own.iter().find(|object| object.kind == Kind::Target);
         target.and_then(|target| target.spec["job"].as_str()).or_else(|| self.program())
     }

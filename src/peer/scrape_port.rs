@@ -38,6 +38,9 @@ const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 /// Gives this process's own metrics, text format.
 pub type OwnMetrics = Arc<dyn Fn() -> String + Send + Sync>;
 
+/// Gives the metrics of an exporter that is part of this process, if the name is one. Blocking.
+pub type InnerExporters = Arc<dyn Fn(&str) -> Option<String> + Send + Sync>;
+
 /// What can be scraped here: name → whole URL of its metrics.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ScrapeTable {
@@ -61,6 +64,7 @@ struct Shared {
     /// When each exporter first gave its metrics to somebody.
     scraped: RwLock<BTreeMap<String, UnixMs>>,
     own: OwnMetrics,
+    inner: InnerExporters,
 }
 
 impl ScrapePort {
@@ -72,11 +76,17 @@ impl ScrapePort {
         listener: TcpListener,
         identity: &Identity,
         own: OwnMetrics,
+        inner: InnerExporters,
         shutdown: Shutdown,
     ) -> Result<Self, TlsError> {
         let tls = RwLock::new(Arc::new(config(identity)?));
-        let shared =
-            Arc::new(Shared { tls, table: RwLock::default(), scraped: RwLock::default(), own });
+        let shared = Arc::new(Shared {
+            tls,
+            table: RwLock::default(),
+            scraped: RwLock::default(),
+            own,
+            inner,
+        });
         let router = Router::new()
             .route("/components/{name}/metrics", get(component))
             .route("/exporters/{name}/metrics", get(exporter))
@@ -195,6 +205,12 @@ async fn exporter(
         let table = shared.table.read().unwrap_or_else(PoisonError::into_inner);
         table.exporters.get(&name).cloned()
     };
+    if target.is_none() {
+        let (inner, name) = (Arc::clone(&shared.inner), name.clone());
+        if let Ok(Some(text)) = tokio::task::spawn_blocking(move || inner(&name)).await {
+            return ([(header::CONTENT_TYPE, METRICS_TYPE)], text).into_response();
+        }
+    }
     let answer = scrape(target, &name, request).await;
     if answer.status().is_success() {
         shared.note_scrape(name);

@@ -15,7 +15,9 @@ use watchkeep_model::{
     Kind, Resource,
     cluster::{DeclaredState, Member},
     host::{self, Choice},
+    job,
     label::Labels,
+    monitor,
     shard::Shard,
     spec::{Asked, Exporter, HOST_EXPORTER, Host},
 };
@@ -45,6 +47,10 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
     let central = central(context, &mut Projects::of(context.state))?;
     if !central.is_empty() {
         files.extend([write(CENTRAL_JOB, &central)?]);
+    }
+    let jobs = jobs(context);
+    if !jobs.is_empty() {
+        files.extend([write(job::POOL, &jobs)?]);
     }
     Ok(files)
 }
@@ -192,6 +198,18 @@ fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Ent
         }
     }
     Ok(entries)
+}
+
+/// Each Prometheus reads the state of jobs from its own node.
+fn jobs(context: &Context<'_>) -> Vec<Entry> {
+    let own = socket(context.member.address, context.member.ports.scrape);
+    let entry = |object: &Resource| {
+        let mut labels = monitor::of_job(object, context.state).labels;
+        let path = format!("/exporters/{}/metrics", job::scrape_name(object.name.as_str()));
+        labels.insert("__metrics_path__".to_owned(), path);
+        Entry { targets: vec![own.clone()], labels }
+    };
+    context.state.of(Kind::Job).map(entry).collect()
 }
 
 /// What the agent of a host has under `name`.

@@ -45,6 +45,7 @@ impl Owner {
             | Kind::Threshold
             | Kind::Maintenance
             | Kind::Dependency
+            | Kind::Job
             | Kind::TimeInterval => one(&spec["project"]).into_iter().collect(),
             Kind::RuleTest => {
                 let group = |name: &String| one(&state.get(Kind::RuleGroup, name)?.spec["project"]);

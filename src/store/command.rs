@@ -179,6 +179,8 @@ spaces! {
     4 Discovery = 26,
     /// `PROGRAM` → `model::renewal::Renewal` as JSON: which version hosts run, and how a newer one comes to them.
     4 Renewal = 27,
+    /// `clock`, and `run/JOB/…`: what jobs have reported; see the crate `job`.
+    5 Job = 28,
 }
 
 /// What applying a command did.

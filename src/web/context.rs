@@ -25,7 +25,7 @@ const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 pub async fn context(State(front): State<AppState>, mut request: Request, next: Next) -> Response {
     let request_id = unguessable::text::<12>();
     request.extensions_mut().insert(RequestId(request_id.as_str().into()));
-    let path = request.uri().path().to_owned();
+    let path = crate::router::without_secret(request.uri().path()).to_owned();
     let method = request.method().clone();
     let api = path.starts_with("/api/") || path.starts_with("/v1/");
     let language = language::of_answer(request.headers());

@@ -195,6 +195,7 @@ pub fn dimensions(state: &DeclaredState, object: &Resource) -> Option<Labels> {
         | Kind::Threshold
         | Kind::Maintenance
         | Kind::Dependency
+        | Kind::Job
         | Kind::Exporter => {
             let project = object.spec.get("project")?.as_str().filter(|name| !name.is_empty())?;
             Some(state.project_labels(project))

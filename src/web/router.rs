@@ -94,7 +94,7 @@ impl GuardedRouter {
 }
 
 /// Paths that are the server's own: what is not found below them is 404, never the portal.
-const OWN: [&str; 13] = [
+const OWN: [&str; 14] = [
     "/api",
     "/v1",
     "/-",
@@ -108,6 +108,7 @@ const OWN: [&str; 13] = [
     "/brand",
     "/ack",
     "/callback",
+    "/ping",
 ];
 
 /// Whether a path, without the prefix of the portal, is one of them.
@@ -117,9 +118,14 @@ pub fn is_own(path: &str) -> bool {
     })
 }
 
+/// A path as logs and problems may name it: the rest of a job's address is its secret.
+pub(crate) fn without_secret(path: &str) -> &str {
+    if path.starts_with("/ping/") { "/ping" } else { path }
+}
+
 /// 404 for a path.
 pub fn no_such_path(path: &str) -> Problem {
-    let shown: String = path.chars().take(200).collect();
+    let shown: String = without_secret(path).chars().take(200).collect();
     Problem::new(StatusCode::NOT_FOUND, "WK-2005", format!("there is nothing at {shown}"))
 }
 

@@ -36,6 +36,7 @@ mod history;
 mod hosts;
 mod inside;
 mod intake;
+mod jobs;
 mod join;
 mod keys;
 mod machines;

@@ -40,6 +40,9 @@ use tokio::runtime::Handle;
 use watch::Watch;
 use watchkeep_pack::{self as pack, Pack};
 
+/// Packs without a server of their own; `tests/it` has their faults.
+const IN_SYSTEM_TESTS: [&str; 1] = ["job"];
+
 /// Real servers, real faults. Needs root, and says so when it has to skip.
 #[derive(Debug, Parser)]
 #[command(name = "packs", after_help = "Example: scripts/packs redis postgres")]
@@ -58,9 +61,11 @@ async fn main() -> ExitCode {
     }
     let is_wanted = |pack: &&Pack| {
         let name = pack.name.as_str();
-        options.names.is_empty() || options.names.iter().any(|it| it == name)
+        !IN_SYSTEM_TESTS.contains(&name)
+            && (options.names.is_empty() || options.names.iter().any(|it| it == name))
     };
-    let wanted: Vec<&'static Pack> = pack::built_in::all().iter().filter(is_wanted).collect();
+    let wanted: Vec<&'static Pack> =
+        pack::built_in::all().iter().map(|pack| &**pack).filter(is_wanted).collect();
     let site = Site::for_many("127-packs", 1).await;
     declare(&site).await;
     if all(&site, &wanted) {
@@ -77,7 +82,7 @@ async fn declare(site: &Site) {
                     scrape_timeout: 2s, evaluation_interval: 2s}, safety: {undo: false}}\n";
     // One for each pack, so that its state and its availability are about that pack alone.
     let project = |pack: &Pack| format!("---\nkind: project\nname: {}\nspec: {{}}\n", pack.name);
-    let projects: String = pack::built_in::all().iter().map(project).collect();
+    let projects: String = pack::built_in::all().iter().map(|pack| project(pack)).collect();
     fs::write(site.node.home.join("site.yaml"), format!("{settings}{projects}")).unwrap();
     eventually("the settings to be taken", PATIENCE, || async {
         let done = site.node.run(&site.programs, "watchkeep apply -f site.yaml");

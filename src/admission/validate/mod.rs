@@ -78,6 +78,11 @@ pub(super) fn validate(declared: &Declared, state: &DeclaredState) -> Vec<FieldE
             target::check(it, state, found);
             http_check::check(declared.name.as_str(), it, state, found);
         }),
+        Kind::Job => with(value, found, |it: &spec::Job, found| {
+            if let Err((path, message)) = watchkeep_model::job::Schedule::parse(it) {
+                found.spec(path, Code::BadValue, message);
+            }
+        }),
         Kind::Source => with(value, found, source::check),
         Kind::RemoteStorage => with(value, found, remote_storage::check),
         Kind::Region => with(value, found, region::check),

@@ -48,7 +48,7 @@ pub(super) struct Monitor {
     project: String,
     /// Name of the machine that it is, or runs on.
     machine: Option<String>,
-    /// `machine`, `website`, `port`, `database`, `service`, `device` or `application`.
+    /// `machine`, `website`, `port`, `database`, `service`, `device`, `job` or `application`.
     #[serde(rename = "type")]
     kind: &'static str,
     /// The pack that knows things like it.

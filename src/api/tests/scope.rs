@@ -70,6 +70,8 @@ async fn what_is_in_scope_is_there() {
         ("/api/v1/targets", "of-shop-target"),
         ("/api/v1/scrape-jobs", "of-shop-job"),
         ("/api/v1/exporters", "of-shop-exporter"),
+        ("/api/v1/jobs", "of-shop-backup"),
+        ("/api/v1/jobs/of-shop-backup/status", "/ping/"),
         ("/api/v1/rule-groups", "of-shop-rules"),
         ("/api/v1/rule-tests", "of-shop-test"),
         ("/api/v1/dashboards", "of-shop-dashboard"),

@@ -91,6 +91,7 @@ fn monitored(tenant: &str, mark: &str) -> Vec<(Kind, String, Value)> {
             named("exporter"),
             json!({"program": "x", "title": title, "project": tenant, "hosts": [mark]}),
         ),
+        (Kind::Job, named("backup"), json!({"title": title, "project": tenant, "schedule": "1d"})),
         (Kind::ScrapeJob, named("job"), json!({"metrics_path": format!("/{mark}")})),
         (
             Kind::Target,

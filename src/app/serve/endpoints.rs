@@ -115,7 +115,11 @@ impl Node {
         let strangers = self.front.refusals().strangers();
         let metrics = metrics::of(&source, &self.store, &self.notify.metrics, machine, strangers);
         let identity = &self.formed.identity;
-        let port = ScrapePort::start(scrape, identity, Arc::clone(&metrics), shutdown.clone())?;
+        let store = self.store.clone();
+        let jobs = Arc::new(move |name: &str| watchkeep_job::metrics(&store, name));
+        let port =
+            ScrapePort::start(scrape, identity, Arc::clone(&metrics), jobs, shutdown.clone())?;
+        tasks.spawn(watchkeep_job::run_clock(self.store.clone(), shutdown.clone()));
         let one_at_a_time = known::ALL.iter().filter(|known| known.is_singleton);
         port.set_table(ScrapeTable {
             components: component_targets(&self.me, "/metrics", &self.login),

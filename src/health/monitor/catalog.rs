@@ -50,6 +50,7 @@ impl Catalog {
             Kind::Host,
             Kind::Target,
             Kind::Exporter,
+            Kind::Job,
             Kind::Project,
             Kind::Maintenance,
             Kind::PackDefinition,

@@ -6,7 +6,7 @@
 use super::{
     Catalog, Status,
     samples::{Evaluation, Parts, Samples},
-    signals::PROBE_SUCCESS,
+    signals::is_probe,
 };
 use crate::Replicas;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
@@ -186,7 +186,7 @@ pub(super) fn selector(monitors: &[&Status<'_>]) -> String {
 /// The metric that has a sample for every check, and the one that must be 1 as well.
 fn metrics<'o>(status: &Status<'o>) -> (&'o str, Option<&'o str>) {
     match status.up_metric {
-        Some(PROBE_SUCCESS) => (PROBE_SUCCESS, None),
+        Some(metric) if is_probe(metric) => (metric, None),
         metric => (SCRAPE, metric),
     }
 }

@@ -97,7 +97,7 @@ impl Observation {
             let reason = state::decide(&Facts {
                 prometheus: self.scrapes.as_of.is_some(),
                 scrape,
-                is_probe: up_metric == Some(PROBE_SUCCESS),
+                is_probe: up_metric.is_some_and(signals::is_probe),
                 needs_signal: up_metric.is_some() && !pack.is_some_and(has_down_alert),
                 signal,
                 alert: own.first().copied().filter(|alert| degrades(alert)),

@@ -7,7 +7,7 @@ use super::{
 use crate::Replicas;
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_model::{
-    cluster::DeclaredState, label::Labels, monitor::MACHINE_JOBS, spec::HOST_EXPORTER,
+    cluster::DeclaredState, job, label::Labels, monitor::MACHINE_JOBS, spec::HOST_EXPORTER,
 };
 use watchkeep_pack::{Pack, Packs};
 
@@ -46,13 +46,15 @@ impl Signals {
             up_metrics(&packs).into_iter().map(|metric| (metric.to_owned(), metric.to_owned()));
         let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION]
             .map(|metric| (metric.to_owned(), format!("{metric} and {PROBE_SUCCESS} == 0")));
+        let of_jobs = [job::LATE, job::EXIT_CODE].map(|it| (it.to_owned(), format!("{it} > 0")));
         // In other jobs, the exporter often counts every program that has ever run.
         let processes = packs.iter().filter_map(|pack| {
             let metric = pack.monitor.program_label.as_ref().and(pack.monitor.up.clone())?;
             let selector = format!(r#"{metric}{{job="{}"}}"#, pack.job()?);
             Some((metric, selector))
         });
-        Self::query(replicas, state, &own.chain(details).chain(processes).collect()).await
+        Self::query(replicas, state, &own.chain(details).chain(of_jobs).chain(processes).collect())
+            .await
     }
 
     /// Those of the last day, in jobs whose names do not tell the pack.
@@ -94,11 +96,18 @@ impl Signals {
         }
         let of_pack = packs.iter().find_map(|pack| {
             let is_up = get(pack.monitor.up.as_deref()?)? > 0.0;
-            Some(Signal { pack: Some(pack), is_up, failure: None })
+            let late = get(job::LATE).map(|_| ProbeFailure::JobLate);
+            let failure = late.or_else(|| get(job::EXIT_CODE).map(ProbeFailure::JobFailed));
+            Some(Signal { pack: Some(pack), is_up, failure })
         });
         let pack = packs.of_job(HOST_EXPORTER).map(|pack| &**pack);
         of_pack.or_else(|| get(MACHINE).map(|_| Signal { pack, is_up: true, failure: None }))
     }
+}
+
+/// Whether the metric comes from a program of ours, whose failure says nothing about the monitor.
+pub(super) fn is_probe(metric: &str) -> bool {
+    [PROBE_SUCCESS, job::UP].contains(&metric)
 }
 
 /// Those that mean the same in every job.

@@ -28,7 +28,7 @@ impl State {
     }
 }
 
-/// As much as the prober's metrics tell.
+/// As much as the metrics of a prober or of a job tell.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum ProbeFailure {
     NameNotResolved,
@@ -37,6 +37,9 @@ pub enum ProbeFailure {
     /// The HTTP status code.
     Status(f64),
     Content,
+    JobLate,
+    /// The exit code.
+    JobFailed(f64),
 }
 
 /// Why a monitor is in its state.

@@ -9,7 +9,22 @@ impl Status<'_> {
     pub fn reason_text(&self, language: Language) -> String {
         let pick =
             |(en, zh): (&str, &str)| if language == Language::Zh { zh } else { en }.to_owned();
+        let is_job = self.monitor_type() == MonitorType::Job;
         pick(match self.reason {
+            Reason::NotChecked if is_job => ("Has not reported yet", "尚未报告"),
+            Reason::ProberUnreachable if is_job => {
+                ("Its reports cannot be read", "无法读取它的报告")
+            }
+            Reason::Responding if is_job => ("The last run succeeded", "上次运行成功"),
+            Reason::ProbeFailed(ProbeFailure::JobLate) => {
+                ("Has not reported in time", "没有按时报告")
+            }
+            Reason::ProbeFailed(ProbeFailure::JobFailed(code)) => {
+                return pick((
+                    &format!("Failed with exit code {code}"),
+                    &format!("运行失败，退出码为 {code}"),
+                ));
+            }
             Reason::NoPrometheus => ("No Prometheus is responding", "没有可用的 Prometheus"),
             Reason::NotChecked => ("Not checked yet", "尚未检查"),
             Reason::ProberUnreachable => {

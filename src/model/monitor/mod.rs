@@ -1,4 +1,4 @@
-//! Monitors: the things that people watch, as a view over hosts, exporters and targets. Nothing is stored. Pure.
+//! Monitors: the things that people watch, as a view over hosts, exporters, targets and jobs. Nothing is stored. Pure.
 //!
 //! | declared | one monitor for | id | name |
 //! | --- | --- | --- | --- |
@@ -6,6 +6,7 @@
 //! | target | each address | `target:NAME:HASH` | its label `host` or `instance`, else the address |
 //! | exporter | each host that runs it, and the nodes | `exporter:NAME:HOST` | the exporter's; `NAME@HOST` for several |
 //! | exporter that `asks` | each address, from each place | `exporter:NAME:HOST:HASH` | the address |
+//! | job | the job | `job:NAME` | the job's |
 //!
 //! The labels agree with `render::targets`, which a test there checks.
 
@@ -23,6 +24,7 @@ use crate::{
     cluster::DeclaredState,
     fingerprint::Fingerprint,
     host::{self, Choice},
+    job,
     label::Labels,
     resource::Key,
     spec::{Exporter, HOST_EXPORTER, Host, Target},
@@ -39,7 +41,8 @@ pub const MACHINE_JOBS: [&str; 2] = ["node", HOST_EXPORTER];
 pub const IDENTITY: [&str; 5] = ["project", "job", "instance", "exporter", "via"];
 
 /// The kinds that monitors are made from.
-pub(crate) const SOURCES: [Kind; 4] = [Kind::Host, Kind::Target, Kind::Exporter, Kind::Project];
+pub(crate) const SOURCES: [Kind; 5] =
+    [Kind::Host, Kind::Target, Kind::Exporter, Kind::Job, Kind::Project];
 
 /// One thing that is watched.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -93,7 +96,7 @@ pub fn place(labels: &Labels) -> Option<&str> {
     label("host").filter(|_| label("via").is_none()).or_else(|| label("instance"))
 }
 
-/// All monitors: hosts, then targets, then exporters, each by name.
+/// All monitors: hosts, then targets, then exporters, then jobs, each by name.
 #[must_use]
 pub fn all(state: &DeclaredState) -> Arc<Monitors> {
     let compute = |outdated: Option<&Monitors>| {
@@ -112,6 +115,7 @@ fn read(state: &DeclaredState, targets: &TargetMonitors) -> Vec<Arc<Monitor>> {
         let Ok(exporter) = object.spec_as::<Exporter>() else { continue };
         monitors.extend(of_exporter(object, &exporter, state).into_iter().map(Arc::new));
     }
+    monitors.extend(state.of(Kind::Job).map(|it| Arc::new(of_job(it, state))));
     distinguish(&mut monitors);
     monitors
 }
@@ -214,6 +218,22 @@ fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) ->
         }));
     }
     monitors
+}
+
+/// The monitor of a `job`.
+#[must_use]
+pub fn of_job(object: &Resource, state: &DeclaredState) -> Monitor {
+    let name = object.name.as_str();
+    let labels = state.project_labels(object.spec["project"].as_str().unwrap_or_default());
+    Monitor {
+        id: format!("job:{name}"),
+        name: name.to_owned(),
+        source: object.key(),
+        address: name.to_owned(),
+        machine: None,
+        distinct: Vec::new(),
+        labels: with(labels, [("job", job::POOL), ("instance", name)]),
+    }
 }
 
 fn with<const N: usize>(mut labels: Labels, more: [(&str, &str); N]) -> Labels {

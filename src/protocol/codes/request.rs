@@ -146,4 +146,15 @@ pub(super) const PAGES: &[Page] = &[
         "请求的正文没有按时送达：未登录时，全部内容必须在 10 秒内送达；登录后，两段数据之间最多间隔 30 秒。没有执行任何操作，连接已关闭。",
         "检查网络，然后重新发送整个请求。",
     ),
+    p(
+        "WK-2014",
+        "Rate limit reached",
+        "A job has reported more often than a node accepts. Nothing was stored.",
+        "Wait for the time in `Retry-After`. Report once for each run, not for each step of it.",
+    )
+    .zh(
+        "已达到速率限制",
+        "任务报告的频率超过了节点允许的上限。没有保存任何内容。",
+        "等待 `Retry-After` 给出的时间。每次运行只报告一次，不要每一步都报告。",
+    ),
 ];

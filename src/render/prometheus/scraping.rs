@@ -12,7 +12,7 @@ use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
 };
-use watchkeep_model::{Kind, shard::Shard, spec::ScrapeJob};
+use watchkeep_model::{Kind, job, shard::Shard, spec::ScrapeJob};
 
 pub(super) fn jobs(
     context: &Context<'_>,
@@ -39,6 +39,9 @@ pub(super) fn jobs(
         }
     }
     configs.extend((shard == Shard::FIRST).then(|| central(context, live_dir)).flatten());
+    if shard == Shard::FIRST && context.state.of(Kind::Job).next().is_some() {
+        configs.push(Value::Object(own_job(context, job::POOL, live_dir)));
+    }
     configs.extend(declared(context, live_dir)?.into_iter().flat_map(|pool| share.part_of(pool)));
     configs.extend(regions::jobs(context, shard)?);
     Ok(configs)

@@ -137,8 +137,8 @@ pub struct Thresholds {
 
 impl Thresholds {
     /// The kinds that they are read from.
-    pub(crate) const SOURCES: [Kind; 5] =
-        [Kind::Threshold, Kind::Target, Kind::Host, Kind::Exporter, Kind::Project];
+    pub(crate) const SOURCES: [Kind; 6] =
+        [Kind::Threshold, Kind::Target, Kind::Host, Kind::Exporter, Kind::Job, Kind::Project];
 
     pub(crate) fn cached(state: &DeclaredState) -> Arc<Self> {
         state.cached(&Self::SOURCES, |_| Self::of(state))

@@ -15,6 +15,7 @@ export const monitorTypes = [
   "database",
   "service",
   "device",
+  "job",
   "application",
 ] as const;
 export type MonitorType = (typeof monitorTypes)[number];
@@ -24,7 +25,7 @@ export type Monitor = Of<
   {
     type: MonitorType;
     state: MonitorState;
-    source: Of<"MonitorSource", { kind: "host" | "target" | "exporter" }>;
+    source: Of<"MonitorSource", { kind: "host" | "target" | "exporter" | "job" }>;
     alerts: Of<"MonitorAlert", { state: AlertState }>[];
   }
 >;
@@ -63,3 +64,10 @@ export function searchOfTarget({ targets, job, project }: TargetSpec): string {
 export function checkMonitor(id: string): Promise<CheckResult> {
   return call<CheckResult>("POST", `${pathOf(id)}/check`);
 }
+
+export const jobStatus = (name: string) =>
+  queryOptions({
+    queryKey: ["jobs", "status", name],
+    queryFn: ({ signal }) =>
+      get<Of<"JobStatus">>(`/api/v1/jobs/${encodeURIComponent(name)}/status`, {}, signal),
+  });

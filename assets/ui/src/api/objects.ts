@@ -28,6 +28,7 @@ export interface Objects {
   department: Schemas["DepartmentResource"];
   host: Schemas["HostResource"];
   exporter: ExporterResource;
+  job: Schemas["JobResource"];
   "remote-storage": RemoteStorageResource;
   source: SourceResource;
   role: Schemas["RoleResource"];
@@ -53,6 +54,7 @@ export const plurals: Record<ObjectKind, string> = {
   department: "departments",
   host: "hosts",
   exporter: "exporters",
+  job: "jobs",
   "remote-storage": "remote-storages",
   source: "sources",
   role: "roles",

@@ -39,6 +39,8 @@ export interface Pack {
   program_missing: boolean;
   /** It is added once, for everything of its kind. */
   single?: boolean;
+  /** A service must be given a name. */
+  needs_name?: boolean;
   /** The built-in dashboard; none where one is declared with the first service. */
   dashboard?: string | null;
   /** Markdown that begins with a title. */

@@ -1037,6 +1037,62 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/jobs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List jobs.
+         * @description A job that reports when it has run, such as a backup.
+         */
+        get: operations["list_job"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/jobs/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read one of jobs. */
+        get: operations["read_job"];
+        /** Create or replace one of jobs. */
+        put: operations["put_job"];
+        post?: never;
+        /** Delete one of jobs. */
+        delete: operations["delete_job"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/jobs/{name}/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The last run of a job, when the next is due, and its address. */
+        get: operations["job_status"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/join-tokens": {
         parameters: {
             query?: never;
@@ -3496,6 +3552,42 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/ping/{key}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Reports that a job has succeeded. */
+        get: operations["ping"];
+        put?: never;
+        /** Reports that a job has succeeded, with its output. */
+        post: operations["post_ping"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/ping/{key}/{event}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Reports a start, a failure, an exit code or a note. */
+        get: operations["ping_event"];
+        put?: never;
+        /** Reports a start, a failure, an exit code or a note, with the job's output. */
+        post: operations["post_ping_event"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/prometheus/-/healthy": {
         parameters: {
             query?: never;
@@ -5092,6 +5184,32 @@ export interface components {
             /** @description `timeseries`, … */
             type: string;
         };
+        JobReport: {
+            at: string;
+            /** Format: int32 */
+            exit_code: number;
+            /** @description The body of the report. */
+            output: string;
+        };
+        /** @description What a job has reported. Times are RFC 3339. */
+        JobStatus: {
+            /** @description What the job calls; only for who may change the job. Every node takes it. */
+            address?: string | null;
+            /** @description When the next run is due, without the grace time. */
+            due: string;
+            /**
+             * Format: int64
+             * @description How long that took, if it reported its start.
+             */
+            duration_ms?: number | null;
+            last?: components["schemas"]["JobReport"] | null;
+            last_success?: string | null;
+            /** @description A report is overdue. */
+            late: boolean;
+            log?: components["schemas"]["JobReport"] | null;
+            /** @description Of a run that has not ended. */
+            running_since?: string | null;
+        };
         /** @description One join token without its secret. */
         JoinTokenLine: {
             /** @description Only for these addresses; empty = any. */
@@ -5478,7 +5596,7 @@ export interface components {
             source: components["schemas"]["MonitorSource"];
             /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`. */
             state: string;
-            /** @description `machine`, `website`, `port`, `database`, `service`, `device` or `application`. */
+            /** @description `machine`, `website`, `port`, `database`, `service`, `device`, `job` or `application`. */
             type: string;
             usage?: components["schemas"]["MonitorUsage"] | null;
         };
@@ -5932,6 +6050,8 @@ export interface components {
             manual: string;
             /** @description `mysqld`, `http`, … */
             name: string;
+            /** @description A service must be given a name. */
+            needs_name: boolean;
             /** @description The program that hosts run for it; none where what is monitored answers by itself. */
             program?: string | null;
             /** @description No bundle of the cluster has that program yet. */
@@ -6090,7 +6210,7 @@ export interface components {
                 source: components["schemas"]["MonitorSource"];
                 /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`. */
                 state: string;
-                /** @description `machine`, `website`, `port`, `database`, `service`, `device` or `application`. */
+                /** @description `machine`, `website`, `port`, `database`, `service`, `device`, `job` or `application`. */
                 type: string;
                 usage?: components["schemas"]["MonitorUsage"] | null;
             }[];
@@ -8190,6 +8310,37 @@ export interface components {
             total: number;
             next?: string | null;
         };
+        /** @description A job that reports when it has run, such as a backup. */
+        JobInput: {
+            /** @constant */
+            kind?: "job";
+            name?: string;
+            labels?: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["Job"];
+        };
+        /** @description A job that reports when it has run, such as a backup. */
+        JobResource: {
+            /** @constant */
+            kind: "job";
+            name: string;
+            labels: {
+                [key: string]: string;
+            };
+            spec: components["schemas"]["Job"];
+            revision: string;
+            /** Format: date-time */
+            created: string;
+            /** Format: date-time */
+            updated: string;
+            by: string;
+        };
+        JobPage: {
+            items: components["schemas"]["JobResource"][];
+            total: number;
+            next?: string | null;
+        };
         /** @description Another system that says which targets there are: Consul, DNS, HTTP SD, or a list at an address. */
         SourceInput: {
             /** @constant */
@@ -9108,6 +9259,24 @@ export interface components {
             type?: string | null;
             /** @description Name of the secret that holds the token. */
             credentials_secret: string;
+        };
+        /** @description Spec of a `job`: something that runs on a schedule and calls an address when it has run. */
+        Job: {
+            /** @description For people. */
+            title?: string;
+            /** @description Name of the project that it belongs to. */
+            project: string;
+            /** @description When it runs: a period such as `1d`, or a cron line such as `30 2 * * *`. */
+            schedule: string;
+            /** @description Time zone of the cron line, such as `Europe/Berlin`. None = UTC. */
+            zone?: string;
+            /** @description How long after its due time, or after its start, the report may come. None = `1h`. */
+            grace?: string | null;
+            /**
+             * Format: uint32
+             * @description Another number gives it a new address, and ends the old one.
+             */
+            generation?: number | null;
         };
         /**
          * @description Spec of a `source`: another system is asked again and again which targets there are, and they become
@@ -15738,6 +15907,257 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    list_job: {
+        parameters: {
+            query?: {
+                /** @description Items a page, 1 to 1000; default 50. */
+                limit?: number;
+                /** @description Items to skip. */
+                offset?: number;
+                /** @description `next` of the page before; instead of `offset`. */
+                cursor?: string;
+                /** @description Words that must all occur, whatever their case. */
+                q?: string;
+                /** @description The object's own labels: `team=web,stage!=test`. */
+                label?: string;
+                /** @description `name`, `updated`, `created` or `spec.FIELD`; `-` before it turns the order around. */
+                sort?: string;
+                /** @description `strong`: as of no earlier than this request. */
+                consistency?: string;
+                /** @description Only this department. */
+                department?: string;
+                /** @description Only this project. */
+                project?: string;
+                /** @description Only projects of this owner. */
+                owner?: string;
+                /** @description Only this environment. */
+                environment?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One page */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JobPage"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_job: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The object, with its ETag */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JobResource"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_job: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description ETag that the object must still have */
+                "If-Match"?: string;
+                /** @description `*`: create only */
+                "If-None-Match"?: string;
+                /** @description A repetition with the same key is done once */
+                "Idempotency-Key"?: string;
+                /** @description Reason for the history, percent-encoded */
+                "X-WK-Why"?: string;
+            };
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["JobInput"];
+            };
+        };
+        responses: {
+            /** @description Replaced, or as it was */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JobResource"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JobResource"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_job: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Deleted */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    job_status: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Name of the job */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Its state */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JobStatus"];
+                };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
             503: {
@@ -25267,6 +25687,202 @@ export interface operations {
                 };
                 content: {
                     "text/plain": string;
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ping: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description From the job's `address` */
+                key: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description `OK`, once it is stored */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_ping: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description From the job's `address` */
+                key: string;
+            };
+            cookie?: never;
+        };
+        /** @description The first 10,000 bytes are kept */
+        requestBody: {
+            content: {
+                "text/plain": string;
+            };
+        };
+        responses: {
+            /** @description `OK`, once it is stored */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ping_event: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description From the job's `address` */
+                key: string;
+                /** @description `start`, `fail`, `log`, or an exit code from 0 to 255 */
+                event: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description `OK`, once it is stored */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_ping_event: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description From the job's `address` */
+                key: string;
+                /** @description `start`, `fail`, `log`, or an exit code from 0 to 255 */
+                event: string;
+            };
+            cookie?: never;
+        };
+        /** @description The first 10,000 bytes are kept */
+        requestBody: {
+            content: {
+                "text/plain": string;
+            };
+        };
+        responses: {
+            /** @description `OK`, once it is stored */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */

@@ -16,6 +16,7 @@ import type graphs from "../locales/en/graphs.json";
 import type help from "../locales/en/help.json";
 import type history from "../locales/en/history.json";
 import type hosts from "../locales/en/hosts.json";
+import type jobs from "../locales/en/jobs.json";
 import type maintenance from "../locales/en/maintenance.json";
 import type monitors from "../locales/en/monitors.json";
 import type notifications from "../locales/en/notifications.json";
@@ -49,6 +50,7 @@ export interface Areas {
   cluster: typeof cluster;
   dashboards: typeof dashboards;
   dependencies: typeof dependencies;
+  jobs: typeof jobs;
   explore: typeof explore;
   exporters: typeof exporters;
   factor: typeof factor;

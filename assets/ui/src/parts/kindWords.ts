@@ -11,6 +11,7 @@ export const kinds = [
   "exporter",
   "host",
   "inhibition",
+  "job",
   "maintenance",
   "pack-definition",
   "policy",

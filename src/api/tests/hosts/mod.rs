@@ -2,6 +2,7 @@
 
 mod consul;
 mod deployments;
+mod jobs;
 mod machines;
 mod packs;
 mod renewals;

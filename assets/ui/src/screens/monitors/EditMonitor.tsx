@@ -6,6 +6,7 @@ import { texts } from "../../app/i18n";
 const panels = {
   target: lazy(async () => (await Promise.all([import("../targets/EditTargetPanel"), texts("targets")]))[0]),
   host: lazy(async () => (await Promise.all([import("../hosts/EditHostPanel"), texts("hosts")]))[0]),
+  job: lazy(async () => (await Promise.all([import("../jobs/EditJobPanel"), texts("jobs")]))[0]),
   exporter: lazy(async () => {
     const [{ ExporterPanel }] = await Promise.all([
       import("../exporters/ExporterPanel"),

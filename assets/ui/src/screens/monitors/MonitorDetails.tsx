@@ -62,7 +62,7 @@ export function MonitorDetails({ monitor }: { monitor: Monitor }) {
     ],
     [
       t("monitors.source"),
-      seesAll || source.kind === "target" ? (
+      source.kind !== "job" && (seesAll || source.kind === "target") ? (
         <Link key="source" to={sourcePages[source.kind]} params={{ name: source.name }} search={{}}>
           {declared}
         </Link>

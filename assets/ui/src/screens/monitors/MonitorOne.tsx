@@ -4,10 +4,11 @@ import { Button } from "@mantine/core";
 import { IconPencil, IconRefresh } from "@tabler/icons-react";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
-import { type ReactNode, Suspense, useEffect, useState } from "react";
+import { lazy, type ReactNode, Suspense, useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { Problem } from "../../api/http";
 import { type CheckResult, checkMonitor, type Monitor, monitor as monitorQuery } from "../../api/monitors";
+import { texts } from "../../app/i18n";
 import { useMayChange } from "../../app/session";
 import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
@@ -31,6 +32,7 @@ import { RemoveMonitor } from "./RemoveMonitor";
 import { reasonOf } from "./reasonOf";
 
 const route = getRouteApi("/monitors/$id");
+const JobRuns = lazy(async () => (await Promise.all([import("../jobs/JobRuns"), texts("jobs")]))[0]);
 
 export function MonitorOne() {
   const { t } = useTranslation();
@@ -122,6 +124,11 @@ function MonitorPage({ monitor, removing, setRemoving, children }: MonitorPagePr
       <div className={style.columns}>
         <div className={style.stack}>
           <MonitorAlerts monitor={monitor} />
+          {source.kind === "job" ? (
+            <Suspense fallback={<Loading rows={4} />}>
+              <JobRuns name={source.name} paused={removing} />
+            </Suspense>
+          ) : null}
           <Availability monitor={monitor} />
           <div className={style.late}>
             <MonitorChecks monitor={monitor} paused={removing} />

@@ -1,6 +1,7 @@
 /** The icon of each type of monitor. */
 import {
   IconAppWindow,
+  IconClockCheck,
   IconDatabase,
   IconPlug,
   IconRouter,
@@ -18,5 +19,6 @@ export const typeIcons: Record<MonitorType, TablerIcon> = {
   database: IconDatabase,
   service: IconSettingsAutomation,
   device: IconRouter,
+  job: IconClockCheck,
   application: IconAppWindow,
 };

@@ -32,6 +32,15 @@ export function PackForm({ pack, given, close }: PackFormProps) {
     pack.fields
       .filter((of) => Boolean(of.advanced) === advanced)
       .map((of) => <Input key={of.name} of={of} fields={fields} />);
+  const name = (
+    <TextInput
+      {...field("name", pack.needs_name ? undefined : t("packs.name_help"))}
+      label={t("packs.name")}
+      withAsterisk={Boolean(pack.needs_name)}
+      value={textOf(draft, "name")}
+      onChange={({ currentTarget: { value } }) => set({ name: value.trim() })}
+    />
+  );
   if (pack.single && pack.services.length > 0) {
     return (
       <Alert variant="outline" role="status">
@@ -47,15 +56,9 @@ export function PackForm({ pack, given, close }: PackFormProps) {
             {t("packs.program_missing", { program: pack.program ?? "" })}
           </Alert>
         ) : null}
+        {pack.needs_name ? name : null}
         {inputs(false)}
-        {pack.single ? null : (
-          <TextInput
-            {...field("name", t("packs.name_help"))}
-            label={t("packs.name")}
-            value={textOf(draft, "name")}
-            onChange={({ currentTarget: { value } }) => set({ name: value.trim() })}
-          />
-        )}
+        {pack.single || pack.needs_name ? null : name}
         {pack.fields.some(({ advanced }) => advanced) ? (
           <Fold title={t("packs.advanced")}>
             <Stack gap="md">{inputs(true)}</Stack>

@@ -41,7 +41,9 @@ const isEmpty = (draft: Draft, field: PackField) =>
 
 export function faultsOf(pack: Pack, draft: Draft): Faults<Draft> {
   const name = textOf(draft, "name");
-  const faults: Record<string, Fault | undefined> = { name: first([name === "" || isName(name), "name"]) };
+  const faults: Record<string, Fault | undefined> = {
+    name: first([name !== "" || !pack.needs_name, "required"], [name === "" || isName(name), "name"]),
+  };
   for (const field of pack.fields) {
     faults[field.name] = first([field.optional || !isEmpty(draft, field), "required"]);
   }
@@ -64,7 +66,8 @@ export function filledOf(pack: Pack, draft: Draft): Filled {
 }
 
 /** The kind of the objects that somebody must be allowed to declare for it. */
-export function kindOf({ program, fields }: Pack): "exporter" | "target" | "rule-group" {
+export function kindOf({ name, program, fields }: Pack): "exporter" | "target" | "job" | "rule-group" {
   if (program) return "exporter";
+  if (name === "job") return "job";
   return fields.some(({ type }) => type === "list") ? "target" : "rule-group";
 }

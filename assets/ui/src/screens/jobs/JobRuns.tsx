@@ -1,0 +1,63 @@
+/** What a job has reported, and the address that it calls. */
+import { Code, Stack, Text } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { useTranslation } from "react-i18next";
+import { jobStatus } from "../../api/monitors";
+import { Card } from "../../parts/Card";
+import { Facts } from "../../parts/Facts";
+import { Loading } from "../../parts/Loading";
+import { TextLink } from "../../parts/links";
+import { duration } from "../../parts/number";
+import { CopyableText } from "../../parts/OneTimeSecret";
+import { Stale } from "../../parts/Stale";
+import { clock } from "../projects/words";
+
+export default function JobRuns({ name, paused }: { name: string; paused: boolean }) {
+  const { t, i18n } = useTranslation();
+  const query = useQuery({ ...jobStatus(name), enabled: !paused });
+  const { address, due, running_since, last, duration_ms, last_success, log } = query.data ?? {};
+  const time = (at: string | null | undefined) => (at ? clock(at, i18n.language) : undefined);
+  const facts: [string, ReactNode][] = [
+    [t("jobs.running_since"), time(running_since)],
+    [t("jobs.last"), time(last?.at) ?? t("jobs.none")],
+    [t("jobs.exit_code"), last?.exit_code],
+    [t("jobs.duration"), duration_ms == null ? undefined : duration(duration_ms / 1000, i18n.language)],
+    [t("jobs.last_success"), last?.exit_code ? time(last_success) : undefined],
+    [t("jobs.due"), time(due)],
+  ];
+  return (
+    <Card title={t("jobs.runs")}>
+      <Stale query={query} title={t("jobs.failed")} />
+      {query.isPending ? <Loading rows={3} /> : null}
+      {query.data ? (
+        <Stack gap="sm">
+          <Facts facts={facts.filter(([, value]) => value !== undefined)} />
+          <Output label={t("jobs.output")} text={last?.output} />
+          <Output label={t("jobs.log")} text={log?.output} />
+          {address ? (
+            <>
+              <Text size="sm">{t("jobs.call")}</Text>
+              <CopyableText value={`curl -fsS -m 30 --retry 3 ${address}`} />
+              <TextLink to="/packs/$name" params={{ name: "job" }} search={{}} size="sm">
+                {t("jobs.more")}
+              </TextLink>
+            </>
+          ) : null}
+        </Stack>
+      ) : null}
+    </Card>
+  );
+}
+
+function Output({ label, text }: { label: string; text: string | undefined }) {
+  if (!text) return null;
+  return (
+    <div>
+      <Text size="sm">{label}</Text>
+      <Code block mah={240} tabIndex={0} role="region" aria-label={label}>
+        {text}
+      </Code>
+    </div>
+  );
+}

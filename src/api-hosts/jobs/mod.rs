@@ -1,0 +1,98 @@
+//! Jobs that report: `/ping/KEY`, and `GET /api/v1/jobs/{name}/status`.
+
+mod ping;
+
+use axum::Json;
+use serde::Serialize;
+use std::fmt::Write as _;
+use watchkeep_access::{Identity, Policy};
+use watchkeep_admission::authorize::may_touch;
+use watchkeep_job::{JobState, Report};
+use watchkeep_model::{Kind, Resource};
+use watchkeep_notify::content::link::portal;
+use watchkeep_web::{
+    deps::Deps,
+    error::Problem,
+    extract::{Path, ScopedDeps},
+    router::GuardedRouter,
+    routes,
+};
+
+pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
+    ping::routes(router.add(Policy::Read(Kind::Job), routes!(job_status)))
+}
+
+/// What a job has reported. Times are RFC 3339.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct JobStatus {
+    /// What the job calls; only for who may change the job. Every node takes it.
+    address: Option<String>,
+    /// When the next run is due, without the grace time.
+    due: String,
+    /// A report is overdue.
+    late: bool,
+    /// Of a run that has not ended.
+    running_since: Option<String>,
+    /// The last run that ended.
+    last: Option<JobReport>,
+    /// How long that took, if it reported its start.
+    duration_ms: Option<u64>,
+    last_success: Option<String>,
+    /// The last note, sent to `/log`.
+    log: Option<JobReport>,
+}
+
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct JobReport {
+    at: String,
+    exit_code: u8,
+    /// The body of the report.
+    output: String,
+}
+
+impl From<Report> for JobReport {
+    fn from(Report { at, exit_code, output }: Report) -> Self {
+        Self { at: at.to_string(), exit_code, output }
+    }
+}
+
+/// The last run of a job, when the next is due, and its address.
+#[utoipa::path(get, path = "/api/v1/jobs/{name}/status", tag = "observed",
+    params(("name" = String, Path, description = "Name of the job")),
+    responses((status = 200, description = "Its state", body = JobStatus)))]
+async fn job_status(
+    ScopedDeps(deps): ScopedDeps,
+    identity: Identity,
+    Path(name): Path<String>,
+) -> Result<Json<JobStatus>, Problem> {
+    let (visible, whole) = (deps.state(), deps.whole());
+    let job = visible.get(Kind::Job, &name).ok_or_else(|| Problem::missing("job of this name"))?;
+    let state = JobState::read(&deps.store, job)?;
+    let state = state
+        .ok_or_else(|| Problem::internal(format!("the schedule of {} is invalid", job.key())))?;
+    let address =
+        || format!("{}/ping/{}", portal(&whole, deps.node).unwrap_or_default(), key(&deps, job));
+    Ok(Json(JobStatus {
+        address: may_touch(&whole, &job.key(), &identity).is_ok().then(address),
+        due: state.timing.due.to_string(),
+        late: state.timing.is_late,
+        running_since: state.running_since.map(|at| at.to_string()),
+        last: state.last.map(JobReport::from),
+        duration_ms: state.duration_ms,
+        last_success: state.last_success.map(|at| at.to_string()),
+        log: state.log.map(JobReport::from),
+    }))
+}
+
+/// In the form of a UUID, which Healthchecks' clients expect. It is derived, so it is in no export or history, and
+/// outlasts a restore. With the project in it, a job that changes hands gets another.
+fn key(deps: &Deps, job: &Resource) -> String {
+    let (project, generation) =
+        (&job.spec["project"], job.spec["generation"].as_u64().unwrap_or(0));
+    let bytes = deps.data_key.derive(&format!("job/{project}/{}/{generation}", job.name));
+    let mut text = String::new();
+    for (at, byte) in bytes.expose().iter().take(16).enumerate() {
+        let _ = write!(text, "{}{byte:02x}", if matches!(at, 4 | 6 | 8 | 10) { "-" } else { "" });
+    }
+    text
+}

@@ -1,0 +1,159 @@
+//! The addresses that jobs call, with Healthchecks' paths.
+
+use super::key;
+use axum::{body::Body, extract::State, http::StatusCode};
+use futures_util::StreamExt as _;
+use std::{
+    collections::HashMap,
+    sync::{Mutex, PoisonError},
+    time::Duration,
+};
+use watchkeep_access::Policy;
+use watchkeep_base::clock::now;
+use watchkeep_job::{Event, MAX_OUTPUT_BYTES};
+use watchkeep_model::{Kind, Name, UnixMs};
+use watchkeep_store::command::Command;
+use watchkeep_web::{
+    AppState,
+    deps::Deps,
+    error::Problem,
+    extract::{Path, ScopedDeps},
+    router::GuardedRouter,
+    routes,
+};
+
+/// Longer than a gap that the jobs' clock does not count as an outage.
+const WRITE_DEADLINE: Duration = Duration::from_secs(25);
+/// For one job on one node.
+const REPORTS_A_MINUTE: u32 = 120;
+
+pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router
+        .add(Policy::Link, routes!(ping, post_ping))
+        .add(Policy::Link, routes!(ping_event, post_ping_event))
+}
+
+/// Reports that a job has succeeded.
+#[utoipa::path(get, path = "/ping/{key}", tag = "observed",
+    params(("key" = String, Path, description = "From the job's `address`")),
+    responses((status = 200, description = "`OK`, once it is stored", body = String, content_type = "text/plain")))]
+async fn ping(
+    front: State<AppState>,
+    deps: ScopedDeps,
+    key: Path<String>,
+) -> Result<&'static str, Problem> {
+    post_ping(front, deps, key, Body::empty()).await
+}
+
+/// Reports that a job has succeeded, with its output.
+#[utoipa::path(post, path = "/ping/{key}", tag = "observed",
+    params(("key" = String, Path, description = "From the job's `address`")),
+    request_body(content = String, content_type = "text/plain", description = "The first 10,000 bytes are kept"),
+    responses((status = 200, description = "`OK`, once it is stored", body = String, content_type = "text/plain")))]
+async fn post_ping(
+    front: State<AppState>,
+    deps: ScopedDeps,
+    Path(key): Path<String>,
+    body: Body,
+) -> Result<&'static str, Problem> {
+    post_ping_event(front, deps, Path((key, "0".to_owned())), body).await
+}
+
+/// Reports a start, a failure, an exit code or a note.
+#[utoipa::path(get, path = "/ping/{key}/{event}", tag = "observed",
+    params(("key" = String, Path, description = "From the job's `address`"),
+        ("event" = String, Path, description = "`start`, `fail`, `log`, or an exit code from 0 to 255")),
+    responses((status = 200, description = "`OK`, once it is stored", body = String, content_type = "text/plain")))]
+async fn ping_event(
+    front: State<AppState>,
+    deps: ScopedDeps,
+    path: Path<(String, String)>,
+) -> Result<&'static str, Problem> {
+    post_ping_event(front, deps, path, Body::empty()).await
+}
+
+/// Reports a start, a failure, an exit code or a note, with the job's output.
+#[utoipa::path(post, path = "/ping/{key}/{event}", tag = "observed",
+    params(("key" = String, Path, description = "From the job's `address`"),
+        ("event" = String, Path, description = "`start`, `fail`, `log`, or an exit code from 0 to 255")),
+    request_body(content = String, content_type = "text/plain", description = "The first 10,000 bytes are kept"),
+    responses((status = 200, description = "`OK`, once it is stored", body = String, content_type = "text/plain")))]
+async fn post_ping_event(
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
+    Path((key, event)): Path<(String, String)>,
+    body: Body,
+) -> Result<&'static str, Problem> {
+    let at = now();
+    let job = find(&deps, &key).ok_or_else(|| Problem::missing("job with this address"))?;
+    let event = Event::parse(&event).ok_or_else(|| {
+        Problem::malformed(
+            "the address may end in /start, /fail, /log, or an exit code from 0 to 255",
+        )
+    })?;
+    front.cache::<RateLimit>().count(&job, at)?;
+    let changes = watchkeep_job::changes(job.as_str(), event, at, &output(body).await);
+    let changes = changes.map_err(|error| Problem::internal(error.to_string()))?;
+    let command = Command::new(format!("job/{job}"), "a job reports", Vec::new(), changes);
+    let command = command.map_err(|error| Problem::internal(error.to_string()))?;
+    // It goes on if the client stops waiting for an election.
+    let written =
+        tokio::spawn(async move { deps.store.write(command, WRITE_DEADLINE).await }).await;
+    written.map_err(|error| Problem::internal(error.to_string()))??;
+    Ok("OK")
+}
+
+struct JobsByKey(HashMap<String, Name>);
+
+fn find(deps: &Deps, wanted: &str) -> Option<Name> {
+    let state = deps.whole();
+    let index = |_: Option<&JobsByKey>| {
+        JobsByKey(state.of(Kind::Job).map(|job| (key(deps, job), job.name.clone())).collect())
+    };
+    state.cached(&[Kind::Job], index).0.get(&wanted.to_ascii_lowercase()).cloned()
+}
+
+/// The report counts even if its body is too long or breaks off.
+async fn output(body: Body) -> String {
+    let (mut chunks, mut kept) = (body.into_data_stream(), Vec::new());
+    while let Some(Ok(chunk)) = chunks.next().await {
+        kept.extend(chunk.iter().take(MAX_OUTPUT_BYTES - kept.len()));
+    }
+    String::from_utf8_lossy(&kept).into_owned()
+}
+
+/// The present minute, and the reports of each job in it.
+#[derive(Default)]
+struct RateLimit(Mutex<(u64, HashMap<Name, u32>)>);
+
+impl RateLimit {
+    fn count(&self, job: &Name, now: UnixMs) -> Result<(), Problem> {
+        let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if state.0 != now.0 / 60_000 {
+            *state = (now.0 / 60_000, HashMap::new());
+        }
+        let count = state.1.entry(job.clone()).or_default();
+        *count = count.saturating_add(1);
+        if *count <= REPORTS_A_MINUTE {
+            return Ok(());
+        }
+        let detail = format!("a job may report {REPORTS_A_MINUTE} times a minute");
+        Err(Problem::new(StatusCode::TOO_MANY_REQUESTS, "WK-2014", detail).retry(60))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_job_that_floods_is_refused_until_the_next_minute_and_no_other() {
+        let (limit, [loud, quiet]) =
+            (RateLimit::default(), ["loud", "quiet"].map(|it| it.parse().unwrap()));
+        let accepted = (0..500).filter(|n| limit.count(&loud, UnixMs(*n)).is_ok()).count();
+        assert_eq!(accepted, 120);
+        assert!(
+            limit.count(&quiet, UnixMs(500)).is_ok() && limit.count(&loud, UnixMs(60_000)).is_ok()
+        );
+    }
+}

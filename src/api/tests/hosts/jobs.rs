@@ -1,0 +1,57 @@
+//! The addresses of jobs.
+
+use crate::{
+    testing::site,
+    tests::tenants::{CANARY, Tenants},
+};
+use axum::{body::Body, http::Request};
+use serde_json::{Value, json};
+use watchkeep_model::Kind;
+use watchkeep_web::testing::send;
+
+#[tokio::test]
+async fn reports_are_stored_for_the_right_address_and_only_writers_learn_it() {
+    let site = site().await;
+    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    site.put(Kind::Project, "shop", json!({})).await;
+    site.put(Kind::Job, "backup", json!({"project": "shop", "schedule": "1d"})).await;
+    let status = async |cookie| {
+        site.call(cookie, "GET", "/api/v1/jobs/backup/status", Value::Null).await.json()
+    };
+    let address = status(&olga).await["address"].as_str().unwrap().to_owned();
+    let path = &address[address.find("/ping/").unwrap()..];
+    assert_eq!(status(&vera).await["address"], Value::Null);
+    let call = async |method: &str, ending: &str, body: Vec<u8>| {
+        let request = Request::builder().method(method).uri(format!("{path}{ending}"));
+        let response = send(&site.router, request.body(Body::from(body)).unwrap()).await;
+        assert!(!String::from_utf8_lossy(&response.body).contains(&path[6..]));
+        response.status.as_u16()
+    };
+
+    assert_eq!(call("HEAD", "", Vec::new()).await, 200);
+    let succeeded = status(&vera).await["last_success"].clone();
+    assert!(succeeded.is_string());
+    assert_eq!(
+        call("POST", "/3?rid=1", [b"\xff".as_slice(), &[b'x'; 5_000_000]].concat()).await,
+        200
+    );
+    assert_eq!(call("POST", "/log", b"note".into()).await, 200);
+    let failed = status(&vera).await;
+    assert_eq!((&failed["last"]["exit_code"], &failed["last_success"]), (&json!(3), &succeeded));
+    assert_eq!(failed["last"]["output"].as_str().unwrap().chars().count(), 10_000);
+    assert_eq!(failed["log"]["output"], "note");
+
+    for (ending, expected) in [("/256", 400), ("/finished", 400), ("0", 404), ("/0/0", 404)] {
+        assert_eq!(call("GET", ending, Vec::new()).await, expected, "{ending}");
+    }
+    site.put(Kind::Job, "backup", json!({"project": "shop", "schedule": "1d", "generation": 1}))
+        .await;
+    assert_eq!(call("GET", "", Vec::new()).await, 404);
+    assert_eq!(status(&vera).await["last"], failed["last"]);
+}
+
+#[tokio::test]
+async fn the_job_of_another_project_does_not_exist() {
+    let response = Tenants::new().await.get(&format!("/api/v1/jobs/{CANARY}-backup/status")).await;
+    assert_eq!(response.status, 404);
+}

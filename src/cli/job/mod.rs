@@ -1,0 +1,57 @@
+//! `watchkeep job` and `watchkeep run`.
+
+mod run;
+
+pub(super) use run::{RunArgs, run};
+
+use super::{
+    Common,
+    client::{self, Client, part},
+    exit::{Exit, Outcome, Stop},
+    output::{self, Format},
+};
+use clap::Args;
+use serde_json::Value;
+
+#[derive(Debug, Args)]
+#[command(after_help = "Example:
+  watchkeep job backup
+
+`watchkeep manual job` says how to add one.")]
+pub(super) struct JobArgs {
+    /// Name of the job
+    name: String,
+}
+
+async fn status(client: &Client, name: &str) -> Result<Value, Stop> {
+    client.get(&format!("/api/v1/jobs/{}/status", part(name)), &[]).await
+}
+
+pub(super) fn show(common: &Common, args: &JobArgs) -> Outcome {
+    let status = client::run(status(&Client::new(common)?, &args.name))?;
+    match common.output {
+        Format::Json => output::json(&status)?,
+        Format::Table => output::line(&text(&status))?,
+    }
+    Ok(Exit::Done)
+}
+
+fn text(status: &Value) -> String {
+    let last = &status["last"];
+    let ended = last["at"].as_str().map(|at| format!("{at}, exit code {}", last["exit_code"]));
+    let late = if status["late"] == true { " (late)" } else { "" };
+    let field = |name: &str| status[name].as_str().map(str::to_owned);
+    let facts = [
+        ("address", field("address")),
+        ("due", field("due").map(|due| due + late)),
+        ("running since", field("running_since")),
+        ("last run", Some(ended.unwrap_or_else(|| "none yet".to_owned()))),
+        ("last success", field("last_success")),
+    ];
+    let lines = facts.into_iter().filter_map(|(name, value)| Some(format!("{name:<14}{}", value?)));
+    // Whoever has the address writes this text, which must not steer the terminal.
+    let output = last["output"].as_str().unwrap_or_default().lines();
+    let output = output
+        .map(|line| format!("  | {}", line.replace(|c: char| c.is_control() && c != '\t', "")));
+    lines.chain(output).collect::<Vec<_>>().join("\n")
+}

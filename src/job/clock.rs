@@ -1,0 +1,113 @@
+//! The time by which jobs are judged. The leader writes it to the store, so it stands still while no report can be
+//! stored, and a gap in it is an outage.
+
+use crate::{read, report};
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+use watchkeep_base::{clock::now, shutdown::Shutdown};
+use watchkeep_model::{Kind, UnixMs, maintenance::Window};
+use watchkeep_store::{
+    Store, StoreError,
+    command::{Change, Command, Precondition, Space},
+};
+
+const ROW: &str = "clock";
+const TICK: Duration = Duration::from_secs(10);
+/// A report waits longer than this for a new leader, so a shorter gap has lost none.
+const OUTAGE_MS: u64 = 20_000;
+const MAX_OUTAGES: usize = 100;
+/// Rows of deleted jobs are looked for at every so many ticks.
+const SWEEP_TICKS: u64 = 60;
+const MAX_ROWS: usize = 1_000_000;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Clock {
+    /// Level 5.
+    pub(crate) now: UnixMs,
+    /// Start and end, the oldest first. Level 5.
+    outages: Vec<(UnixMs, UnixMs)>,
+}
+
+impl Clock {
+    pub(crate) fn read(store: &Store) -> Result<Self, StoreError> {
+        Ok(read(store, ROW)?.unwrap_or(Self { now: UnixMs(0), outages: Vec::new() }))
+    }
+
+    pub(crate) fn outages(&self) -> Vec<Window> {
+        self.outages.iter().map(|&(start, end)| Window { start, end }).collect()
+    }
+
+    /// If the leader's process has `started` since the last tick, it may be that no node was listening.
+    fn advanced(mut self, now: UnixMs, started: UnixMs) -> Self {
+        if self.now.0 > 0 && (now.since(self.now) > OUTAGE_MS || started > self.now) {
+            self.outages.push((self.now, now));
+            self.outages.drain(..self.outages.len().saturating_sub(MAX_OUTAGES));
+        }
+        Self { now, ..self }
+    }
+}
+
+/// Runs on every node until `shutdown`, and writes on the leader while there are jobs.
+pub async fn run(store: Store, shutdown: Shutdown) {
+    let started = now();
+    for count in 0_u64.. {
+        tokio::select! {
+            () = shutdown.cancelled() => return,
+            () = tokio::time::sleep(TICK) => {}
+        }
+        if store.raft().borrow().is_leader
+            && let Err(error) = tick(&store, started, count % SWEEP_TICKS == 0).await
+        {
+            tracing::debug!(%error, "the clock of jobs stands still");
+        }
+    }
+}
+
+async fn tick(store: &Store, started: UnixMs, sweeps: bool) -> anyhow::Result<()> {
+    let revision = store.row(Space::Job, ROW.as_bytes())?.map(|(revision, _)| revision);
+    let has_jobs = store.state().of(Kind::Job).next().is_some();
+    if !has_jobs && revision.is_none() {
+        return Ok(());
+    }
+    let mut changes = if sweeps || !has_jobs { orphans(store)? } else { Vec::new() };
+    changes.push(if has_jobs {
+        let clock = Clock::read(store)?.advanced(now(), started);
+        Change::PutRow(Space::Job, ROW.into(), serde_json::to_vec(&clock)?.into())
+    } else {
+        Change::DeleteRow(Space::Job, ROW.into())
+    });
+    let unchanged = vec![Precondition::Row(Space::Job, ROW.into(), revision)];
+    store.write(Command::new("system", "the clock of jobs", unchanged, changes)?, TICK).await?;
+    Ok(())
+}
+
+/// Deletes the rows of jobs that are gone.
+fn orphans(store: &Store) -> Result<Vec<Change>, StoreError> {
+    // The rows first: a job that has one was declared before.
+    let rows = store.rows(Space::Job, report::PREFIX.as_bytes(), MAX_ROWS)?;
+    let state = store.state();
+    let is_gone = |key: &[u8]| {
+        let job = str::from_utf8(key)
+            .ok()
+            .and_then(|key| key.strip_prefix(report::PREFIX)?.split('/').next());
+        job.is_some_and(|job| state.get(Kind::Job, job).is_none())
+    };
+    let gone = rows.into_iter().filter(|(key, ..)| is_gone(key));
+    Ok(gone.map(|(key, ..)| Change::DeleteRow(Space::Job, key)).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_gap_and_a_restart_are_outages_and_an_election_is_none() {
+        let outages = |now: u64, started: u64| {
+            let clock = Clock { now: UnixMs(100_000), outages: Vec::new() };
+            clock.advanced(UnixMs(now), UnixMs(started)).outages
+        };
+        assert_eq!(outages(115_000, 1), []);
+        assert_eq!(outages(125_000, 1), [(UnixMs(100_000), UnixMs(125_000))]);
+        assert_eq!(outages(112_000, 102_000), [(UnixMs(100_000), UnixMs(112_000))]);
+    }
+}

@@ -1,0 +1,23 @@
+//! Jobs that report: their reports as rows of the store, and their state as metrics.
+//!
+//! ```text
+//! /ping/KEY ─► rows ─► JobState ─► scrape port ─► Prometheus ─► the rules of the pack `job`
+//! ```
+//!
+//! Lateness is decided here and not in a rule, since only the cluster knows when it could not take reports (`clock`).
+
+mod clock;
+mod report;
+mod state;
+
+pub use clock::run as run_clock;
+pub use report::{Event, MAX_OUTPUT_BYTES, Report, changes};
+pub use state::{JobState, metrics};
+
+use serde::de::DeserializeOwned;
+use watchkeep_store::{Store, StoreError, command::Space};
+
+fn read<T: DeserializeOwned>(store: &Store, key: &str) -> Result<Option<T>, StoreError> {
+    let row = store.row(Space::Job, key.as_bytes())?;
+    Ok(row.and_then(|(_, bytes)| serde_json::from_slice(&bytes).ok()))
+}

@@ -1,0 +1,244 @@
+//! When a job is due, and whether it is late. Pure.
+
+use super::{
+    UnixMs,
+    duration::duration_ms,
+    maintenance::{FieldError, Window},
+    spec::Job,
+    wall_clock,
+};
+use chrono::{Datelike as _, NaiveDate, Timelike as _};
+use croner::{
+    Cron,
+    parser::{CronParser, Seconds, Year},
+};
+use jiff::{civil::DateTime, tz::TimeZone};
+
+/// The label `job` of their series, and the name of their scrape pool.
+pub const POOL: &str = "watchkeep:jobs";
+/// 1 after a successful run, 0 while it is late or has failed; missing until it first reports or is late.
+pub const UP: &str = "watchkeep_job_up";
+pub const LATE: &str = "watchkeep_job_late";
+pub const EXIT_CODE: &str = "watchkeep_job_exit_code";
+
+const DEFAULT_GRACE: &str = "1h";
+const MAX_MS: u64 = 366 * 86_400_000;
+/// The clock of a job's machine may be ahead of ours: a report so long before a cron time counts for it.
+const SKEW_MS: u64 = 30_000;
+const NEVER: UnixMs = UnixMs(u64::MAX);
+
+/// What a job is called on the scrape port. No exporter can have this name.
+#[must_use]
+pub fn scrape_name(job: &str) -> String {
+    format!("job:{job}")
+}
+
+/// The times of a valid job.
+#[derive(Debug, Clone)]
+pub struct Schedule {
+    recurrence: Recurrence,
+    grace_ms: u64,
+}
+
+#[derive(Debug, Clone)]
+enum Recurrence {
+    Period(u64),
+    Cron(Box<Cron>, TimeZone),
+}
+
+/// What is known of a job's runs.
+#[derive(Debug, Clone, Copy)]
+pub struct Runs {
+    /// Of the last run, or else when the job was declared.
+    pub last_end: UnixMs,
+    /// Of a run that has not ended.
+    pub running_since: Option<UnixMs>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Timing {
+    pub due: UnixMs,
+    pub is_late: bool,
+}
+
+impl Schedule {
+    /// # Errors
+    /// The first invalid field.
+    pub fn parse(spec: &Job) -> Result<Self, FieldError> {
+        let duration = |text: &str| duration_ms(text).filter(|ms| (1_000..=MAX_MS).contains(ms));
+        let grace_ms = duration(spec.grace.as_deref().unwrap_or(DEFAULT_GRACE))
+            .ok_or_else(|| ("grace", "write it like 1h or 10m; 1s to 366d".to_owned()))?;
+        let zone = wall_clock::zone(&spec.zone).map_err(|message| ("zone", message))?;
+        let text = spec.schedule.trim();
+        let recurrence = match duration(text) {
+            Some(ms) => Recurrence::Period(ms),
+            None => Recurrence::Cron(Box::new(cron(text).map_err(|it| ("schedule", it))?), zone),
+        };
+        let schedule = Self { recurrence, grace_ms };
+        match schedule.next(UnixMs(0)) {
+            NEVER => Err(("schedule", "no day matches this cron line".to_owned())),
+            _ => Ok(schedule),
+        }
+    }
+
+    /// As of `now`. In `outages`, oldest first, the cluster could store no reports: one that was due then is taken
+    /// to have come.
+    #[must_use]
+    pub fn timing(&self, runs: Runs, outages: &[Window], now: UnixMs) -> Timing {
+        let deadline = |from: UnixMs| UnixMs(from.0.saturating_add(self.grace_ms));
+        let earliest = |due: UnixMs| match self.recurrence {
+            Recurrence::Period(_) => due.0.saturating_sub(self.grace_ms),
+            Recurrence::Cron(..) => due.0.saturating_sub(SKEW_MS),
+        };
+        let (mut due, mut started) = (self.next(runs.last_end), runs.running_since);
+        for outage in outages.iter().filter(|outage| outage.end > runs.last_end) {
+            let hides_end =
+                started.is_some_and(|at| outage.start <= deadline(at) && outage.end >= at);
+            if hides_end || outage.start <= deadline(due) && outage.end.0 >= earliest(due) {
+                due = self.next(outage.end);
+                started = started.filter(|_| !hides_end);
+            }
+        }
+        Timing { due, is_late: started.into_iter().chain([due]).any(|from| deadline(from) < now) }
+    }
+
+    /// When it is due after a run that ended at `after`.
+    fn next(&self, after: UnixMs) -> UnixMs {
+        match &self.recurrence {
+            Recurrence::Period(ms) => UnixMs(after.0.saturating_add(*ms)),
+            Recurrence::Cron(cron, zone) => {
+                next_match(cron, zone, UnixMs(after.0.saturating_add(SKEW_MS))).unwrap_or(NEVER)
+            }
+        }
+    }
+}
+
+fn cron(text: &str) -> Result<Cron, String> {
+    let parser = CronParser::builder().seconds(Seconds::Disallowed).year(Year::Disallowed).build();
+    let hint = "write a period such as 1d (1s to 366d), or a cron line of five fields such as `30 2 * * *`";
+    if !text.is_ascii() || !text.contains([' ', '\t', '@']) {
+        return Err(hint.to_owned());
+    }
+    parser.parse(text).map_err(|error| format!("{hint}: {error}"))
+}
+
+/// A time in the hour that clocks skip is as much later; one in the hour that comes twice counts once.
+fn next_match(cron: &Cron, zone: &TimeZone, after: UnixMs) -> Option<UnixMs> {
+    let (date, time) = wall_clock::shown(zone, after);
+    let unsigned = |number: i8| u32::from(number.unsigned_abs());
+    let mut civil =
+        NaiveDate::from_ymd_opt(date.year().into(), unsigned(date.month()), unsigned(date.day()))?
+            .and_hms_opt(unsigned(time.hour()), unsigned(time.minute()), unsigned(time.second()))?;
+    loop {
+        civil = cron.find_next_occurrence(&civil, false).ok()?;
+        let [month, day, hour, minute] = [civil.month(), civil.day(), civil.hour(), civil.minute()]
+            .map(|it| i8::try_from(it).unwrap_or(0));
+        let local =
+            DateTime::new(civil.year().try_into().ok()?, month, day, hour, minute, 0, 0).ok()?;
+        let at = wall_clock::when(zone, local.date(), local.time());
+        if at > after {
+            return Some(at);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    fn at(text: &str) -> UnixMs {
+        UnixMs::parse(&format!("2026-{text}:00Z")).unwrap()
+    }
+
+    fn parse(schedule: &str, zone: &str) -> Result<Schedule, FieldError> {
+        Schedule::parse(&Job { schedule: schedule.into(), zone: zone.into(), ..Job::default() })
+    }
+
+    fn ended(text: &str) -> Runs {
+        Runs { last_end: at(text), running_since: None }
+    }
+
+    #[test]
+    fn a_job_is_late_a_grace_time_after_it_was_due_or_started() {
+        for schedule in ["1d", "0 2 * * *"] {
+            let schedule = parse(schedule, "").unwrap();
+            let is_late = |runs, now| schedule.timing(runs, &[], at(now)).is_late;
+            let runs = ended("01-01T02:00");
+            assert!(!is_late(runs, "01-02T03:00") && is_late(runs, "01-02T03:01"));
+            let runs = Runs { running_since: Some(at("01-01T09:00")), ..runs };
+            assert!(!is_late(runs, "01-01T10:00") && is_late(runs, "01-01T10:01"));
+        }
+    }
+
+    #[test]
+    fn a_report_just_before_its_cron_time_counts_for_it() {
+        let runs = Runs { last_end: UnixMs(at("01-01T02:00").0 - 2_000), running_since: None };
+        assert_eq!(
+            parse("0 2 * * *", "").unwrap().timing(runs, &[], runs.last_end).due,
+            at("01-02T02:00")
+        );
+    }
+
+    #[test]
+    fn cron_lines_follow_the_clocks_of_their_zone() {
+        let next = |line, after| parse(line, "Europe/Berlin").unwrap().next(at(after));
+        assert_eq!(next("30 2 * * *", "03-28T12:00"), at("03-29T01:30"), "02:30 is skipped");
+        assert_eq!(next("30 2 * * *", "10-24T12:00"), at("10-25T00:30"));
+        assert_eq!(
+            next("30 2 * * *", "10-25T01:10"),
+            at("10-26T01:30"),
+            "it ran in the first 02:30"
+        );
+        // As in Vixie's cron: the day of the month or the day of the week, and 7 is Sunday.
+        assert_eq!(next("0 12 15 * 7", "01-01T00:00"), at("01-04T11:00"));
+        assert_eq!(next("@daily", "01-01T00:00"), at("01-01T23:00"));
+    }
+
+    #[test]
+    fn an_outage_excuses_only_the_report_that_it_may_have_lost() {
+        let nightly = parse("0 2 * * *", "").unwrap();
+        let is_late = |runs, (start, end), now| {
+            nightly.timing(runs, &[Window { start: at(start), end: at(end) }], at(now)).is_late
+        };
+        let runs = ended("01-01T02:10");
+        assert!(!is_late(runs, ("01-02T02:05", "01-02T02:15"), "01-03T03:00"));
+        assert!(
+            is_late(runs, ("01-02T02:05", "01-02T02:15"), "01-03T03:01"),
+            "the next run counts"
+        );
+        assert!(!is_late(runs, ("01-01T20:00", "01-09T20:00"), "01-10T03:00"));
+        assert!(is_late(runs, ("01-01T20:00", "01-01T22:00"), "01-02T03:01"), "nothing was due");
+        assert!(is_late(runs, ("01-02T04:00", "01-02T05:00"), "01-02T05:01"), "it was late before");
+        let running = Runs { running_since: Some(at("01-01T09:00")), ..runs };
+        assert!(!is_late(running, ("01-01T09:10", "01-01T09:20"), "01-01T12:00"));
+    }
+
+    #[test]
+    fn what_is_no_schedule_is_refused() {
+        for text in [
+            "",
+            "daily",
+            "0s",
+            "400d",
+            "* * * *",
+            "0 * * * * *",
+            "61 * * * *",
+            "0 0 30 2 *",
+            "@reboot",
+        ] {
+            assert_eq!(parse(text, "").unwrap_err().0, "schedule", "{text}");
+        }
+        assert_eq!(parse("1d", "Berlin").unwrap_err().0, "zone");
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { cases: 200, rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
+        #[test]
+        fn any_line_is_refused_or_has_a_later_time(text in "([0-9*,/L#?-]{1,3} ){4}[0-7*]|\\PC{0,12}", after in 0..4_000_000_000_000_u64) {
+            if let Ok(schedule) = parse(&text, "America/New_York") {
+                prop_assert!(schedule.next(UnixMs(after)) > UnixMs(after));
+            }
+        }
+    }
+}

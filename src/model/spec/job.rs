@@ -1,0 +1,26 @@
+//! Jobs that report.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Spec of a `job`: something that runs on a schedule and calls an address when it has run.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Job {
+    /// For people.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub title: String,
+    /// Name of the project that it belongs to.
+    pub project: String,
+    /// When it runs: a period such as `1d`, or a cron line such as `30 2 * * *`.
+    pub schedule: String,
+    /// Time zone of the cron line, such as `Europe/Berlin`. None = UTC.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub zone: String,
+    /// How long after its due time, or after its start, the report may come. None = `1h`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub grace: Option<String>,
+    /// Another number gives it a new address, and ends the old one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub generation: Option<u32>,
+}

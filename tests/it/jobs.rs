@@ -1,0 +1,134 @@
+//! Jobs report to a real node, and each fault is one firing and one resolved message.
+
+use crate::harness::{
+    home,
+    node::{Node, PATIENCE, Plan, admin_token},
+    program,
+    wait::eventually,
+};
+use serde_json::{Value, json};
+use std::{fs, process::Output};
+use tokio::process::Command;
+use watchkeep_base::clock::now;
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::UnixMs;
+
+const ADDRESS: &str = "127.0.83.1";
+
+async fn cli(node: &Node, line: &str, command: &[&str]) -> Output {
+    let mut cli = Command::new(program());
+    cli.arg("--data-dir")
+        .arg(node.plan.data())
+        .args(line.split(' '))
+        .args(command)
+        .output()
+        .await
+        .unwrap()
+}
+
+async fn status(node: &Node, job: &str) -> Value {
+    serde_json::from_slice(&cli(node, &format!("job {job} --output json"), &[]).await.stdout)
+        .unwrap()
+}
+
+async fn monitor_is(node: &Node, token: &str, job: &str, state: &str, reason: &str) {
+    eventually(reason, PATIENCE, || async {
+        let (_, monitor) =
+            node.call(token, "GET", &format!("/api/v1/monitors/job:{job}"), Value::Null).await?;
+        let is_it =
+            monitor["type"] == "job" && monitor["state"] == state && monitor["reason"] == reason;
+        if is_it { Ok(()) } else { Err(monitor.to_string()) }
+    })
+    .await;
+}
+
+/// Waits until the messages about jobs are exactly these, in any order.
+async fn messages_are(inbox: &Inbox, expected: &[&str]) {
+    eventually("the messages", PATIENCE, || async {
+        let messages = inbox.messages(0);
+        let alerts =
+            messages.iter().filter_map(|it| it.body["data"]["alerts"].as_array()).flatten();
+        let line = |it: &Value| {
+            let parts = [&it["labels"]["alertname"], &it["labels"]["instance"], &it["status"]];
+            parts.map(|part| part.as_str().unwrap_or_default()).join(" ")
+        };
+        let mut lines: Vec<String> = alerts.map(line).filter(|it| it.starts_with("Job")).collect();
+        lines.sort();
+        if lines == expected { Ok(()) } else { Err(format!("{lines:?}")) }
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_job_that_fails_or_never_reports_alerts_and_an_outage_makes_none_late() {
+    let dir = home();
+    let inbox = Inbox::start(format!("{ADDRESS}:0").parse().unwrap()).await.unwrap();
+    let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
+    plan.add_unpacked_programs();
+    let node = plan.start();
+    let token = admin_token(&[&node]).await;
+    let settings = json!({"outgoing": {"allow": [inbox.addr.to_string()]},
+        "prometheus": {"scrape_interval": "1s", "scrape_timeout": "1s", "evaluation_interval": "1s"},
+        "alertmanager": {"group_wait": "1s", "group_interval": "7s"}});
+    for (name, spec) in [
+        ("settings/default", settings),
+        ("projects/shop", json!({})),
+        ("channels/hook", json!({"type": "webhook", "url": format!("{}/hook/ops", inbox.url())})),
+        ("receivers/ops", json!({"channels": ["hook"]})),
+        ("policies/shop", json!({"projects": ["shop"], "receiver": "ops"})),
+        ("jobs/silent", json!({"project": "shop", "schedule": "1s", "grace": "1s"})),
+    ] {
+        node.put(&token, name, spec).await;
+    }
+    assert!(cli(&node, "monitor job --name backup --project shop", &[]).await.status.success());
+    monitor_is(&node, &token, "backup", "unknown", "Has not reported yet").await;
+
+    let failed =
+        cli(&node, "run --job backup -- sh -c", &["echo copying; echo no space >&2; exit 3"]).await;
+    assert_eq!(
+        (failed.status.code(), &*failed.stdout, &*failed.stderr),
+        (Some(3), &b"copying\n"[..], &b"no space\n"[..])
+    );
+    let shown = String::from_utf8(cli(&node, "job backup", &[]).await.stdout).unwrap();
+    assert!(shown.contains("exit code 3") && shown.contains("  | no space"), "{shown}");
+    monitor_is(&node, &token, "backup", "down", "Failed with exit code 3").await;
+    monitor_is(&node, &token, "silent", "down", "Has not reported in time").await;
+    messages_are(&inbox, &["JobFailed backup firing", "JobLate silent firing"]).await;
+
+    let address = status(&node, "backup").await["address"].as_str().unwrap().to_owned();
+    let file = dir.path().join("address");
+    fs::write(&file, format!("{}\r\n{address}\r\n", address.replace(ADDRESS, "127.0.83.2")))
+        .unwrap();
+    let by_file = format!("run --address-file {} -- true", file.display());
+    assert_eq!(cli(&node, &by_file, &[]).await.stderr, b"");
+    node.put(&token, "jobs/silent", json!({"project": "shop", "schedule": "1d"})).await;
+    monitor_is(&node, &token, "backup", "up", "The last run succeeded").await;
+    let all = [
+        "JobFailed backup firing",
+        "JobFailed backup resolved",
+        "JobLate silent firing",
+        "JobLate silent resolved",
+    ];
+    messages_are(&inbox, &all).await;
+
+    // Its run falls into an outage: the command works, and the lost report is not held against it.
+    node.put(&token, "jobs/often", json!({"project": "shop", "schedule": "15s", "grace": "15s"}))
+        .await;
+    let due = UnixMs::parse(status(&node, "often").await["due"].as_str().unwrap()).unwrap();
+    let plan = node.stop();
+    let unreported = Command::new(program()).args(by_file.split(' ')).output().await.unwrap();
+    assert!(
+        unreported.status.success()
+            && String::from_utf8_lossy(&unreported.stderr).contains("not reported")
+    );
+    let node = plan.start();
+    eventually("the next run to be due", PATIENCE, || async {
+        let (_, status) =
+            node.call(&token, "GET", "/api/v1/jobs/often/status", Value::Null).await?;
+        assert_ne!(status["late"], true, "{status} at {}", now());
+        let next = status["due"].as_str().and_then(|it| UnixMs::parse(it).ok());
+        if next.is_some_and(|next| next > due) { Ok(()) } else { Err(status.to_string()) }
+    })
+    .await;
+    assert!(!node.plan.log().contains(address.rsplit('/').next().unwrap()));
+}
