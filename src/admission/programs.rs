@@ -7,7 +7,7 @@ use watchkeep_bundle::{
     manifest::{Description, ItemKind},
     version,
 };
-use watchkeep_model::spec::{HOST_EXPORTER, Settings};
+use watchkeep_model::spec::{AGENT_PROGRAMS, CHECK_PARAMETER, HOST_EXPORTER, Settings};
 use watchkeep_store::{Store, StoreError, command::Space};
 
 /// More than there ever are.
@@ -31,7 +31,23 @@ pub struct Program {
 /// # Errors
 /// The store cannot be read.
 pub fn exporters(store: &Store) -> Result<Vec<Program>, StoreError> {
-    Ok(of_items(announced(store)?, Settings::of(&store.state()).bundles.online))
+    let mut programs = of_items(announced(store)?, Settings::of(&store.state()).bundles.online);
+    programs.extend(
+        AGENT_PROGRAMS.into_iter().zip(["A check of the host", "Containers"]).map(of_agent),
+    );
+    Ok(programs)
+}
+
+fn of_agent((name, title): (&str, &str)) -> Program {
+    let machines = [Arch::Amd64, Arch::Arm64].map(|arch| arch.to_string()).into();
+    let parameters =
+        [(CHECK_PARAMETER.to_owned(), name.trim_start_matches("agent_").to_owned())].into();
+    Program {
+        name: name.to_owned(),
+        title: title.to_owned(),
+        versions: vec![(env!("CARGO_PKG_VERSION").to_owned(), machines)],
+        form: Form { parameters, ..Form::default() },
+    }
 }
 
 /// The items that nodes have accepted, once for each of them.

@@ -15,6 +15,7 @@
 //! Uses `supervise`, `bundle` and `peer` as a node does. Called by `app`: [`run`] and [`install`] on
 //! hosts, [`service`] on nodes.
 
+mod checks;
 mod enrolment;
 mod exporter;
 mod facts;

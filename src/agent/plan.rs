@@ -6,7 +6,7 @@ use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_base::redact::Secret;
 use watchkeep_bundle::{Arch, Item};
-use watchkeep_model::spec::HOST_EXPORTER;
+use watchkeep_model::spec::{AGENT_PROGRAMS, CHECK_PARAMETER, HOST_EXPORTER};
 
 /// `GET`: the plan, held back while it is the one in `If-None-Match`. `?arch=amd64&declared=true`
 pub(super) const PLAN: &str = "/host/v1/plan";
@@ -67,6 +67,12 @@ impl Order {
         }
     }
 
+    /// The name of the host's own check, if it is one.
+    pub(super) fn check(&self) -> Option<&str> {
+        let name = self.parameters.get(CHECK_PARAMETER)?;
+        AGENT_PROGRAMS.contains(&self.program.as_str()).then_some(name)
+    }
+
     /// All secrets in it.
     pub(super) fn secrets(&self) -> impl Iterator<Item = &Hidden> {
         self.files.values().chain(self.variables.values())
@@ -123,7 +129,8 @@ impl Plan {
                     "no bundle contains {program} for {arch}; import one that does, unless it is being downloaded"
                 )
             };
-            let trouble = order.trouble.clone().or_else(|| item.is_none().then(missing));
+            let is_missing = item.is_none() && order.check().is_none();
+            let trouble = order.trouble.clone().or_else(|| is_missing.then(missing));
             (name.clone(), Order { item, trouble, ..Order::clone(order) })
         };
         Self {

@@ -57,6 +57,8 @@ pub(super) struct Place {
     pub(super) trouble: Option<String>,
     /// What its words may repeat.
     pub(super) secrets: Vec<Hidden>,
+    /// It runs within the agent.
+    pub(super) is_check: bool,
 }
 
 /// All of them, by name: no object has that of [`HOST_EXPORTER`](watchkeep_model::spec::HOST_EXPORTER).
@@ -172,6 +174,7 @@ impl Programs {
                 programs: self.programs_dir.clone(),
                 trouble: order.trouble.clone(),
                 secrets: order.secrets().cloned().collect(),
+                is_check: order.check().is_some(),
                 ..Place::default()
             };
             let mut spec = None;

@@ -45,12 +45,22 @@ async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {
         token: None,
         who: who(listen),
         run_as: None,
+        check_user: None,
         metrics: Arc::new(String::new),
         addresses: Arc::new(Vec::<IpAddr>::new),
     };
     let (nodes, plan_status) = (watch::Sender::new(None), watch::Sender::default());
     let (port, lasting) = (watch::Sender::new(None), watch::Sender::default());
-    Agent { options, kept, programs, nodes, plan_status, port, lasting }
+    Agent {
+        options,
+        kept,
+        programs,
+        checks: crate::checks::Checks::new(None),
+        nodes,
+        plan_status,
+        port,
+        lasting,
+    }
 }
 
 /// The certificate that Prometheus is shown.

@@ -5,6 +5,7 @@ mod follow;
 mod poll;
 
 use super::{
+    checks::Checks,
     enrolment::{self, Who},
     identity_file::IdentityFile,
     plan::{CERTIFICATE, Plan},
@@ -48,6 +49,8 @@ pub struct Options {
     pub who: Who,
     /// User of the exporters; `None` = ours.
     pub run_as: Option<RunAs>,
+    /// User of the checks whose files name none; `None` = ours.
+    pub check_user: Option<RunAs>,
     /// The agent's own metrics.
     pub metrics: OwnMetrics,
     /// Where this machine is.
@@ -81,7 +84,8 @@ pub async fn run<F: Future<Output = Infallible>>(
         port: port.subscribe(),
     });
     let beside = beside(nodes.subscribe(), lasting.subscribe());
-    let mut agent = Agent { options, kept, programs, nodes, plan_status, port, lasting };
+    let checks = Checks::new(options.check_user);
+    let mut agent = Agent { options, kept, programs, checks, nodes, plan_status, port, lasting };
     let ended = tokio::select! {
         ended = agent.work(&to_end) => ended,
         never = reporter.run() => match never {},
@@ -132,6 +136,7 @@ struct Agent {
     options: Options,
     kept: IdentityFile,
     programs: Programs,
+    checks: Checks,
     /// The way to the nodes, for whoever else speaks to them.
     nodes: watch::Sender<Option<Arc<HostClient>>>,
     /// For the reporter.
@@ -196,8 +201,13 @@ impl Agent {
         let papers = self.papers().await?;
         let identity = papers.identity(&self.kept.key)?;
         let metrics = Arc::clone(&self.options.metrics);
-        let port =
-            ScrapePort::start(listener, &identity, metrics, Arc::new(|_| None), shutdown.clone())?;
+        let port = ScrapePort::start(
+            listener,
+            &identity,
+            metrics,
+            self.checks.exporters(),
+            shutdown.clone(),
+        )?;
         self.port.send_replace(Some(port.clone()));
         let ca_hash = papers.ca_hash()?;
         let nodes = self.connect(&identity, &ca_hash)?;

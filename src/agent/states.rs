@@ -62,6 +62,7 @@ impl States {
 
 fn state(place: &Place, process: Option<&ProcessStatus>) -> ExporterState {
     match process.map(|it| (it.state, it.error.is_some())) {
+        _ if place.is_check => ExporterState::Running,
         Some((ProcessState::Ready, _)) => ExporterState::Running,
         Some(
             (ProcessState::Unhealthy | ProcessState::BackOff, _) | (ProcessState::Starting, true),

@@ -75,6 +75,7 @@ impl Settled {
         machine::ping::permit(run_as);
         let options = agent::Options {
             run_as,
+            check_user: machine::plain_user(),
             secrets_dir: machine::secrets_dir(&data.path),
             data_dir: data.path.clone(),
             nodes,

@@ -9,6 +9,7 @@ pub mod dependency;
 pub mod deployment;
 pub mod derived;
 pub mod duration;
+pub mod exposition;
 pub mod fingerprint;
 #[cfg(any(test, feature = "test-util"))]
 pub mod fixture;

@@ -35,7 +35,11 @@ impl Pack {
     #[must_use]
     pub fn usual_name(&self, answers: &FormValues) -> String {
         let place = answers.place(self).map(plain).filter(|place| !place.is_empty());
-        place.map_or_else(|| self.name.to_string(), |place| format!("{}-{place}", self.name))
+        let naming = self.fields.iter().find(|field| field.names_service);
+        let what = naming
+            .and_then(|field| answers.text(&field.name))
+            .map_or_else(|| self.name.to_string(), plain);
+        place.map_or_else(|| what.clone(), |place| format!("{what}-{place}"))
     }
 
     /// The objects for a service of this name. Texts for people are in one language.

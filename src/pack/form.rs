@@ -41,6 +41,9 @@ pub struct Field {
     /// Few need it: forms fold it away, and the command line does not ask for it.
     #[serde(default)]
     pub advanced: bool,
+    /// Its value begins the name of a service, instead of the pack's name.
+    #[serde(default)]
+    pub(super) names_service: bool,
     /// A field that must be filled in if this one is.
     #[serde(default)]
     pub(super) needs: Option<String>,

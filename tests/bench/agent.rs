@@ -23,8 +23,17 @@ use std::{
 
 const ADDRESS: &str = "127.0.2.1";
 /// Until what a start needs has been given back.
-const SETTLE: Duration = Duration::from_secs(60);
-const IDLE: Duration = Duration::from_secs(120);
+const SETTLE: Duration = Duration::from_secs(30);
+const IDLE: Duration = Duration::from_secs(60);
+const CHECKS: usize = 20;
+/// Gives the agent an `/etc` of its own, with the files of the checks.
+const WITH_CHECKS: &str = r#"set -e
+mkdir upper work; : >app.log
+mount -t overlay none -o lowerdir=/etc,upperdir=upper,workdir=work /etc
+mkdir -p /etc/watchkeep/checks; cd /etc/watchkeep/checks
+for n in 0 1; do printf 'log = "%s"\npattern = "OutOfMemory|FATAL"\n' "$OLDPWD/app.log" >c$n.toml; done
+for n in $(seq 2 19); do echo 'command = ["/bin/echo", "OK | used=5MB;8;9"]' >c$n.toml; done
+exec "$0" "$@""#;
 
 pub async fn agent() {
     let dir = tempfile::tempdir().unwrap();
@@ -42,13 +51,28 @@ pub async fn agent() {
         if found { Ok(()) } else { Err(format!("{answer}; the agent says:\n{}", agent.says())) }
     })
     .await;
-    let pid = agent.child.id();
+    measure(agent.child.id(), "idle, scraped every 15 s").await;
+    for n in 0..CHECKS {
+        let spec = json!({"program": "agent_check", "hosts": ["bench"], "parameters": {"check": format!("c{n}")}});
+        node.put(&admin, &format!("exporters/c{n}"), spec).await;
+    }
+    eventually("the checks to be up", PATIENCE, || async {
+        let query = "/prometheus/api/v1/query?query=sum(watchkeep_check_up)";
+        let (_, response) = node.call(&admin, "GET", query, Value::Null).await?;
+        let is_all = response["data"]["result"][0]["value"][1] == CHECKS.to_string().as_str();
+        if is_all { Ok(()) } else { Err(response.to_string()) }
+    })
+    .await;
+    measure(agent.child.id(), "with 18 plugins and 2 logs").await;
+}
+
+async fn measure(pid: u32, what: &str) {
     tokio::time::sleep(SETTLE).await;
     let (began, spent) = (Instant::now(), processor(pid));
     tokio::time::sleep(IDLE).await;
     let spent = processor(pid) - spent;
     print(json!({
-        "figure": "agent", "what": "idle, scraped every 15 s", "resident_bytes": resident(pid),
+        "figure": "agent", "what": what, "resident_bytes": resident(pid),
         "processor_percent": spent.as_secs_f64() / began.elapsed().as_secs_f64() * 100.0,
     }));
 }
@@ -72,7 +96,10 @@ impl Agent {
         fs::set_permissions(&token, fs::Permissions::from_mode(0o600)).unwrap();
         let (data_dir, log_file) = (dir.join("agent"), dir.join("agent.log"));
         let log = fs::File::create(&log_file).unwrap();
-        let child = Command::new(program())
+        let child = Command::new("unshare")
+            .args(["--mount", "sh", "-c", WITH_CHECKS])
+            .arg(program())
+            .current_dir(dir)
             .args(["agent", "--server", ADDRESS, "--listen", "127.0.2.9", "--name", "bench"])
             .arg("--token-file")
             .arg(token)

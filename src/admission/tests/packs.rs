@@ -105,7 +105,8 @@ fn every_pack_has_a_dashboard_that_is_drawn_whole() {
 fn every_program_is_in_the_catalogue() {
     let entries = catalog::entries().unwrap();
     for program in all().iter().filter_map(|pack| pack.program()) {
-        assert!(entries.iter().any(|entry| entry.name.as_str() == program), "{program}");
+        let is_known = entries.iter().any(|entry| entry.name.as_str() == program);
+        assert!(is_known || watchkeep_model::spec::AGENT_PROGRAMS.contains(&program), "{program}");
     }
 }
 

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use watchkeep_model::{
     cluster::DeclaredState,
     label::is_label_name,
-    spec::{Asked, Exporter, ExporterSecret, HOST_EXPORTER},
+    name::Name,
+    spec::{AGENT_PROGRAMS, Asked, CHECK_PARAMETER, Exporter, ExporterSecret, HOST_EXPORTER},
 };
 
 /// The agent says where it listens.
@@ -38,6 +39,9 @@ pub(super) fn check(name: &str, it: &Exporter, state: &DeclaredState, findings: 
         findings.spec("hosts", Code::BadValue, message);
     }
     matcher::check(findings, "matchers", &it.matchers);
+    if AGENT_PROGRAMS.contains(&it.program.as_str()) {
+        of_agent(it, findings);
+    }
     if it.port == Some(0) {
         findings.spec(
             "port",
@@ -73,6 +77,29 @@ pub(super) fn check(name: &str, it: &Exporter, state: &DeclaredState, findings: 
     }
     let project = it.project.as_deref().map(|it| state.project_labels(it)).unwrap_or_default();
     labels::check(findings, "labels", &it.labels, &project);
+}
+
+/// The cluster only names a check: arguments would let an operator's account run anything on every host.
+fn of_agent(it: &Exporter, findings: &mut Findings) {
+    if it.parameters.get(CHECK_PARAMETER).is_none_or(|name| name.parse::<Name>().is_err()) {
+        let message =
+            "must be the name of a file in the hosts' /etc/watchkeep/checks, without `.toml`";
+        findings.spec(format_args!("parameters/{CHECK_PARAMETER}"), Code::BadValue, message);
+    }
+    for (field, is_set) in [
+        ("parameters", it.parameters.len() > 1),
+        ("environment", !it.environment.is_empty()),
+        ("secrets", !it.secrets.is_empty()),
+        ("port", it.port.is_some()),
+        ("asks", it.asks.is_some()),
+        ("central", it.central),
+    ] {
+        if is_set {
+            let message =
+                "a check runs on hosts, and takes only its name; all else is in its file there";
+            findings.spec(field, Code::BadValue, message);
+        }
+    }
 }
 
 fn asks(it: &Asked, findings: &mut Findings) {
@@ -238,5 +265,18 @@ mod tests {
             assert_eq!(wrong("mysql", more.clone()), [path], "{more}");
         }
         assert_eq!(wrong("node_exporter", json!({})), ["name"]);
+    }
+
+    #[test]
+    fn a_check_takes_its_name_and_nothing_else() {
+        let check = |parameters: Value| {
+            wrong("raid", json!({"program": "agent_check", "parameters": parameters}))
+        };
+        assert_eq!(check(json!({"check": "raid"})), [""; 0]);
+        for parameters in
+            [json!({}), json!({"check": "../raid"}), json!({"check": "raid", "w": "1"})]
+        {
+            assert_eq!(check(parameters).len(), 1);
+        }
     }
 }

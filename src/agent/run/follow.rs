@@ -67,7 +67,7 @@ impl Agent {
         let plan = &self.kept.plan;
         let planned = plan.exporters.iter().filter(|(_, item)| item.is_some());
         let planned = planned.map(|(name, _)| (name.as_str(), None));
-        let declared = plan.declared.iter().flatten();
+        let declared = plan.declared.iter().flatten().filter(|(_, order)| order.check().is_none());
         let declared = declared.map(|(name, order)| (name.as_str(), order.port));
         let wanted: Vec<(&str, Option<u16>)> = planned.chain(declared).collect();
         let ports = exporter::ports(&self.kept.ports, &wanted, exporter::FIRST_PORT)
@@ -77,6 +77,7 @@ impl Agent {
             // Before they are used: an agent that dies now finds its exporters again.
             self.kept.save()?;
         }
+        self.checks.follow(&self.kept.plan);
         let places = self.programs.run(&self.kept.plan, &self.kept.ports).await?;
         let told = |name: &str| self.kept.plan.declared.as_ref()?.get(name)?.trouble.as_ref();
         let is_whole = places.iter().all(|(name, place)| place.trouble.as_ref() == told(name));

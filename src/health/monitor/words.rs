@@ -1,7 +1,7 @@
 //! The reason for a monitor's state, as a sentence.
 
 use super::{MonitorType, ProbeFailure, Reason, Status};
-use watchkeep_model::{Kind, language::Language};
+use watchkeep_model::{Kind, language::Language, spec::AGENT_PROGRAMS};
 
 impl Status<'_> {
     /// What its checks say; in maintenance too, so that people see when it is back.
@@ -10,7 +10,14 @@ impl Status<'_> {
         let pick =
             |(en, zh): (&str, &str)| if language == Language::Zh { zh } else { en }.to_owned();
         let is_job = self.monitor_type() == MonitorType::Job;
+        let is_check = AGENT_PROGRAMS.contains(&self.entry.monitor.label("job"));
+        // Its alert has the check's own text, also while it is pending.
+        let summary = self.alerts.first().and_then(|alert| alert.annotations.get("summary"));
         pick(match self.reason {
+            Reason::NotChecked | Reason::ServerUnreachable if is_check && summary.is_some() => {
+                return summary.cloned().unwrap_or_default();
+            }
+            Reason::ServerUnreachable if is_check => ("The check fails", "检查未通过"),
             Reason::NotChecked if is_job => ("Has not reported yet", "尚未报告"),
             Reason::ProberUnreachable if is_job => {
                 ("Its reports cannot be read", "无法读取它的报告")

@@ -5,6 +5,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+/// Programs that are part of the agent. Each runs the check that a file on the host defines; they differ in their packs.
+pub const AGENT_PROGRAMS: [&str; 2] = ["agent_check", "agent_containers"];
+/// Their one parameter: the name of that file, without `.toml`.
+pub const CHECK_PARAMETER: &str = "check";
+
 /// Spec of an `exporter`: a program out of the cluster's bundles that the agents of hosts run, or the nodes. It listens on
 /// the host's loopback, and Prometheus reaches it through the agent. Its series have the program's name as
 /// `job`, the host's as `instance` and the object's as `exporter`.

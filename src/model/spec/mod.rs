@@ -31,7 +31,7 @@ pub use backups::BackupSettings;
 pub use channel::{Channel, ChannelKind, MailTls};
 pub use daily_summary::DailySummary;
 pub use dashboard::Dashboard;
-pub use exporter::{Asked, Exporter, ExporterSecret};
+pub use exporter::{AGENT_PROGRAMS, Asked, CHECK_PARAMETER, Exporter, ExporterSecret};
 pub use http_check::{HttpCheck, JsonCondition};
 pub use job::Job;
 pub use notification::{Receiver, Secret};

@@ -1,6 +1,7 @@
 //! Machines become hosts, by the line that a node gives and over SSH, and stop being hosts. Each has its
 //! network, its files and a service manager that does what it is told.
 
+mod checks;
 mod down;
 mod many;
 mod night;

@@ -1,0 +1,36 @@
+/** A job that reports: added by its form, called at the address on its page, and given a new one. */
+import { cleanUp, expect, expectAccessible, picture, save, test } from "./portal";
+
+const NAME = "nightly-backup";
+cleanUp(async (api) => void (await api.delete(`/api/v1/packs/job/services/${NAME}`)));
+
+test("a job's page has its address, its last output, and why it is down", async ({ page, request }) => {
+  await page.goto("/monitors/add");
+  await page.getByRole("link", { name: "Scheduled jobs" }).click();
+  const form = page.getByRole("dialog", { name: "Scheduled jobs" });
+  await form.getByRole("textbox", { name: "Name" }).fill(NAME);
+  await form.getByRole("textbox", { name: "Schedule" }).fill("30 2 * * *");
+  await form.getByRole("combobox", { name: "Project" }).fill("Web");
+  await page.getByRole("option", { name: "Web shop" }).click();
+  await picture(page, "job-new");
+  await save(page);
+
+  await page.goto(`/monitors/job:${NAME}`);
+  const state = page.getByRole("region", { name: "State" });
+  await expect(state).toContainText("Has not reported yet");
+  const line = page.getByText(/^curl .*\/ping\//);
+  const address = (await line.innerText()).split(" ").at(-1) ?? "";
+  expect((await request.post(`${address}/3`, { data: "copying\n<b>no space left</b>" })).status()).toBe(200);
+  await expect(page.getByRole("region", { name: "Output of the last run" })).toContainText("<b>no space left</b>");
+  await expect(state).toContainText("Failed with exit code 3");
+  await expectAccessible(page);
+  await picture(page, "job-failed");
+
+  await page.getByRole("button", { name: "Edit", exact: true }).click();
+  await page.getByRole("checkbox", { name: /new address/ }).check();
+  await expectAccessible(page);
+  await picture(page, "job-edit");
+  await save(page);
+  await expect(line).not.toContainText(address);
+  expect((await request.get(address)).status()).toBe(404);
+});
