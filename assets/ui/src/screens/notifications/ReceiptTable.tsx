@@ -26,9 +26,9 @@ export function ReceiptTable({ receipts, busy }: { receipts: readonly Receipt[];
         <tr>
           <th>{t("notifications.column.state")}</th>
           <th>{t("notifications.column.alerts")}</th>
-          <th>{t("notifications.column.receiver")}</th>
-          <th>{t("notifications.column.channel")}</th>
-          <th>{t("notifications.column.at")}</th>
+          <th data-wide>{t("notifications.column.receiver")}</th>
+          <th data-wide>{t("notifications.column.channel")}</th>
+          <th data-wide>{t("notifications.column.at")}</th>
           <th data-number data-wide>
             {t("notifications.column.attempts")}
           </th>
@@ -50,6 +50,7 @@ function Row({ receipt }: { receipt: Receipt }) {
   const [tone, icon] = looks[receipt.state];
   const latency = latencyOf(receipt);
   const way = receipt.type === "" ? "" : t(wayKey(receipt.type));
+  const receiver = receiverWords(t, receipt.receiver) || t("form.none");
   return (
     <tr>
       <td>
@@ -59,17 +60,20 @@ function Row({ receipt }: { receipt: Receipt }) {
         <Link to="/notifications/$id" params={{ id: receipt.id }} search={true} className={cells.link}>
           <Alerts receipt={receipt} />
         </Link>
+        <div className={style.quiet} data-narrow>
+          {[receiver, receipt.channel].filter(Boolean).join(" · ")} · <Ago at={receipt.at} />
+        </div>
         {receipt.state === "failed" ? (
           <div className={style.bad}>{answerWords(t, answerOf(receipt))}</div>
         ) : null}
         {isWaiting(receipt) ? <Waits receipt={receipt} /> : null}
       </td>
-      <td>{receiverWords(t, receipt.receiver) || t("form.none")}</td>
-      <td>
+      <td data-wide>{receiver}</td>
+      <td data-wide>
         {receipt.channel || t("receipt.no_channel")}
         <div className={style.quiet}>{[way, receipt.to].filter(Boolean).join(" · ")}</div>
       </td>
-      <td data-quiet data-nowrap>
+      <td data-quiet data-wide data-nowrap>
         <Ago at={receipt.at} />
       </td>
       <td data-number data-wide>

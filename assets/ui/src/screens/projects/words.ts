@@ -37,7 +37,7 @@ const DAY_MS = 86_400_000;
 export function clock(at: string, language: string): string {
   const instant = Date.parse(at);
   const time: Intl.DateTimeFormatOptions = { hour: "2-digit", minute: "2-digit", hour12: false };
-  const far = Date.now() - instant > DAY_MS;
+  const far = Math.abs(Date.now() - instant) > DAY_MS;
   const format: Intl.DateTimeFormatOptions = far ? { ...time, day: "numeric", month: "short" } : time;
   return new Intl.DateTimeFormat(language, format).format(instant);
 }

@@ -107,7 +107,7 @@ function Cells({ rule, selection, narrow }: CellsProps) {
             `${rule.group} · ${rule.project || t("rules.everybody")}`
           )}
         </span>
-        {rule.built_in ? (
+        {rule.built_in && !narrow ? (
           <Chip tone="muted" icon={IconPackage} text={t(`rules.built_in.${rule.built_in}`)} />
         ) : null}
         {narrow && alerting ? <SeverityChip severity={rule.severity} /> : null}
