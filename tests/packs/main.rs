@@ -148,7 +148,7 @@ fn dashboards(site: &Site, packs: &[&'static Pack]) -> bool {
     for dashboard in shared {
         let mut its =
             pack::built_in::all().iter().filter(|it| it.dashboard.as_deref() == Some(dashboard));
-        if !its.all(tried) {
+        if !its.all(|pack| tried(pack)) {
             println!("dashboard {dashboard}: NOT LOOKED AT, since not all of its packs were tried");
             continue;
         }

@@ -4,7 +4,7 @@ import { cleanUp, expect, expectAccessible, picture, save, test } from "./portal
 const NAME = "nightly-backup";
 cleanUp(async (api) => void (await api.delete(`/api/v1/packs/job/services/${NAME}`)));
 
-test("a job's page has its address, its last output, and why it is down", async ({ page, request }) => {
+test("a job's page has its address, its last output, and why it is down", async ({ page, request, api }) => {
   await page.goto("/monitors/add");
   await page.getByRole("link", { name: "Scheduled jobs" }).click();
   const form = page.getByRole("dialog", { name: "Scheduled jobs" });
@@ -25,6 +25,12 @@ test("a job's page has its address, its last output, and why it is down", async 
   await expect(state).toContainText("Failed with exit code 3");
   await expectAccessible(page);
   await picture(page, "job-failed");
+
+  // The alert of a rule that is deleted would stay for minutes, in the tests that follow.
+  const alerts = async () => (await (await api.get("/api/v1/alerts?q=JobFailed")).json()).total;
+  await expect.poll(alerts).toBe(1);
+  await request.get(address);
+  await expect.poll(alerts).toBe(0);
 
   await page.getByRole("button", { name: "Edit", exact: true }).click();
   await page.getByRole("checkbox", { name: /new address/ }).check();

@@ -176,7 +176,7 @@ mod tests {
             ("", "it needs one of"),
             ("command = ['check', 'hunter2']", "must be an absolute path"),
             ("\ncommand = '/bin/check hunter2'", "line 2"),
-            ("comand = ['/bin/true']", "unknown field `comand`"),
+            ("program = ['/bin/true']", "unknown field `program`"),
             ("command = ['/bin/true']\npattern = 'x'", "more than one"),
             ("command = ['/bin/true']\ninterval = '0s'", "`interval` must be"),
             ("log = '/a'\npattern = '(hunter2'", "not a regular expression"),

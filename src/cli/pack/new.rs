@@ -77,11 +77,11 @@ mod tests {
     #[test]
     fn a_mistake_is_named_with_its_line() {
         for (right, wrong, expected) in [
-            ("about:", "abuot:", "unknown field `abuot`"),
+            ("about:", "topic:", "unknown field `topic`"),
             ("expr: shop_up == 0", "expr: shop_up ==", "shared/0/spec/rules/0/expr"),
             ("for: 2m", "for: soon", "shared/0/spec/rules/0/for"),
             ("kind: dashboard", "kind: user", "must be one of exporter, target"),
-            ("${address}", "${adress}", "`adress` is not a field"),
+            ("${address}", "${place}", "`place` is not a field"),
             ("${address}", "${address}:${password}", "only in the `value` of a secret"),
             ("alert: ShopDown}", "alert: Other}", "must be an alert of this pack"),
             ("up: shop_up", "up: 'shop_up or x'", "must be the name of a metric"),
