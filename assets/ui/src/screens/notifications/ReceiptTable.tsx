@@ -61,7 +61,8 @@ function Row({ receipt }: { receipt: Receipt }) {
           <Alerts receipt={receipt} />
         </Link>
         <div className={style.quiet} data-narrow>
-          {[receiver, receipt.channel].filter(Boolean).join(" · ")} · <Ago at={receipt.at} />
+          <div>{[receiver, receipt.channel].filter(Boolean).join(" · ")}</div>
+          <Ago at={receipt.at} />
         </div>
         {receipt.state === "failed" ? (
           <div className={style.bad}>{answerWords(t, answerOf(receipt))}</div>
