@@ -10,8 +10,9 @@ test("a job's page has its address, its last output, and why it is down", async 
   const form = page.getByRole("dialog", { name: "Scheduled jobs" });
   await form.getByRole("textbox", { name: "Name" }).fill(NAME);
   await form.getByRole("textbox", { name: "Schedule" }).fill("30 2 * * *");
-  await form.getByRole("combobox", { name: "Project" }).fill("Web");
-  await page.getByRole("option", { name: "Web shop" }).click();
+  // Receipts outlast the test, and scope.spec.ts expects those of the web shop to name no other team's channel.
+  await form.getByRole("combobox", { name: "Project" }).fill("Pay");
+  await page.getByRole("option", { name: "Payments" }).click();
   await picture(page, "job-new");
   await save(page);
 
