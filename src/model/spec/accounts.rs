@@ -79,7 +79,7 @@ pub struct Role {
     /// What may be done at least: `viewer`, `developer` or `operator`.
     pub base: RoleName,
     /// Kinds whose objects may be changed, too; never accounts, roles,
-    /// settings, secrets, channels, exporters, remote storages, sources or projects.
+    /// settings, secrets, channels, exporters, packs, remote storages, sources or projects.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<String>")]
     pub write: Vec<Kind>,
@@ -89,7 +89,7 @@ impl Role {
     /// Whether a role may give the right to change objects of a kind: what would let its holder
     /// become more than the role says is the base role's alone. Projects, because where a role
     /// holds is said by their dimensions; channels, exporters and remote storages, because they say
-    /// who is shown a password.
+    /// who is shown a password; packs, because they declare exporters.
     #[must_use]
     pub const fn may_give(kind: Kind) -> bool {
         !matches!(
@@ -101,6 +101,7 @@ impl Role {
                 | Kind::Secret
                 | Kind::Channel
                 | Kind::Exporter
+                | Kind::PackDefinition
                 | Kind::RemoteStorage
                 | Kind::Source
                 | Kind::Region

@@ -11569,7 +11569,7 @@ export interface components {
             base: components["schemas"]["RoleName"];
             /**
              * @description Kinds whose objects may be changed, too; never accounts, roles,
-             *     settings, secrets, channels, exporters, remote storages, sources or projects.
+             *     settings, secrets, channels, exporters, packs, remote storages, sources or projects.
              */
             write?: string[];
         };

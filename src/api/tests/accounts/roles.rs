@@ -37,6 +37,7 @@ async fn a_role_is_declared_given_and_kept_while_somebody_has_it() {
         // What would say where a role holds, or who is shown a password.
         ("x", json!({"base": "viewer", "write": ["project"]}), "spec/write/0"),
         ("x", json!({"base": "viewer", "write": ["channel"]}), "spec/write/0"),
+        ("x", json!({"base": "viewer", "write": ["pack-definition"]}), "spec/write/0"),
         ("x", json!({"base": "viewer", "write": ["route", "route"]}), "spec/write/1"),
         ("x", json!({"base": "viewer", "write": ["routes of all"]}), "spec/write/0"),
     ] {
