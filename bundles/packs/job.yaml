@@ -123,6 +123,9 @@ manual:
     watchkeep job backup
     ```
 
+    The first job of a cluster takes an operator, because it also declares the alert rules. Add it with this command or
+    in the portal: a `job` that is applied as YAML before that shows its state, but has no alert rules.
+
     The second line shows the address, as does the job's page. Put it into a file that only the job can read, one line
     for each node that it may call. `watchkeep run` then reports the start, the exit code and the last 10,000 bytes of
     output, which everybody in the project can read. The command runs even if no node responds.
@@ -164,6 +167,8 @@ manual:
     watchkeep monitor job --name backup --project shop --set "schedule=30 2 * * *" --set zone=Europe/Berlin
     watchkeep job backup
     ```
+
+    集群的第一个任务需要由运维人员添加，因为它同时声明告警规则。请用这条命令或在门户中添加：在此之前以 YAML 应用的 `job` 只显示状态，没有告警规则。
 
     第二行命令和任务的页面都会显示这个地址。请把它写入只有该任务能读取的文件，每个可调用的节点一行。之后 `watchkeep run` 会报告开始时间、退出码和最后 10,000 字节的输出，项目中的所有人都能看到这些输出。即使没有节点响应，命令也会照常运行。
 

@@ -36,7 +36,10 @@ impl fmt::Display for FieldError {
             (Some(line), None) => write!(f, "line {line}: ")?,
             _ => {}
         }
-        write!(f, "{}: {} ({})", self.path, self.message, self.code.as_str())
+        if !self.path.is_empty() {
+            write!(f, "{}: ", self.path)?;
+        }
+        write!(f, "{} ({})", self.message, self.code.as_str())
     }
 }
 

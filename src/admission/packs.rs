@@ -68,7 +68,10 @@ impl OfferedPacks {
 /// # Errors
 /// It has no valid name.
 pub fn definition(mut file: Value) -> Result<Declared, Vec<FieldError>> {
-    let name = file.as_object_mut().and_then(|fields| fields.remove("name"));
+    let Some(name) = file.as_object_mut().and_then(|fields| fields.remove("name")) else {
+        let message = "this is not a pack: it has no `name`; `watchkeep pack new` writes one";
+        return Err(vec![FieldError::new(String::new(), Code::BadName, message.to_owned())]);
+    };
     document::parse_value(
         serde_json::json!({"kind": Kind::PackDefinition, "name": name, "spec": file}),
     )

@@ -48,7 +48,7 @@ async fn update_pack(
     let name = find(&offered, &name)?.name.as_str();
     let Some((version, definition)) = offered.update(name) else {
         let detail = format!("no bundle has a newer version of the pack {name}");
-        return Err(Problem::new(StatusCode::CONFLICT, "WK-2008", detail));
+        return Err(Problem::new(StatusCode::CONFLICT, "WK-2015", detail));
     };
     let labels = deps.whole().get(Kind::PackDefinition, name).map(|it| it.labels.clone());
     let puts =

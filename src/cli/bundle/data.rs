@@ -136,6 +136,9 @@ pub(super) fn import(common: &Common, args: &ImportArgs) -> Outcome {
             output::line(&format!("{what:<8} {item}"))?;
         }
     }
+    if !report.added.is_empty() {
+        output::talk("a running node takes up what was added within 30 seconds");
+    }
     Ok(Exit::Done)
 }
 

@@ -75,6 +75,14 @@ mod tests {
     }
 
     #[test]
+    fn a_file_that_is_no_pack_is_called_that() {
+        for text in ["", "- a list", "title: Shop"] {
+            let found = problems(|_| text.to_owned());
+            assert!(found[0].starts_with("this is not a pack"), "{text}: {found:?}");
+        }
+    }
+
+    #[test]
     fn a_mistake_is_named_with_its_line() {
         for (right, wrong, expected) in [
             ("about:", "topic:", "unknown field `topic`"),

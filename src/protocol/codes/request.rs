@@ -157,4 +157,15 @@ pub(super) const PAGES: &[Page] = &[
         "任务报告的频率超过了节点允许的上限。没有保存任何内容。",
         "等待 `Retry-After` 给出的时间。每次运行只报告一次，不要每一步都报告。",
     ),
+    p(
+        "WK-2015",
+        "No newer version",
+        "No imported bundle has a newer version of this pack. Nothing was changed.",
+        "If there is one, import it with `watchkeep bundle import`. `watchkeep pack list` shows the versions.",
+    )
+    .zh(
+        "没有更新的版本",
+        "已导入的程序包中没有这个监控包的更新版本。没有做任何更改。",
+        "如果有更新的版本，请用 `watchkeep bundle import` 导入。`watchkeep pack list` 会显示各个版本。",
+    ),
 ];

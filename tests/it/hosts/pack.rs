@@ -101,6 +101,8 @@ async fn a_pack_and_its_exporter_arrive_in_a_bundle_and_the_next_version_keeps_c
     let exporter = on_node("watchkeep get exporter shop-db1");
     assert!(exporter.contains("REDIS_EXPORTER_DEBUG") && exporter.contains(":6390"), "{exporter}");
     is_listed(&site, &["shop", "2", "1"]).await;
+    let again = site.node.run(&site.programs, "watchkeep pack update shop");
+    assert!(String::from_utf8_lossy(&again.stderr).contains("WK-2015"), "{again:?}");
 
     let refused = site.node.run(&site.programs, "watchkeep delete pack-definition shop");
     assert!(
