@@ -51,6 +51,11 @@ async fn the_nodes_keep_it_themselves_and_one_of_them_may_be_lost() {
 async fn loses_nodes(site: &mut Site, at: u64) {
     let first = compacts_elsewhere(site, None).await;
     for lost in (first..).map(|n| n % 3).take(if is_long() { 3 } else { 1 }) {
+        // A Store that is still starting skips the blocks that it cannot load, for five minutes.
+        for n in 0..3 {
+            answers(site, n, at).await;
+            answers(site, n, at - AGE_S).await;
+        }
         // The control plane alone at first: its Compact has to end by itself, before another node starts one.
         site.loses(lost);
         compacts_elsewhere(site, Some(lost)).await;
