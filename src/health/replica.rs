@@ -74,6 +74,15 @@ pub async fn ask(
     if let Some(answer) = query::ask(replicas, state, request).await {
         return Ok(answer);
     }
+    let (node, response) = without_thanos(replicas, state, request).await?;
+    Ok((node, query::warn_of_storage(state, request, response)))
+}
+
+async fn without_thanos(
+    replicas: &Replicas,
+    state: &DeclaredState,
+    request: &Request<Bytes>,
+) -> Result<(NodeId, Response<Bytes>), QueryError> {
     let is_sharded = Shard::count(state) > 1;
     let has_thanos = || !sorted(replicas, Shard::FIRST.sidecar()).is_empty();
     if request.uri().path() == federated::PATH && (is_sharded || has_thanos()) {
@@ -85,7 +94,7 @@ pub async fn ask(
     if let Some(answer) = unbroken::ask(replicas, state, request).await {
         return Ok(answer);
     }
-    one(replicas, component, request).await
+    one(replicas, "prometheus", request).await
 }
 
 /// What one Prometheus of each shard says; none of a shard that takes longer than `patience`.

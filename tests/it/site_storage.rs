@@ -42,6 +42,7 @@ async fn the_nodes_keep_it_themselves_and_one_of_them_may_be_lost() {
         // Store looks for new blocks every five minutes, and at its start.
         pids(&node.plan.home, "thanos").into_iter().for_each(kill);
     }
+    all_replicas_respond(&site).await;
     tokio::select! {
         () = loses_nodes(&mut site, at) => {}
         () = never_two_compacts(dir.path()) => unreachable!(),
@@ -51,11 +52,6 @@ async fn the_nodes_keep_it_themselves_and_one_of_them_may_be_lost() {
 async fn loses_nodes(site: &mut Site, at: u64) {
     let first = compacts_elsewhere(site, None).await;
     for lost in (first..).map(|n| n % 3).take(if is_long() { 3 } else { 1 }) {
-        // A Store that is still starting skips the blocks that it cannot load, for five minutes.
-        for n in 0..3 {
-            answers(site, n, at).await;
-            answers(site, n, at - AGE_S).await;
-        }
         // The control plane alone at first: its Compact has to end by itself, before another node starts one.
         site.loses(lost);
         compacts_elsewhere(site, Some(lost)).await;
@@ -67,6 +63,22 @@ async fn loses_nodes(site: &mut Site, at: u64) {
         answers(site, other, at - AGE_S).await;
         site.gets_back(lost);
         keeps(site, other, 3).await;
+    }
+}
+
+/// The last Prometheus is never restarted, and its sidecar is not ready until it has been: with the other one lost
+/// before that, queries go without the object store.
+async fn all_replicas_respond(site: &Site) {
+    for n in 0..3 {
+        eventually("both sidecars to respond", PATIENCE, || async {
+            let response = site.asks(n, &site.admin, "/prometheus/api/v1/query?query=up").await?;
+            if response["warnings"].is_null() {
+                Ok(())
+            } else {
+                Err(response["warnings"].to_string())
+            }
+        })
+        .await;
     }
 }
 

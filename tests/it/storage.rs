@@ -262,6 +262,12 @@ impl Site {
             pids(&self.node.plan.home, program).into_iter().for_each(kill);
         }
         self.answers_from_there_alone(at).await;
+
+        // Prometheus takes a query with a limit, as it takes all while Query or the sidecars are not ready.
+        let path = format!("/prometheus/api/v1/query?query=long_ago&time={at}&limit=5");
+        let local =
+            eventually("Prometheus", PATIENCE, || self.asks("GET", &path, Value::Null)).await;
+        assert!(local["warnings"].to_string().contains("storage was not queried"), "{local}");
     }
 
     /// Of one question about the same past, whichever way it is asked. There is one Prometheus, so no other

@@ -40,6 +40,24 @@ pub(super) async fn ask(
     Some((node, Response::from_parts(parts, body)))
 }
 
+/// Only Query reads the object store, so a response that Prometheus gave in its place says what it lacks.
+pub(super) fn warn_of_storage(
+    state: &DeclaredState,
+    request: &Request<Bytes>,
+    response: Response<Bytes>,
+) -> Response<Bytes> {
+    let lacks_storage = response.status().is_success()
+        && thanos::question(request.uri().path()).is_some()
+        && thanos::has_storage(state);
+    if !lacks_storage {
+        return response;
+    }
+    let warning = "long-term storage was not queried: data that only it has is missing here";
+    let (mut parts, body) = response.into_parts();
+    parts.headers.remove(http::header::CONTENT_LENGTH);
+    Response::from_parts(parts, with_warnings(body, &[warning.to_owned()]))
+}
+
 /// Asks the Query of a node. It would wait 10 s for each source on a dead machine, so the query is repeated without
 /// them; a shorter time-out there would also cut off the slow queries of long-term storage. Sources that were left out
 /// are named in the warnings, like those that failed.
