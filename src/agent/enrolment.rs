@@ -7,7 +7,7 @@ use tokio::time::{sleep, timeout};
 use watchkeep_base::backoff::Backoff;
 use watchkeep_model::Name;
 use watchkeep_peer::{
-    host::{Enrol, EnrolClient, Enrolled, HostCertificates},
+    host::{Enrol, EnrolClient, Enrolled, HostCertificates, Proxy},
     join::NodeToken,
     resolve::Endpoint,
 };
@@ -21,6 +21,10 @@ pub struct Who {
     pub listen: IpAddr,
     /// Its port.
     pub port: u16,
+    /// The nodes cannot connect to it.
+    pub outbound: bool,
+    /// On its way to the nodes.
+    pub proxy: Option<Proxy>,
 }
 
 /// Asks one node after the other until one has decided.
@@ -30,12 +34,13 @@ pub(super) async fn enrol(
     nodes: &[Endpoint],
     token: NodeToken,
 ) -> anyhow::Result<HostCertificates> {
-    let client = EnrolClient::new(token)?;
+    let client = EnrolClient::new(token)?.through(who.proxy.clone());
     let ask = Enrol {
         name: who.name.to_string(),
-        address: Some(who.listen).filter(|listen| !listen.is_unspecified()),
+        address: Some(who.listen).filter(|listen| !listen.is_unspecified() && !who.outbound),
         port: who.port,
         key: kept.key.public(),
+        outbound: who.outbound,
     };
     let mut wait = Backoff::new(Duration::from_secs(1), Duration::from_secs(15));
     loop {

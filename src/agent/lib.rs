@@ -6,7 +6,7 @@
 //!   one connection: plan? ◄── held until it changes ─ service: Plan from the store and the library
 //!                   how it is ────────────────────────► service: a row, shown beside the `host`
 //!   fetches programs by their sum, runs them        ◄─ blobs
-//!   scrape port 8422 ◄────────────────────────────── Prometheus, both replicas
+//!   scrape port 8422 ◄────────────────────────────── Prometheus, both replicas; or through a tunnel that the host opens
 //! ```
 //!
 //! Invariant: a host goes on with what it was told last, whoever can be reached; only a node that is

@@ -31,6 +31,9 @@ pub(super) struct Plan {
     /// does not know yet: what runs goes on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) declared: Option<BTreeMap<String, Order>>,
+    /// It is scraped through tunnels.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) outbound: bool,
 }
 
 /// An exporter that somebody declared, as one host is to run it.
@@ -136,12 +139,13 @@ impl Plan {
         Self {
             exporters: BTreeMap::from([(HOST_EXPORTER.to_owned(), build(HOST_EXPORTER))]),
             declared: orders.map(|orders| orders.iter().map(order).collect()),
+            outbound: false,
         }
     }
 
     /// For a host that is declared no more.
     pub(super) fn nothing() -> Self {
-        Self { exporters: BTreeMap::new(), declared: Some(BTreeMap::new()) }
+        Self { declared: Some(BTreeMap::new()), ..Self::default() }
     }
 
     /// Names this very plan, as an entity tag.

@@ -323,7 +323,7 @@ mod tests {
     fn one_that_asks_others_is_scraped_for_them_and_for_itself() {
         let order = Order { asks: Some("/snmp".to_owned()), ..Order::default() };
         let declared = Some(BTreeMap::from([("switches".to_owned(), order)]));
-        let plan = Plan { exporters: BTreeMap::new(), declared };
+        let plan = Plan { declared, ..Plan::default() };
         let ports = BTreeMap::from([("switches".to_owned(), 9116)]);
         let found = table(&plan, &ports).exporters;
         let found: Vec<String> = found.iter().map(|(name, at)| format!("{name} {at}")).collect();

@@ -30,7 +30,7 @@ fn enrolled(data_dir: &Path, authority: &Authority, days: u32) -> String {
 }
 
 fn who(listen: IpAddr) -> Who {
-    Who { name: "db-1".parse().unwrap(), listen, port: PORT }
+    Who { name: "db-1".parse().unwrap(), listen, port: PORT, outbound: false, proxy: None }
 }
 
 async fn agent(data_dir: &Path, listen: IpAddr, node: Endpoint) -> Agent {

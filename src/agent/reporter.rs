@@ -100,7 +100,7 @@ impl Reporter {
     }
 
     async fn look(&mut self) -> Report {
-        let PlanStatus { places, trouble } = self.from.plan_status.borrow_and_update().clone();
+        let PlanStatus { places, trouble, .. } = self.from.plan_status.borrow_and_update().clone();
         let processes = self.from.processes.borrow_and_update().clone();
         let scraped = self.from.port.borrow().as_ref().map(ScrapePort::first_scrapes);
         let mut states = std::mem::take(&mut self.states);

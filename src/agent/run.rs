@@ -3,6 +3,7 @@
 
 mod follow;
 mod poll;
+mod tunnels;
 
 use super::{
     checks::Checks,
@@ -84,11 +85,19 @@ pub async fn run<F: Future<Output = Infallible>>(
         port: port.subscribe(),
     });
     let beside = beside(nodes.subscribe(), lasting.subscribe());
+    let tunnels = tunnels::Tunnels {
+        nodes: options.nodes.clone(),
+        client: nodes.subscribe(),
+        port: port.subscribe(),
+        status: plan_status.subscribe(),
+        shutdown: to_end.clone(),
+    };
     let checks = Checks::new(options.check_user);
     let mut agent = Agent { options, kept, programs, checks, nodes, plan_status, port, lasting };
     let ended = tokio::select! {
         ended = agent.work(&to_end) => ended,
         never = reporter.run() => match never {},
+        never = tunnels.run() => match never {},
         never = beside => match never {},
         () = to_end.cancelled() => Ok(()),
     };
@@ -154,6 +163,7 @@ pub(super) struct PlanStatus {
     pub(super) trouble: Option<String>,
     /// The exporters.
     pub(super) places: ProgramPlaces,
+    pub(super) outbound: bool,
 }
 
 /// What lasts from one question for the plan to the next.
@@ -206,6 +216,7 @@ impl Agent {
             &identity,
             metrics,
             self.checks.exporters(),
+            axum::Router::new(),
             shutdown.clone(),
         )?;
         self.port.send_replace(Some(port.clone()));
@@ -238,7 +249,8 @@ impl Agent {
 
     /// The way to the nodes for `identity`, from now on also for whoever else speaks to them.
     fn connect(&self, identity: &Identity, ca_hash: &str) -> anyhow::Result<Arc<HostClient>> {
-        let nodes = Arc::new(HostClient::new(identity, ca_hash, self.options.nodes.clone())?);
+        let nodes = HostClient::new(identity, ca_hash, self.options.nodes.clone())?;
+        let nodes = Arc::new(nodes.through(self.options.who.proxy.clone()));
         self.nodes.send_replace(Some(Arc::clone(&nodes)));
         Ok(nodes)
     }

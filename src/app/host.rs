@@ -19,10 +19,11 @@ use watchkeep_agent::{
     self as agent, Who,
     install::{Machine, PROGRAM},
 };
-use watchkeep_base::selinux;
+use watchkeep_base::{redact::Secret, selinux, text_file};
 use watchkeep_cli::{agent::HostArgs, exit::Stop, output, terminal};
 use watchkeep_model::{Name, cluster::Ports, standing::HOST_ROLE};
 use watchkeep_peer::{
+    host::Proxy,
     join::NodeToken,
     port_clash::{self, BindError},
     resolve::Endpoint,
@@ -36,6 +37,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 /// What an agent was told, before anything is touched.
 pub(super) struct Settled {
     token_file: Option<PathBuf>,
+    proxy_login_file: Option<PathBuf>,
     data_dir: PathBuf,
     nodes: Vec<Endpoint>,
     who: Who,
@@ -63,12 +65,17 @@ impl Settled {
             })?,
         };
         let listen = args.listen.unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED));
-        let who = Who { name, listen, port: args.port };
-        Ok(Self { token_file: args.token_file, data_dir: data_dir_of(data_dir)?, nodes, who })
+        let proxy_login_file = args.proxy_login_file.map(options::absolute).transpose();
+        let proxy_login_file = proxy_login_file.map_err(failed)?;
+        let proxy = args.proxy.map(|url| proxy(&url, proxy_login_file.as_deref())).transpose()?;
+        let outbound = args.outbound || proxy.is_some();
+        let who = Who { name, listen, port: args.port, outbound, proxy };
+        let (token_file, data_dir) = (args.token_file, data_dir_of(data_dir)?);
+        Ok(Self { token_file, proxy_login_file, data_dir, nodes, who })
     }
 
     pub(super) async fn run(self, asked: StopSignal) -> anyhow::Result<()> {
-        let Self { token_file, data_dir, nodes, who } = self;
+        let Self { token_file, data_dir, nodes, who, .. } = self;
         let data = DataDir::take(&data_dir)?;
         let token = token_file.as_deref().map(NodeToken::read_for_host).transpose()?;
         let (listen, run_as) = (who.listen, machine::component_user(&data.path));
@@ -170,13 +177,18 @@ impl Settled {
     /// The flags, as variables.
     fn settings(&self) -> Vec<(&'static str, String)> {
         let nodes: Vec<String> = self.nodes.iter().map(ToString::to_string).collect();
-        vec![
+        let mut settings = vec![
             ("WATCHKEEP_SERVER", nodes.join(",")),
             ("WATCHKEEP_NAME", self.who.name.to_string()),
             ("WATCHKEEP_LISTEN", self.who.listen.to_string()),
             ("WATCHKEEP_PORT", self.who.port.to_string()),
             ("WATCHKEEP_DATA_DIR", self.data_dir.display().to_string()),
-        ]
+        ];
+        settings
+            .extend(self.who.proxy.iter().map(|it| ("WATCHKEEP_PROXY", it.address.to_string())));
+        let login_file = self.proxy_login_file.iter().map(|file| file.display().to_string());
+        settings.extend(login_file.map(|file| ("WATCHKEEP_PROXY_LOGIN_FILE", file)));
+        settings
     }
 
     /// The same as one line.
@@ -198,6 +210,18 @@ impl Settled {
         };
         tokio::time::timeout(PATIENCE, come).await.is_ok()
     }
+}
+
+fn proxy(url: &str, login_file: Option<&Path>) -> Result<Proxy, Stop> {
+    let proxy = Proxy::parse(url).map_err(|reason| Stop::Usage(format!("--proxy: {reason}")))?;
+    let Some(file) = login_file else { return Ok(proxy) };
+    let invalid = |reason: String| Stop::Usage(format!("{}: {reason}", file.display()));
+    let text = fs::read(file).map_err(|error| invalid(error.to_string()))?;
+    let text = text_file::decode(text).map_err(|error| invalid(error.to_string()))?;
+    let login = text.lines().map(str::trim).find(|line| !line.is_empty());
+    let login = login.filter(|line| line.contains(':'));
+    let login = login.ok_or_else(|| invalid("it must hold USER:PASSWORD".into()))?;
+    Ok(Proxy { login: Some(Secret::new(login.to_owned())), ..proxy })
 }
 
 fn ask_token() -> anyhow::Result<NodeToken> {
@@ -293,15 +317,22 @@ mod tests {
 
     #[test]
     fn what_the_service_reads_says_what_the_flags_said() {
-        let args =
-            HostArgs { token_file: None, name: Some("db-1".into()), listen: None, port: 9422 };
+        let args = HostArgs {
+            token_file: None,
+            name: Some("db-1".into()),
+            listen: None,
+            port: 9422,
+            outbound: false,
+            proxy: Some("http://proxy:3128".into()),
+            proxy_login_file: None,
+        };
         let servers = ["mon1".to_owned(), "10.0.0.2:9421".to_owned()];
         let settled = Settled::new(args, &servers, Some("/srv/agent".into())).ok().unwrap();
         assert_eq!(
             settled.line(),
             "env WATCHKEEP_SERVER=mon1:8421,10.0.0.2:9421 WATCHKEEP_NAME=db-1 \
              WATCHKEEP_LISTEN=0.0.0.0 WATCHKEEP_PORT=9422 WATCHKEEP_DATA_DIR=/srv/agent \
-             /usr/local/bin/watchkeep agent"
+             WATCHKEEP_PROXY=proxy:3128 /usr/local/bin/watchkeep agent"
         );
     }
 }

@@ -206,7 +206,7 @@ impl Node {
         self.serve_hosts(peer, &mut tasks)?;
         let facts = self.open_local_port(local, &mut tasks)?;
         let reconciling = self.reconcile(facts, unpacking)?;
-        let (metrics, scrape) = self.show(scrape, &mut tasks)?;
+        let (metrics, scrape) = self.show(scrape, self.outbound_hosts(peer), &mut tasks)?;
         self.run_exporters(scrape.clone(), &mut tasks);
         let shown =
             CertificateUsers { client: self.client.clone(), server: peer.clone(), scrape, gate };

@@ -41,6 +41,16 @@ pub struct HostArgs {
     #[arg(long, env = "WATCHKEEP_PORT", value_name = "PORT", default_value_t = 8422)]
     #[arg(value_parser = clap::value_parser!(u16).range(1..))]
     pub port: u16,
+    /// Enrol as a host that the nodes cannot connect to, as behind NAT: it is scraped
+    /// through connections that it opens
+    #[arg(long, env = "WATCHKEEP_OUTBOUND")]
+    pub outbound: bool,
+    /// HTTP proxy on the way to the nodes, such as `http://proxy:3128`; implies --outbound
+    #[arg(long, env = "WATCHKEEP_PROXY", value_name = "URL", hide_env_values = true)]
+    pub proxy: Option<String>,
+    /// File with USER:PASSWORD for the proxy
+    #[arg(long, env = "WATCHKEEP_PROXY_LOGIN_FILE", value_name = "FILE", requires = "proxy")]
+    pub proxy_login_file: Option<PathBuf>,
 }
 
 /// `watchkeep agent …`

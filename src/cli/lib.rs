@@ -108,7 +108,7 @@ enum Command {
     Host(host::HostArgs),
     /// Monitor a database, web server, website or device
     Monitor(Box<monitor::MonitorArgs>),
-    /// Show the last run and the address of a job that reports
+    /// Show the last run and the address of a job or a sender
     Job(job::JobArgs),
     /// Run a command, and report it as a run of a job
     Run(job::RunArgs),

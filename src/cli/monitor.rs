@@ -121,6 +121,8 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     output::talk(&format!("{service} is monitored"));
     if name == "job" {
         output::talk(&format!("`watchkeep job {service}` shows the address that it has to call"));
+    } else if name == "push" {
+        output::talk(&format!("`watchkeep job {service}` shows its addresses and its token"));
     }
     Ok(Exit::Done)
 }

@@ -152,21 +152,23 @@ struct Discovered {
     address: Option<String>,
 }
 
+const NODE_RESTARTS: [&str; 3] = ["status 503", "connection refused", "connection reset"];
+
 fn seen(active: Active) -> Option<((String, String), ObservedScrape)> {
     let mut place =
         (job_of_pool(&active.scrape_pool).to_owned(), active.discovered_labels.address?);
+    let mut is_known = matches!(&*active.health, "up" | "down");
     // All exporters of a host share its address, and central ones have another one on each node.
     if place.0.strip_prefix(OWN_JOB).is_some_and(|rest| rest.starts_with(':')) {
+        // An outbound host is scraped through a node, whose restart says nothing about it.
+        let is_outbound = place.1.parse::<watchkeep_model::HostId>().is_ok();
+        is_known &= !is_outbound || !NODE_RESTARTS.iter().any(|it| active.last_error.contains(it));
         place = (active.labels.get("job")?.clone(), active.labels.get("instance")?.clone());
     }
     // Prometheus' zero time means: never.
     let scraped = !active.last_scrape.is_empty() && !active.last_scrape.starts_with("0001-");
     let seen = ObservedScrape {
-        health: if matches!(&*active.health, "up" | "down") {
-            active.health
-        } else {
-            "unknown".into()
-        },
+        health: if is_known { active.health } else { "unknown".into() },
         labels: active.labels,
         last_scrape: scraped.then_some(active.last_scrape),
         scrape_ms: scraped.then_some(active.last_scrape_duration * 1000.0),

@@ -11,7 +11,7 @@ mod report;
 mod state;
 
 pub use clock::run as run_clock;
-pub use report::{Event, MAX_OUTPUT_BYTES, Report, changes};
+pub use report::{Event, MAX_OUTPUT_BYTES, Report, changes, key as row_key};
 pub use state::{JobState, metrics};
 
 use serde::de::DeserializeOwned;

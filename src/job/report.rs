@@ -13,6 +13,8 @@ pub enum Event {
     Start,
     /// With the exit code.
     End(u8),
+    /// A sender has pushed. With the number of its series, if it was a remote write.
+    Push(Option<usize>),
     /// A note that changes no state.
     Log,
 }
@@ -38,9 +40,14 @@ pub struct Report {
     pub exit_code: u8,
     /// Level 5.
     pub output: String,
+    /// How many series a sender had in remote write. Level 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub series: Option<usize>,
 }
 
-pub(crate) fn key(job: &str, row: &str) -> String {
+/// Rows with such a key are deleted with their job.
+#[must_use]
+pub fn key(job: &str, row: &str) -> String {
     format!("{PREFIX}{job}/{row}")
 }
 
@@ -52,14 +59,17 @@ pub fn changes(
     at: UnixMs,
     output: &str,
 ) -> serde_json::Result<Vec<Change>> {
+    let series = if let Event::Push(series) = event { series } else { None };
     let put = |row: &str, exit_code, output: &str| {
-        let value = serde_json::to_vec(&Report { at, exit_code, output: output.to_owned() })?;
+        let value =
+            serde_json::to_vec(&Report { at, exit_code, output: output.to_owned(), series })?;
         Ok(Change::PutRow(Space::Job, key(job, row).into(), value.into()))
     };
     match event {
         Event::Start => vec![put("start", 0, "")],
         Event::Log => vec![put("log", 0, output)],
         Event::End(0) => vec![put("end", 0, output), put("success", 0, "")],
+        Event::Push(_) => vec![put("end", 0, "")],
         Event::End(code) => vec![put("end", code, output)],
     }
     .into_iter()

@@ -4,7 +4,7 @@ use super::{
     UnixMs,
     duration::duration_ms,
     maintenance::{FieldError, Window},
-    spec::Job,
+    spec::{Job, JobPush},
     wall_clock,
 };
 use chrono::{Datelike as _, NaiveDate, Timelike as _};
@@ -21,11 +21,50 @@ pub const UP: &str = "watchkeep_job_up";
 pub const LATE: &str = "watchkeep_job_late";
 pub const EXIT_CODE: &str = "watchkeep_job_exit_code";
 
+/// The same two for senders, the jobs that push metrics. Their pool honours the labels of what was pushed.
+pub const SENDER_POOL: &str = "watchkeep:senders";
+pub const SENDER_UP: &str = "watchkeep_sender_up";
+
 const DEFAULT_GRACE: &str = "1h";
 const MAX_MS: u64 = 366 * 86_400_000;
 /// The clock of a job's machine may be ahead of ours: a report so long before a cron time counts for it.
 const SKEW_MS: u64 = 30_000;
 const NEVER: UnixMs = UnixMs(u64::MAX);
+
+#[must_use]
+pub fn is_sender(spec: &serde_json::Value) -> bool {
+    spec["push"].is_object()
+}
+
+#[must_use]
+pub fn pool(spec: &serde_json::Value) -> &'static str {
+    if is_sender(spec) { SENDER_POOL } else { POOL }
+}
+
+/// The limits of a valid sender.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct PushLimits {
+    pub max_series: usize,
+    pub expiry_ms: u64,
+}
+
+impl PushLimits {
+    /// # Errors
+    /// The first invalid field.
+    pub fn parse(spec: &JobPush) -> Result<Self, FieldError> {
+        let max_series = spec.max_series.unwrap_or(100_000);
+        if !(1..=1_000_000).contains(&max_series) {
+            return Err(("push/max_series", "must be 1 to 1000000".to_owned()));
+        }
+        let expiry_ms = duration(spec.expiry.as_deref().unwrap_or("2d"))
+            .ok_or_else(|| ("push/expiry", "write it like 2d or 10m; 1s to 366d".to_owned()))?;
+        Ok(Self { max_series: max_series as usize, expiry_ms })
+    }
+}
+
+fn duration(text: &str) -> Option<u64> {
+    duration_ms(text).filter(|ms| (1_000..=MAX_MS).contains(ms))
+}
 
 /// What a job is called on the scrape port. No exporter can have this name.
 #[must_use]
@@ -65,7 +104,7 @@ impl Schedule {
     /// # Errors
     /// The first invalid field.
     pub fn parse(spec: &Job) -> Result<Self, FieldError> {
-        let duration = |text: &str| duration_ms(text).filter(|ms| (1_000..=MAX_MS).contains(ms));
+        spec.push.as_ref().map(PushLimits::parse).transpose()?;
         let grace_ms = duration(spec.grace.as_deref().unwrap_or(DEFAULT_GRACE))
             .ok_or_else(|| ("grace", "write it like 1h or 10m; 1s to 366d".to_owned()))?;
         let zone = wall_clock::zone(&spec.zone).map_err(|message| ("zone", message))?;
@@ -79,6 +118,11 @@ impl Schedule {
             NEVER => Err(("schedule", "no day matches this cron line".to_owned())),
             _ => Ok(schedule),
         }
+    }
+
+    #[must_use]
+    pub const fn grace_ms(&self) -> u64 {
+        self.grace_ms
     }
 
     /// As of `now`. In `outages`, oldest first, the cluster could store no reports: one that was due then is taken

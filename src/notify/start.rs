@@ -34,7 +34,7 @@ use tokio_util::task::TaskTracker;
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_channel::Channels;
 use watchkeep_egress::outgoing::{Lookup, Outside, SecretValue};
-use watchkeep_model::UnixMs;
+use watchkeep_model::{Kind, UnixMs, host};
 use watchkeep_observe::prometheus::Prometheus;
 use watchkeep_store::StoreError;
 
@@ -103,6 +103,8 @@ impl Notify {
         // Back only once there is quorum.
         if let Some(since) = away {
             common.whereabouts.set(Absence::Away { since });
+        } else if cluster.state().of(Kind::Host).any(host::is_outbound) {
+            common.whereabouts.set(Absence::restarted(watchkeep_base::clock::now()));
         }
         let heartbeat = common.watch();
         let leading = Arc::new(LeadingSender::default());

@@ -11,7 +11,7 @@ macro_rules! files {
 
 /// In the order in which they are shown.
 pub(crate) static FILES: &[(&str, &str)] = &files!(
-    "node" "http" "job" "tcp" "icmp" "dns" "certificate" "mysqld" "postgres" "redis" "nginx"
+    "node" "http" "job" "push" "tcp" "icmp" "dns" "certificate" "mysqld" "postgres" "redis" "nginx"
     "apache" "haproxy" "rabbitmq" "process" "systemd" "check" "containers" "snmp"
 );
 

@@ -35,7 +35,11 @@ impl Coverage {
         let address = host.spec_as::<Host>().ok().and_then(|spec| spec.address.parse().ok());
         let mut found =
             address.map(|address| found(&self.packs, listening, address)).unwrap_or_default();
-        found.retain(|found| !self.has(host, found));
+        // A service without an exporter is scraped at the host's address.
+        let is_reachable = |found: &DetectedService| {
+            found.pack.program().is_some() || !watchkeep_model::host::is_outbound(host)
+        };
+        found.retain(|found| is_reachable(found) && !self.has(host, found));
         found
     }
 

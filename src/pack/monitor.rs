@@ -57,8 +57,8 @@ impl Pack {
     /// The label `job` of its services' series; `None` for machines, which have several.
     #[must_use]
     pub fn job(&self) -> Option<&str> {
-        if self.own.iter().any(|object| object.kind == Kind::Job) {
-            return Some(job::POOL);
+        if let Some(object) = self.own.iter().find(|object| object.kind == Kind::Job) {
+            return Some(job::pool(&object.spec));
         }
         let target = self.own.iter().find(|object| object.kind == Kind::Target);
         target.and_then(|target| target.spec["job"].as_str()).or_else(|| self.program())

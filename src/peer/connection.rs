@@ -3,7 +3,7 @@
 use super::{
     cert::{self, Holder},
     check::Caller,
-    host::{ENROL_ALPN, HOST_ALPN},
+    host::{ENROL_ALPN, HOST_ALPN, TUNNEL_ALPN},
     join::JOIN_ALPN,
     server::{FORMATION_ALPN, FormationListener, Listeners, read},
 };
@@ -93,15 +93,18 @@ async fn connection(
         listener.serve(stream, from).await;
         return Ok(());
     }
-    if asks_for(HOST_ALPN) {
+    if asks_for(HOST_ALPN) || asks_for(TUNNEL_ALPN) {
         let side =
             read(&listeners.hosts).ok_or_else(|| io::Error::other("not in a cluster yet"))?;
         let stream = timeout(HANDSHAKE_TIMEOUT, start.into_stream(side.staying())).await??;
         drop(place);
         let shown = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
-        let router = shown.and_then(|der| side.router_for(der, from));
-        let router = router.ok_or_else(|| io::Error::other("the certificate names no host"))?;
-        serve_http(stream, router, shutdown).await;
+        let host = shown.and_then(|der| side.identify(der));
+        let host = host.ok_or_else(|| io::Error::other("the certificate names no host"))?;
+        if stream.get_ref().1.alpn_protocol() == Some(TUNNEL_ALPN) {
+            return listeners.tunnels.accept(host, stream).await.map_err(io::Error::other);
+        }
+        serve_http(stream, side.router_for(host, from), shutdown).await;
         return Ok(());
     }
     let Some(side) = read(&listeners.members) else {

@@ -208,8 +208,15 @@ async fn scrape_port(authority: &Authority) -> (SocketAddr, ScrapePort) {
     let address = listener.local_addr().unwrap();
     let own = Arc::new(|| "watchkeep_up 1\n".to_owned());
     let identity = node_identity(authority, 1);
-    let port =
-        ScrapePort::start(listener, &identity, own, Arc::new(|_| None), Shutdown::new()).unwrap();
+    let port = ScrapePort::start(
+        listener,
+        &identity,
+        own,
+        Arc::new(|_| None),
+        Router::new(),
+        Shutdown::new(),
+    )
+    .unwrap();
     let target = LocalTarget { prefix: "/metrics".to_owned(), ..component().await };
     let entry = || BTreeMap::from([("node_exporter".to_owned(), target.clone())]);
     let closed = (LOOPBACK, 1).into();

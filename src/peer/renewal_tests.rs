@@ -68,9 +68,15 @@ async fn a_certificate_past_two_thirds_of_its_life_is_renewed_while_calls_go_on(
     };
     server.set_membership(membership).unwrap();
     let own = Arc::new(String::new);
-    let scrape =
-        ScrapePort::start(scrape_port, &identity, own, Arc::new(|_| None), shutdown.clone())
-            .unwrap();
+    let scrape = ScrapePort::start(
+        scrape_port,
+        &identity,
+        own,
+        Arc::new(|_| None),
+        axum::Router::new(),
+        shutdown.clone(),
+    )
+    .unwrap();
     let client = PeerClient::new(&identity).unwrap();
     let shown = CertificateUsers { client, server, scrape, gate: Arc::new(Nobody) };
 

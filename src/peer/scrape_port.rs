@@ -56,6 +56,7 @@ pub struct ScrapeTable {
 #[derive(Clone)]
 pub struct ScrapePort {
     shared: Arc<Shared>,
+    router: Router,
 }
 
 struct Shared {
@@ -68,7 +69,7 @@ struct Shared {
 }
 
 impl ScrapePort {
-    /// Starts serving with an empty table; `own` is called on every scrape of `watchkeep`.
+    /// Starts serving with an empty table; `own` is called on every scrape of `watchkeep`. `more` is served, too.
     ///
     /// # Errors
     /// The identity is unusable.
@@ -77,6 +78,7 @@ impl ScrapePort {
         identity: &Identity,
         own: OwnMetrics,
         inner: InnerExporters,
+        more: Router,
         shutdown: Shutdown,
     ) -> Result<Self, TlsError> {
         let tls = RwLock::new(Arc::new(config(identity)?));
@@ -90,9 +92,15 @@ impl ScrapePort {
         let router = Router::new()
             .route("/components/{name}/metrics", get(component))
             .route("/exporters/{name}/metrics", get(exporter))
-            .with_state(Arc::clone(&shared));
-        tokio::spawn(accept_loop(listener, Arc::clone(&shared), router, shutdown));
-        Ok(Self { shared })
+            .with_state(Arc::clone(&shared))
+            .merge(more);
+        tokio::spawn(accept_loop(listener, Arc::clone(&shared), router.clone(), shutdown));
+        Ok(Self { shared, router })
+    }
+
+    /// What the port serves, for a tunnel.
+    pub fn router(&self) -> Router {
+        self.router.clone()
     }
 
     /// Replaces what can be scraped.

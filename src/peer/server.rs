@@ -6,7 +6,7 @@ use super::{
     cert::Holder,
     check::{Check, LoggedRefusals, PeerageOf, WhereIs, check_request},
     connection::accept_loop,
-    host::HostSide,
+    host::{HostSide, Tunnels},
     rpc,
     tls::{Identity, TlsError},
 };
@@ -72,6 +72,7 @@ pub(super) struct Listeners {
     pub(super) join: RwLock<Option<Arc<dyn FormationListener>>>,
     pub(super) members: RwLock<Option<Arc<MemberSide>>>,
     pub(super) hosts: RwLock<Option<Arc<HostSide>>>,
+    pub(super) tunnels: Tunnels,
     addresses: RwLock<Option<IsMember>>,
     strangers: ConnectionQuota,
     known: ConnectionQuota,
@@ -146,6 +147,12 @@ impl PeerServer {
     /// Serves hosts from now on.
     pub fn set_hosts(&self, side: HostSide) {
         *write(&self.listeners.hosts) = Some(Arc::new(side));
+    }
+
+    /// The connections that outbound hosts have opened to this port.
+    #[must_use]
+    pub fn tunnels(&self) -> &Tunnels {
+        &self.listeners.tunnels
     }
 
     /// Whose handshakes have places of their own from now on.

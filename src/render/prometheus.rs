@@ -46,6 +46,8 @@ pub static PROMETHEUS: ComponentKind = ComponentKind {
         ControlRequest { method: "GET", path: "/metrics", by_nodes_alone: true },
         // The way of `entry` to series of other nodes: they choose who answers.
         ControlRequest { method: "POST", path: "/api/v1/read", by_nodes_alone: true },
+        // Pushed series, after a node has confined them to their project.
+        ControlRequest { method: "POST", path: "/api/v1/write", by_nodes_alone: true },
     ],
     made_of: &[
         Kind::RuleGroup,
@@ -158,6 +160,9 @@ fn arguments(context: &Context<'_>, frame: &Frame<'_>, shard: Shard, listen: &st
         let size = retention::size(context);
         arguments.push(format!("--storage.tsdb.retention.time={time}"));
         arguments.push(format!("--storage.tsdb.retention.size={size}"));
+    }
+    if scraping::takes_pushes(context, shard) {
+        arguments.push("--web.enable-remote-write-receiver".to_owned());
     }
     if thanos::uploads(context) {
         // Merged here before they are uploaded, blocks would be missing there.

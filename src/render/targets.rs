@@ -48,9 +48,11 @@ pub(super) fn files(context: &Context<'_>) -> Result<BTreeMap<String, File>, Ren
     if !central.is_empty() {
         files.extend([write(CENTRAL_JOB, &central)?]);
     }
-    let jobs = jobs(context);
-    if !jobs.is_empty() {
-        files.extend([write(job::POOL, &jobs)?]);
+    for pool in [job::POOL, job::SENDER_POOL] {
+        let jobs = jobs(context, pool);
+        if !jobs.is_empty() {
+            files.extend([write(pool, &jobs)?]);
+        }
     }
     Ok(files)
 }
@@ -201,7 +203,7 @@ fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Ent
 }
 
 /// Each Prometheus reads the state of jobs from its own node.
-fn jobs(context: &Context<'_>) -> Vec<Entry> {
+fn jobs(context: &Context<'_>, pool: &str) -> Vec<Entry> {
     let own = socket(context.member.address, context.member.ports.scrape);
     let entry = |object: &Resource| {
         let mut labels = monitor::of_job(object, context.state).labels;
@@ -209,7 +211,7 @@ fn jobs(context: &Context<'_>) -> Vec<Entry> {
         labels.insert("__metrics_path__".to_owned(), path);
         Entry { targets: vec![own.clone()], labels }
     };
-    context.state.of(Kind::Job).map(entry).collect()
+    context.state.of(Kind::Job).filter(|it| job::pool(&it.spec) == pool).map(entry).collect()
 }
 
 /// What the agent of a host has under `name`.
@@ -225,8 +227,13 @@ fn behind_port(
         // Admission lets none through.
         Err(_) => format!("{}:{}", host.address, host.port),
     };
+    // Shards go by the address, which many hosts share behind NAT. The job replaces it afterwards.
+    let (address, tunnel) = match host.outbound {
+        true => (host.agent.clone(), format!("{}{}", host::TUNNEL_PATH, host.agent)),
+        false => (address, String::new()),
+    };
     labels.extend([
-        ("__metrics_path__".to_owned(), format!("/exporters/{name}/metrics")),
+        ("__metrics_path__".to_owned(), format!("{tunnel}/exporters/{name}/metrics")),
         ("instance".to_owned(), resource.name.to_string()),
         ("job".to_owned(), job.to_owned()),
     ]);

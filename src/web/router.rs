@@ -94,7 +94,7 @@ impl GuardedRouter {
 }
 
 /// Paths that are the server's own: what is not found below them is 404, never the portal.
-const OWN: [&str; 14] = [
+const OWN: [&str; 15] = [
     "/api",
     "/v1",
     "/-",
@@ -109,6 +109,7 @@ const OWN: [&str; 14] = [
     "/ack",
     "/callback",
     "/ping",
+    "/push",
 ];
 
 /// Whether a path, without the prefix of the portal, is one of them.

@@ -19,8 +19,10 @@ mod harness;
 mod hosts;
 mod keys;
 mod notify;
+mod outbound;
 mod overview;
 mod programs;
+mod push;
 mod reads;
 mod scale;
 mod shards;
@@ -82,9 +84,10 @@ async fn is_done(stage: &str) -> bool {
 }
 
 /// `growth` takes half an hour, `shards` all of the machine: they run only when named.
-const STAGES: [&str; 19] = [
+const STAGES: [&str; 21] = [
     "start", "nodes", "alerts", "demo", "reads", "programs", "graphs", "scale", "scale10",
-    "overview", "changes", "keys", "etcd", "agent", "hosts", "cmdb", "sign-in", "growth", "shards",
+    "overview", "changes", "keys", "etcd", "agent", "hosts", "outbound", "push", "cmdb", "sign-in",
+    "growth", "shards",
 ];
 
 async fn run(stage: &str) {
@@ -103,6 +106,8 @@ async fn run(stage: &str) {
         "keys" => keys::keys().await,
         "agent" => agent::agent().await,
         "hosts" => hosts::hosts().await,
+        "outbound" => outbound::outbound().await,
+        "push" => push::push().await,
         "cmdb" => cmdb::cmdb().await,
         "sign-in" => sign_in::sign_in().await,
         "growth" => growth::growth().await,

@@ -56,7 +56,7 @@ pub async fn hosts() {
     let tokens = site.tokens().await;
     let mut coming = std::pin::pin!(
         stream::iter(0..n_hosts)
-            .map(async |n| begun(&tokens[n % tokens.len()], n).await)
+            .map(async |n| begun(&tokens[n % tokens.len()], n, false).await)
             .buffer_unordered(AT_ONCE)
     );
     while let Ok(Some((host, plan))) = timeout_at(until, coming.next()).await {
@@ -156,8 +156,8 @@ impl Site {
 }
 
 /// A machine from its enrolment until it has its first plan, whose tag it gives.
-async fn begun(token: &NodeToken, n: usize) -> (Arc<HostClient>, String) {
-    let host = Arc::new(enrolled(token, n).await);
+pub async fn begun(token: &NodeToken, n: usize, outbound: bool) -> (Arc<HostClient>, String) {
+    let host = Arc::new(enrolled(token, n, outbound).await);
     let tag = eventually("the first plan", PATIENCE, || async {
         plan(&host, "").await?.ok_or_else(|| "no plan".to_owned())
     })
@@ -166,11 +166,11 @@ async fn begun(token: &NodeToken, n: usize) -> (Arc<HostClient>, String) {
     (host, tag)
 }
 
-async fn enrolled(token: &NodeToken, n: usize) -> HostClient {
+async fn enrolled(token: &NodeToken, n: usize, outbound: bool) -> HostClient {
     let node = Endpoint { host: format!("{NET}.1"), port: 8421 };
     let key = HostKey::mint().unwrap();
     let name = format!("bench-{n}");
-    let ask = Enrol { name, address: None, port: 8422, key: key.public() };
+    let ask = Enrol { name, address: None, port: 8422, key: key.public(), outbound };
     let client = EnrolClient::new(token.clone()).unwrap();
     let papers = eventually("a host to be let in", PATIENCE, || async {
         match client.ask(&node, &ask).await? {
@@ -219,7 +219,7 @@ async fn report(host: &HostClient, n: usize) -> Result<(), String> {
 }
 
 /// Always has one question open; says which host it is each time the plan is another one.
-async fn follow(host: Arc<HostClient>, mut known: String, n: usize, news: mpsc::Sender<usize>) {
+pub async fn follow(host: Arc<HostClient>, mut known: String, n: usize, news: mpsc::Sender<usize>) {
     loop {
         match plan(&host, &known).await {
             Ok(Some(tag)) => {

@@ -41,7 +41,7 @@ use watch::Watch;
 use watchkeep_pack::{self as pack, Pack};
 
 /// Packs without a server of their own; `tests/it` has their faults.
-const IN_SYSTEM_TESTS: [&str; 3] = ["job", "check", "containers"];
+const IN_SYSTEM_TESTS: [&str; 4] = ["job", "push", "check", "containers"];
 
 /// Real servers, real faults. Needs root, and says so when it has to skip.
 #[derive(Debug, Parser)]

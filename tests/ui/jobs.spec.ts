@@ -41,3 +41,29 @@ test("a job's page has its address, its last output, and why it is down", async 
   await expect(line).not.toContainText(address);
   expect((await request.get(address)).status()).toBe(404);
 });
+
+const SENDER = "cron-metrics";
+cleanUp(async (api) => void (await api.delete(`/api/v1/jobs/${SENDER}`)));
+
+test("a sender's page has its token, and why a push was refused", async ({ page, request, api }) => {
+  // Without the pack's rules: their alert would outlast the test.
+  const spec = { project: "payments", schedule: "1d", push: {} };
+  const document = { kind: "job", name: SENDER, spec };
+  expect((await api.put(`/api/v1/jobs/${SENDER}`, { data: document })).ok()).toBe(true);
+  await page.goto(`/monitors/job:${SENDER}`);
+  const pushes = page.getByRole("main");
+  const token = pushes.getByText(/^[\da-f-]{36}$/);
+  const address = await pushes.getByText(/\/push$/).innerText();
+  const headers = { authorization: `Bearer ${await token.innerText()}` };
+  const push = async (data: string) => (await request.put(`${address}/metrics/job/cron`, { headers, data })).status();
+  expect(await push("rows 1,5")).toBe(400);
+  await expect(pushes).toContainText("line 1: the value must be a number");
+  await expectAccessible(page);
+  await picture(page, "sender");
+
+  await page.getByRole("button", { name: "Edit", exact: true }).click();
+  await page.getByRole("checkbox", { name: /new token/ }).check();
+  await picture(page, "sender-edit");
+  await save(page);
+  await expect.poll(() => push("rows 1.5")).toBe(401);
+});

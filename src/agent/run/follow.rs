@@ -54,7 +54,10 @@ impl Agent {
                     *order = std::mem::take(order).after(known);
                 }
             }
-            None => plan.declared.clone_from(&self.kept.plan.declared),
+            None => {
+                plan.declared.clone_from(&self.kept.plan.declared);
+                plan.outbound = self.kept.plan.outbound;
+            }
         }
         self.kept.plan = plan;
         is_whole &= self.run_exporters().await?;
@@ -65,6 +68,7 @@ impl Agent {
     /// Makes what runs match the plan that is kept. Says whether it does.
     pub(super) async fn run_exporters(&mut self) -> anyhow::Result<bool> {
         let plan = &self.kept.plan;
+        self.update_status(|status| status.outbound = plan.outbound);
         let planned = plan.exporters.iter().filter(|(_, item)| item.is_some());
         let planned = planned.map(|(name, _)| (name.as_str(), None));
         let declared = plan.declared.iter().flatten().filter(|(_, order)| order.check().is_none());

@@ -224,7 +224,7 @@ impl Central {
             let order = order.after(known.and_then(|known| known.get(&name)));
             (name, order)
         });
-        Plan { exporters: BTreeMap::new(), declared: Some(declared.collect()) }
+        Plan { declared: Some(declared.collect()), ..Plan::default() }
     }
 
     /// Makes what runs match a plan; one that has lost its port moves to another.

@@ -92,6 +92,7 @@ impl Registry {
                 agent: host.to_string(),
                 address: address.to_string(),
                 port: ask.port,
+                outbound: ask.outbound,
                 title: String::new(),
             };
             let why = format!("enrols with token {}", shown.0);

@@ -70,7 +70,7 @@ mod tests {
     use watchkeep_model::{fixture, resource::Resource};
 
     fn ask(name: &str) -> Enrol {
-        Enrol { name: name.into(), address: None, port: 8422, key: String::new() }
+        Enrol { name: name.into(), address: None, port: 8422, key: String::new(), outbound: false }
     }
 
     fn token() -> JoinToken {

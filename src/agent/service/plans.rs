@@ -114,6 +114,8 @@ async fn plan(
             let orders = orders.filter(|_| machine.declared);
             let versions = wanted.as_ref().map_or(&any, |entry| &entry.versions);
             let plan = Plan::of(&programs.borrow_and_update(), machine.arch, versions, orders);
+            let plan =
+                Plan { outbound: wanted.as_ref().is_some_and(|entry| entry.outbound), ..plan };
             let tag = plan.tag();
             if known != Some(tag.as_str()) {
                 return ([(header::ETAG, tag)], Json(plan)).into_response();

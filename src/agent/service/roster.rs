@@ -30,6 +30,7 @@ pub type Roll = Arc<BTreeMap<HostId, Entry>>;
 pub struct Entry {
     /// Where it is reached.
     pub(super) address: IpAddr,
+    pub(super) outbound: bool,
     /// The exporters that were declared for it, by name.
     pub(super) orders: BTreeMap<String, Arc<Order>>,
     /// Which versions of programs it is to run, where that is said.
@@ -66,7 +67,12 @@ fn of(state: &DeclaredState, renewals: &Renewals, open: &OpenSecret) -> Roll {
         let orders = chosen.map(|(name, _, order)| (name.clone(), Arc::clone(order))).collect();
         let mut versions = steady.clone();
         versions.extend(ahead.get(&resource.name).cloned().unwrap_or_default());
-        let entry = Entry { address: host.address.parse().ok()?, orders, versions };
+        let entry = Entry {
+            address: host.address.parse().ok()?,
+            outbound: host.outbound,
+            orders,
+            versions,
+        };
         Some((host.agent.parse().ok()?, entry))
     };
     Arc::new(state.of(Kind::Host).filter_map(entry).collect())

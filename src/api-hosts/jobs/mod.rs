@@ -1,14 +1,16 @@
-//! Jobs that report: `/ping/KEY`, and `GET /api/v1/jobs/{name}/status`.
+//! Jobs that report: `/ping/KEY`, `/push/…`, and `GET /api/v1/jobs/{name}/status`.
 
 mod ping;
+mod push;
+mod rate_limit;
 
 use axum::Json;
 use serde::Serialize;
-use std::fmt::Write as _;
+use std::{collections::HashMap, fmt::Write as _};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::authorize::may_touch;
 use watchkeep_job::{JobState, Report};
-use watchkeep_model::{Kind, Resource};
+use watchkeep_model::{Kind, Name, Resource, cluster::DeclaredState, job::is_sender};
 use watchkeep_notify::content::link::portal;
 use watchkeep_web::{
     deps::Deps,
@@ -19,7 +21,7 @@ use watchkeep_web::{
 };
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
-    ping::routes(router.add(Policy::Read(Kind::Job), routes!(job_status)))
+    router.add(Policy::Read(Kind::Job), routes!(job_status)).add_all(&[ping::routes, push::routes])
 }
 
 /// What a job has reported. Times are RFC 3339.
@@ -27,6 +29,10 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 struct JobStatus {
     /// What the job calls; only for who may change the job. Every node takes it.
     address: Option<String>,
+    /// It pushes metrics: below `address`, to `/write` or `/metrics/job/NAME`.
+    sender: bool,
+    /// What a sender authenticates with; only for who may change it.
+    token: Option<String>,
     /// When the next run is due, without the grace time.
     due: String,
     /// A report is overdue.
@@ -38,7 +44,7 @@ struct JobStatus {
     /// How long that took, if it reported its start.
     duration_ms: Option<u64>,
     last_success: Option<String>,
-    /// The last note, sent to `/log`.
+    /// The last note, sent to `/log`. Of a sender: why its last refused push was refused.
     log: Option<JobReport>,
 }
 
@@ -51,7 +57,7 @@ struct JobReport {
 }
 
 impl From<Report> for JobReport {
-    fn from(Report { at, exit_code, output }: Report) -> Self {
+    fn from(Report { at, exit_code, output, .. }: Report) -> Self {
         Self { at: at.to_string(), exit_code, output }
     }
 }
@@ -70,10 +76,15 @@ async fn job_status(
     let state = JobState::read(&deps.store, job)?;
     let state = state
         .ok_or_else(|| Problem::internal(format!("the schedule of {} is invalid", job.key())))?;
-    let address =
-        || format!("{}/ping/{}", portal(&whole, deps.node).unwrap_or_default(), key(&deps, job));
+    let (portal, sender) = (portal(&whole, deps.node).unwrap_or_default(), is_sender(&job.spec));
+    let key = may_touch(&whole, &job.key(), &identity).is_ok().then(|| key(&deps, job));
+    let address = |key: &String| {
+        if sender { format!("{portal}/push") } else { format!("{portal}/ping/{key}") }
+    };
     Ok(Json(JobStatus {
-        address: may_touch(&whole, &job.key(), &identity).is_ok().then(address),
+        address: key.as_ref().map(address),
+        sender,
+        token: key.filter(|_| sender),
         due: state.timing.due.to_string(),
         late: state.timing.is_late,
         running_since: state.running_since.map(|at| at.to_string()),
@@ -82,6 +93,18 @@ async fn job_status(
         last_success: state.last_success.map(|at| at.to_string()),
         log: state.log.map(JobReport::from),
     }))
+}
+
+struct JobsByKey(HashMap<String, Name>);
+
+fn find<'s>(deps: &Deps, state: &'s DeclaredState, wanted: &str) -> Option<&'s Resource> {
+    let index = |_: Option<&JobsByKey>| {
+        JobsByKey(state.of(Kind::Job).map(|job| (key(deps, job), job.name.clone())).collect())
+    };
+    state.get(
+        Kind::Job,
+        state.cached(&[Kind::Job], index).0.get(&wanted.to_ascii_lowercase())?.as_str(),
+    )
 }
 
 /// In the form of a UUID, which Healthchecks' clients expect. It is derived, so it is in no export or history, and

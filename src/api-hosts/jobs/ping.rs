@@ -1,21 +1,16 @@
 //! The addresses that jobs call, with Healthchecks' paths.
 
-use super::key;
-use axum::{body::Body, extract::State, http::StatusCode};
+use super::{find, rate_limit::RateLimit};
+use axum::{body::Body, extract::State};
 use futures_util::StreamExt as _;
-use std::{
-    collections::HashMap,
-    sync::{Mutex, PoisonError},
-    time::Duration,
-};
+use std::time::Duration;
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
 use watchkeep_job::{Event, MAX_OUTPUT_BYTES};
-use watchkeep_model::{Kind, Name, UnixMs};
+use watchkeep_model::job::is_sender;
 use watchkeep_store::command::Command;
 use watchkeep_web::{
     AppState,
-    deps::Deps,
     error::Problem,
     extract::{Path, ScopedDeps},
     router::GuardedRouter,
@@ -85,13 +80,15 @@ async fn post_ping_event(
     body: Body,
 ) -> Result<&'static str, Problem> {
     let at = now();
-    let job = find(&deps, &key).ok_or_else(|| Problem::missing("job with this address"))?;
+    let state = deps.whole();
+    let job = find(&deps, &state, &key).filter(|job| !is_sender(&job.spec));
+    let job = job.ok_or_else(|| Problem::missing("job with this address"))?.name.clone();
     let event = Event::parse(&event).ok_or_else(|| {
         Problem::malformed(
             "the address may end in /start, /fail, /log, or an exit code from 0 to 255",
         )
     })?;
-    front.cache::<RateLimit>().count(&job, at)?;
+    front.cache::<RateLimit>().count(&job, REPORTS_A_MINUTE, at)?;
     let changes = watchkeep_job::changes(job.as_str(), event, at, &output(body).await);
     let changes = changes.map_err(|error| Problem::internal(error.to_string()))?;
     let command = Command::new(format!("job/{job}"), "a job reports", Vec::new(), changes);
@@ -103,16 +100,6 @@ async fn post_ping_event(
     Ok("OK")
 }
 
-struct JobsByKey(HashMap<String, Name>);
-
-fn find(deps: &Deps, wanted: &str) -> Option<Name> {
-    let state = deps.whole();
-    let index = |_: Option<&JobsByKey>| {
-        JobsByKey(state.of(Kind::Job).map(|job| (key(deps, job), job.name.clone())).collect())
-    };
-    state.cached(&[Kind::Job], index).0.get(&wanted.to_ascii_lowercase()).cloned()
-}
-
 /// The report counts even if its body is too long or breaks off.
 async fn output(body: Body) -> String {
     let (mut chunks, mut kept) = (body.into_data_stream(), Vec::new());
@@ -120,40 +107,4 @@ async fn output(body: Body) -> String {
         kept.extend(chunk.iter().take(MAX_OUTPUT_BYTES - kept.len()));
     }
     String::from_utf8_lossy(&kept).into_owned()
-}
-
-/// The present minute, and the reports of each job in it.
-#[derive(Default)]
-struct RateLimit(Mutex<(u64, HashMap<Name, u32>)>);
-
-impl RateLimit {
-    fn count(&self, job: &Name, now: UnixMs) -> Result<(), Problem> {
-        let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if state.0 != now.0 / 60_000 {
-            *state = (now.0 / 60_000, HashMap::new());
-        }
-        let count = state.1.entry(job.clone()).or_default();
-        *count = count.saturating_add(1);
-        if *count <= REPORTS_A_MINUTE {
-            return Ok(());
-        }
-        let detail = format!("a job may report {REPORTS_A_MINUTE} times a minute");
-        Err(Problem::new(StatusCode::TOO_MANY_REQUESTS, "WK-2014", detail).retry(60))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_job_that_floods_is_refused_until_the_next_minute_and_no_other() {
-        let (limit, [loud, quiet]) =
-            (RateLimit::default(), ["loud", "quiet"].map(|it| it.parse().unwrap()));
-        let accepted = (0..500).filter(|n| limit.count(&loud, UnixMs(*n)).is_ok()).count();
-        assert_eq!(accepted, 120);
-        assert!(
-            limit.count(&quiet, UnixMs(500)).is_ok() && limit.count(&loud, UnixMs(60_000)).is_ok()
-        );
-    }
 }

@@ -99,6 +99,7 @@ impl Node {
     pub(super) fn show(
         &self,
         scrape: TcpListener,
+        outbound_hosts: axum::Router,
         tasks: &mut JoinSet<()>,
     ) -> anyhow::Result<(OwnMetrics, ScrapePort)> {
         let shutdown = &self.shutdown;
@@ -116,9 +117,17 @@ impl Node {
         let metrics = metrics::of(&source, &self.store, &self.notify.metrics, machine, strangers);
         let identity = &self.formed.identity;
         let store = self.store.clone();
-        let jobs = Arc::new(move |name: &str| watchkeep_job::metrics(&store, name));
-        let port =
-            ScrapePort::start(scrape, identity, Arc::clone(&metrics), jobs, shutdown.clone())?;
+        let jobs = Arc::new(move |name: &str| {
+            watchkeep_push::metrics(&store, name).or_else(|| watchkeep_job::metrics(&store, name))
+        });
+        let port = ScrapePort::start(
+            scrape,
+            identity,
+            Arc::clone(&metrics),
+            jobs,
+            outbound_hosts,
+            shutdown.clone(),
+        )?;
         tasks.spawn(watchkeep_job::run_clock(self.store.clone(), shutdown.clone()));
         let one_at_a_time = known::ALL.iter().filter(|known| known.is_singleton);
         port.set_table(ScrapeTable {

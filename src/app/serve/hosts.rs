@@ -49,9 +49,17 @@ impl Node {
         peer.set_hosts(HostSide::new(&self.formed.identity, registry, routes)?);
         Ok(())
     }
-}
 
-impl Node {
+    /// The routes by which this node's Prometheus scrapes them.
+    pub(super) fn outbound_hosts(&self, peer: &PeerServer) -> axum::Router {
+        let (store, me) = (self.store.clone(), self.me.id);
+        let others = move || {
+            let state = store.state();
+            state.members.values().filter(|it| it.id != me && !it.gone).map(|it| it.id).collect()
+        };
+        peer.tunnels().scrape_router(self.client.clone(), Arc::new(others))
+    }
+
     /// Runs the exporters that belong on nodes.
     pub(super) fn run_exporters(&self, port: ScrapePort, tasks: &mut JoinSet<()>) {
         let central = Central {

@@ -86,6 +86,7 @@ impl Node {
             routes: self
                 .forwarder
                 .router()
+                .merge(peer.tunnels().peer_router())
                 .merge(logs::router(self.data.join("logs")))
                 .merge(blob::router(Arc::new(find_blob))),
         })?;

@@ -41,6 +41,9 @@ fn text(status: &Value) -> String {
     let ended = last["at"].as_str().map(|at| format!("{at}, exit code {}", last["exit_code"]));
     let late = if status["late"] == true { " (late)" } else { "" };
     let field = |name: &str| status[name].as_str().map(str::to_owned);
+    if status["sender"] == true {
+        return sender_text(status);
+    }
     let facts = [
         ("address", field("address")),
         ("due", field("due").map(|due| due + late)),
@@ -54,4 +57,21 @@ fn text(status: &Value) -> String {
     let output = output
         .map(|line| format!("  | {}", line.replace(|c: char| c.is_control() && c != '\t', "")));
     lines.chain(output).collect::<Vec<_>>().join("\n")
+}
+
+fn sender_text(status: &Value) -> String {
+    let text = |pointer: &str| status.pointer(pointer)?.as_str().map(str::to_owned);
+    let late = if status["late"] == true { " (late)" } else { "" };
+    let facts = [
+        ("remote write", text("/address").map(|it| it + "/write")),
+        ("pushgateway", text("/address")),
+        ("token", text("/token")),
+        ("last push", Some(text("/last/at").unwrap_or_else(|| "none yet".to_owned()) + late)),
+        (
+            "last refusal",
+            text("/log/at").zip(text("/log/output")).map(|(at, why)| format!("{at}: {why}")),
+        ),
+    ];
+    let lines = facts.into_iter().filter_map(|(name, value)| Some(format!("{name:<14}{}", value?)));
+    lines.collect::<Vec<_>>().join("\n")
 }

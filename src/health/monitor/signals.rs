@@ -107,7 +107,7 @@ impl Signals {
 
 /// Whether the metric comes from a program of ours, whose failure says nothing about the monitor.
 pub(super) fn is_probe(metric: &str) -> bool {
-    [PROBE_SUCCESS, job::UP].contains(&metric)
+    [PROBE_SUCCESS, job::UP, job::SENDER_UP].contains(&metric)
 }
 
 /// Those that mean the same in every job.

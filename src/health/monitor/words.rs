@@ -1,7 +1,7 @@
 //! The reason for a monitor's state, as a sentence.
 
 use super::{MonitorType, ProbeFailure, Reason, Status};
-use watchkeep_model::{Kind, language::Language, spec::AGENT_PROGRAMS};
+use watchkeep_model::{Kind, job, language::Language, spec::AGENT_PROGRAMS};
 
 impl Status<'_> {
     /// What its checks say; in maintenance too, so that people see when it is back.
@@ -10,6 +10,7 @@ impl Status<'_> {
         let pick =
             |(en, zh): (&str, &str)| if language == Language::Zh { zh } else { en }.to_owned();
         let is_job = self.monitor_type() == MonitorType::Job;
+        let is_sender = self.entry.monitor.label("job") == job::SENDER_POOL;
         let is_check = AGENT_PROGRAMS.contains(&self.entry.monitor.label("job"));
         // Its alert has the check's own text, also while it is pending.
         let summary = self.alerts.first().and_then(|alert| alert.annotations.get("summary"));
@@ -18,8 +19,11 @@ impl Status<'_> {
                 return summary.cloned().unwrap_or_default();
             }
             Reason::ServerUnreachable if is_check => ("The check fails", "检查未通过"),
+            Reason::NotChecked if is_sender => ("Has not sent anything yet", "尚未发送数据"),
+            Reason::ServerUnreachable if is_sender => ("Has not sent in time", "没有按时发送数据"),
+            Reason::Responding if is_sender => ("Sends its metrics", "正在发送指标"),
             Reason::NotChecked if is_job => ("Has not reported yet", "尚未报告"),
-            Reason::ProberUnreachable if is_job => {
+            Reason::ProberUnreachable if is_job || is_sender => {
                 ("Its reports cannot be read", "无法读取它的报告")
             }
             Reason::Responding if is_job => ("The last run succeeded", "上次运行成功"),
@@ -73,7 +77,10 @@ impl Status<'_> {
             ("The exporter or its host does not respond", "采集器或其所在主机没有响应")
         } else if error.contains("connection refused") {
             ("The connection is refused", "连接被拒绝")
-        } else if error.contains("deadline exceeded") || error.contains("no route to host") {
+        } else if ["deadline exceeded", "no route to host", "status 502"]
+            .iter()
+            .any(|it| error.contains(it))
+        {
             ("Does not respond", "没有响应")
         } else if error.contains("no such host") {
             ("The name cannot be resolved", "无法解析域名")

@@ -16,7 +16,7 @@ pub use exporter::{ExporterReport, ExporterState, LOG_LINES};
 pub use fit::{Needs, Obstacle};
 pub use wrong::{HostFault, Wrong, wrong};
 
-use super::{Name, NodeId, UnixMs};
+use super::{Name, NodeId, Resource, UnixMs};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, net::IpAddr};
@@ -210,6 +210,17 @@ pub struct StoredHost {
     /// An agent that shows it beside this one: the machine was cloned with its key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub twin: Option<Life>,
+}
+
+/// After a node has started, outbound hosts have connected to it again within this time.
+pub const RECONNECT: std::time::Duration = std::time::Duration::from_secs(30);
+
+/// Begins the path under which a node has the metrics of an outbound host.
+pub const TUNNEL_PATH: &str = "/hosts/";
+
+#[must_use]
+pub fn is_outbound(host: &Resource) -> bool {
+    host.spec["outbound"] == true
 }
 
 /// One start of an agent.

@@ -232,7 +232,7 @@ pub fn of_job(object: &Resource, state: &DeclaredState) -> Monitor {
         address: name.to_owned(),
         machine: None,
         distinct: Vec::new(),
-        labels: with(labels, [("job", job::POOL), ("instance", name)]),
+        labels: with(labels, [("job", job::pool(&object.spec)), ("instance", name)]),
     }
 }
 

@@ -23,4 +23,19 @@ pub struct Job {
     /// Another number gives it a new address, and ends the old one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub generation: Option<u32>,
+    /// Makes it a sender: it pushes metrics with a token, and each push counts as a run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub push: Option<JobPush>,
+}
+
+/// The limits of a job that pushes metrics.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct JobPush {
+    /// Further series are refused. None = 100000.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_series: Option<u32>,
+    /// A group of the Pushgateway API ends so long after its last push. None = `2d`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expiry: Option<String>,
 }

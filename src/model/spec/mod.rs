@@ -33,7 +33,7 @@ pub use daily_summary::DailySummary;
 pub use dashboard::Dashboard;
 pub use exporter::{AGENT_PROGRAMS, Asked, CHECK_PARAMETER, Exporter, ExporterSecret};
 pub use http_check::{HttpCheck, JsonCondition};
-pub use job::Job;
+pub use job::{Job, JobPush};
 pub use notification::{Receiver, Secret};
 pub use on_call::{OnCallDays, QuietHours, QuietSeverity, Rotation, TurnLength};
 pub use organisation::{Contact, Department, Project, Team};

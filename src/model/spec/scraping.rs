@@ -52,11 +52,14 @@ pub const HOST_EXPORTER: &str = "node_exporter";
 pub struct Host {
     /// Which agent: 32 hex digits made of its public key.
     pub agent: String,
-    /// Where the nodes reach it: an IP address.
+    /// Where the nodes reach it: an IP address. Of an outbound host, where it came from when it enrolled.
     pub address: String,
     /// Port at which it is scraped.
     #[serde(default = "scrape_port", skip_serializing_if = "is_scrape_port")]
     pub port: u16,
+    /// The nodes cannot connect to it, as behind NAT: they scrape it through connections that it opens.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub outbound: bool,
     /// For people.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub title: String,

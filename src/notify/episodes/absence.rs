@@ -18,6 +18,7 @@ use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{
     UnixMs,
     cluster::DeclaredState,
+    host::RECONNECT,
     observed::{ProcessState, ProcessStatus},
     shard::{self, Shard},
 };
@@ -46,6 +47,12 @@ pub(crate) enum Absence {
 }
 
 impl Absence {
+    /// Its Prometheus may have run on without the node, and so without the outbound hosts, which take a while to
+    /// connect again.
+    pub(crate) fn restarted(now: UnixMs) -> Self {
+        Self::Back { at: UnixMs(now.0 + RECONNECT.as_secs() * 1_000), gap_ms: 0 }
+    }
+
     /// What follows: `lost` is how long there has been no quorum, `hold` how long that may last
     /// (every change of leaders does), `settle_ms` as [`super::timing::settle_ms`] says.
     pub(crate) fn next(
@@ -87,7 +94,7 @@ impl Absence {
         match self {
             Self::Present => None,
             Self::Away { .. } => Some(whole_ms),
-            Self::Back { at, .. } => whole_ms.checked_sub(now.since(at)).filter(|left| *left > 0),
+            Self::Back { at, .. } => (at.0 + whole_ms).checked_sub(now.0).filter(|left| *left > 0),
         }
     }
 
@@ -175,6 +182,14 @@ mod tests {
         };
         assert!(is_unsettled("prometheus", 2_000) && is_unsettled("prometheus-1", SETTLE));
         assert!(!is_unsettled("prometheus", 2 * SETTLE) && !is_unsettled("alertmanager", 0));
+    }
+
+    #[test]
+    fn after_a_restart_it_is_doubted_until_hosts_have_reconnected_and_were_scraped() {
+        let restarted = Absence::restarted(UnixMs(100_000));
+        assert_eq!(restarted.doubt_ms(UnixMs(100_000), SETTLE), Some(75_000));
+        assert!(restarted.is_unsettled(UnixMs(174_000), SETTLE));
+        assert_eq!(after(restarted, None, 175), Absence::Present);
     }
 
     #[test]

@@ -4,6 +4,7 @@
 
 use crate::{
     ca::{self, CaError},
+    host::Proxy,
     resolve::Endpoint,
     server::FORMATION_ALPN,
     tls::{self, TlsError},
@@ -173,36 +174,39 @@ impl Binding {
 pub(crate) async fn connect(
     tls: &Arc<ClientConfig>,
     entry: &Endpoint,
+    proxy: Option<&Proxy>,
     refused: &str,
 ) -> Result<tokio_rustls::client::TlsStream<TcpStream>, String> {
+    let tcp = match proxy {
+        Some(proxy) => proxy.connect(entry).await?,
+        None => dial(entry).await?,
+    };
+    // No verifier of these ports looks at the name.
+    let address = tcp.peer_addr().map_err(|error| explain(&error))?;
+    let connected = TlsConnector::from(Arc::clone(tls)).connect(address.ip().into(), tcp).await;
+    connected.map_err(|error| format!("{refused} ({})", explain(&error)))
+}
+
+/// Connects to the first of its addresses that responds.
+pub(crate) async fn dial(entry: &Endpoint) -> Result<TcpStream, String> {
     // Asked anew each time: names may move while machines are being set up.
     let addresses = entry.resolve().await.map_err(|error| ErrorChain(&error).to_string())?;
     let mut last = String::new();
     for address in addresses {
-        let tcp = match timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await {
-            Ok(Ok(tcp)) => tcp,
-            Ok(Err(error)) => {
-                last = explain(&error);
-                continue;
+        match timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await {
+            Ok(Ok(tcp)) => {
+                let _ = tcp.set_nodelay(true);
+                return Ok(tcp);
             }
-            Err(_) => {
-                last = "no answer to the connection attempt".to_owned();
-                continue;
-            }
-        };
-        let _ = tcp.set_nodelay(true);
-        let name = ServerName::IpAddress(address.ip().into());
-        let connector = TlsConnector::from(Arc::clone(tls));
-        return connector
-            .connect(name, tcp)
-            .await
-            .map_err(|error| format!("{refused} ({})", explain(&error)));
+            Ok(Err(error)) => last = explain(&error),
+            Err(_) => "no answer to the connection attempt".clone_into(&mut last),
+        }
     }
     Err(last)
 }
 
 /// What went wrong with a connection, for people.
-pub(super) fn explain(error: &io::Error) -> String {
+pub(crate) fn explain(error: &io::Error) -> String {
     match error.kind() {
         io::ErrorKind::ConnectionRefused => "connection refused".to_owned(),
         io::ErrorKind::ConnectionReset => "connection reset".to_owned(),

@@ -261,7 +261,7 @@ async fn exchange(
     let Some(secure) = secure else { return Err("there is no formation token here".to_owned()) };
     let talk = async {
         let no_part = "it takes no part in formation";
-        let stream = channel::connect(&secure.client, entry, no_part).await?;
+        let stream = channel::connect(&secure.client, entry, None, no_part).await?;
         let mut stream = tokio_rustls::TlsStream::Client(stream);
         let said = async {
             secure.prove_as_client(&mut stream).await?;

@@ -6,6 +6,7 @@
 //!         ── {token id, secret, public key, who I am} ──►      │ Registrar
 //!         ◄── welcome(certificate, CA) · wait(why) · refused(why)
 //!   agent ── TLS both sides, ALPN wk-host/1, HTTP/2, stays ──► any node: its routes for hosts
+//!   agent ── TLS both sides, ALPN wk-tunnel/1, stays ─────────► each node, which scrapes through it
 //! ```
 //!
 //! The host's private key never leaves it; its id is made of the public one, so that a certificate
@@ -14,14 +15,18 @@
 
 mod client;
 mod key;
+mod proxy;
 mod side;
+mod tunnel;
 
 #[cfg(test)]
 mod tests;
 
 pub use client::{EnrolClient, HostClient};
 pub use key::{HostKey, received};
+pub use proxy::Proxy;
 pub use side::HostSide;
+pub use tunnel::{OtherNodes, Tunnels};
 
 use super::{
     ca::{self, CaError, Issued},
@@ -40,6 +45,8 @@ use watchkeep_model::NodeId;
 pub const ENROL_ALPN: &[u8] = b"wk-enrol/1";
 /// ALPN name of the connection that stays.
 pub const HOST_ALPN: &[u8] = b"wk-host/1";
+/// ALPN name of the connection on which the host is the HTTP server.
+pub const TUNNEL_ALPN: &[u8] = b"wk-tunnel/1";
 
 /// Who wants to enrol.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,6 +60,9 @@ pub struct Enrol {
     pub port: u16,
     /// Its public key: SubjectPublicKeyInfo, base64.
     pub key: String,
+    /// The nodes cannot connect to it.
+    #[serde(default)]
+    pub outbound: bool,
 }
 
 /// What it is told.

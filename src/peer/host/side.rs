@@ -1,6 +1,6 @@
 //! What a node has for hosts: the listener where they enrol, and routes for those who have.
 
-use super::{ENROL_ALPN, Enrol, From, HOST_ALPN, Registrar};
+use super::{ENROL_ALPN, Enrol, From, HOST_ALPN, Registrar, TUNNEL_ALPN};
 use crate::{
     cert::{self, Holder},
     join::{Knock, converse},
@@ -14,6 +14,7 @@ use rustls_pki_types::CertificateDer;
 use std::{net::SocketAddr, sync::Arc};
 use tokio::net::TcpStream;
 use tokio_rustls::server::TlsStream;
+use watchkeep_model::HostId;
 
 /// For [`crate::server::PeerServer::set_hosts`].
 pub struct HostSide {
@@ -38,7 +39,7 @@ impl HostSide {
         enrolling.alpn_protocols = vec![ENROL_ALPN.to_vec()];
         let is_host = |holder| matches!(holder, Holder::Host(_));
         let mut staying = identity.server_config_for_hosts(is_host)?;
-        staying.alpn_protocols = vec![HOST_ALPN.to_vec()];
+        staying.alpn_protocols = vec![HOST_ALPN.to_vec(), TUNNEL_ALPN.to_vec()];
         Ok(Self {
             enrolling: Arc::new(enrolling),
             staying: Arc::new(staying),
@@ -58,18 +59,15 @@ impl HostSide {
         Arc::clone(&self.staying)
     }
 
-    /// The routes for whoever has shown this certificate; `None` when it names no host.
-    pub(crate) fn router_for(
-        &self,
-        shown: &CertificateDer<'_>,
-        from: SocketAddr,
-    ) -> Option<Router> {
+    /// `None` if the certificate names no host.
+    pub(crate) fn identify(&self, shown: &CertificateDer<'_>) -> Option<HostId> {
         let Some(Holder::Host(host)) = cert::identify(shown, &self.cluster_id) else { return None };
         // The key of a former CA may have leaked. The id is the hash of the host's own key, which no CA can forge.
-        if super::key::id_of(&cert::public_key(shown)?) != host {
-            return None;
-        }
-        Some(self.routes.clone().layer(Extension(host)).layer(Extension(From(from))))
+        (super::key::id_of(&cert::public_key(shown)?) == host).then_some(host)
+    }
+
+    pub(crate) fn router_for(&self, host: HostId, from: SocketAddr) -> Router {
+        self.routes.clone().layer(Extension(host)).layer(Extension(From(from)))
     }
 }
 

@@ -51,11 +51,12 @@ pub(crate) fn towards(
 pub(crate) async fn exchange<Q: Serialize, A: DeserializeOwned>(
     tls: &Arc<ClientConfig>,
     entry: &Endpoint,
+    proxy: Option<&crate::host::Proxy>,
     refused: &str,
     question: &Q,
 ) -> Result<A, String> {
     let talk = async {
-        let mut stream = channel::connect(tls, entry, refused).await.map_err(explain)?;
+        let mut stream = channel::connect(tls, entry, proxy, refused).await.map_err(explain)?;
         let said = async {
             channel::send(&mut stream, question).await?;
             channel::receive(&mut stream).await
@@ -78,7 +79,7 @@ impl JoinClient {
         ask: JoinRequest,
     ) -> Result<JoinResponse, String> {
         let knock = Knock::new(&self.token, ask);
-        exchange(&self.tls, entry, "it does not let machines join", &knock).await
+        exchange(&self.tls, entry, None, "it does not let machines join", &knock).await
     }
 }
 

@@ -12,7 +12,7 @@ use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
 };
-use watchkeep_model::{Kind, job, shard::Shard, spec::ScrapeJob};
+use watchkeep_model::{Kind, host, job, shard::Shard, spec::ScrapeJob};
 
 pub(super) fn jobs(
     context: &Context<'_>,
@@ -25,7 +25,7 @@ pub(super) fn jobs(
     let share = Share::of(context, shard);
     let mut configs = vec![Value::Object(own_job(context, OWN_JOB, live_dir))];
     if context.state.of(Kind::Host).next().is_some() {
-        let mut hosts = own_job(context, HOSTS_JOB, live_dir);
+        let mut hosts = host_job(context, HOSTS_JOB, live_dir);
         let unowned = json!([{"action": "labeldrop", "regex": "project"}]);
         hosts.insert("metric_relabel_configs".to_owned(), unowned);
         configs.extend(share.part_of(hosts));
@@ -34,17 +34,28 @@ pub(super) fn jobs(
         if exporters.any(|it| it.spec["project"].is_string())
             || hosts.any(|it| it.labels.contains_key("project"))
         {
-            let exporters = own_job(context, EXPORTERS_JOB, live_dir);
+            let exporters = host_job(context, EXPORTERS_JOB, live_dir);
             configs.extend(share.part_of(exporters));
         }
     }
     configs.extend((shard == Shard::FIRST).then(|| central(context, live_dir)).flatten());
-    if shard == Shard::FIRST && context.state.of(Kind::Job).next().is_some() {
+    if shard == Shard::FIRST && context.state.of(Kind::Job).any(|it| !job::is_sender(&it.spec)) {
         configs.push(Value::Object(own_job(context, job::POOL, live_dir)));
+    }
+    if takes_pushes(context, shard) {
+        // The node has removed the dimensions from what was pushed, so those of the target apply.
+        let mut senders = own_job(context, job::SENDER_POOL, live_dir);
+        senders.insert("honor_labels".to_owned(), true.into());
+        configs.push(Value::Object(senders));
     }
     configs.extend(declared(context, live_dir)?.into_iter().flat_map(|pool| share.part_of(pool)));
     configs.extend(regions::jobs(context, shard)?);
     Ok(configs)
+}
+
+/// One shard has all series of a sender, so that its rules see them all.
+pub(super) fn takes_pushes(context: &Context<'_>, shard: Shard) -> bool {
+    shard == Shard::FIRST && context.state.of(Kind::Job).any(|it| job::is_sender(&it.spec))
 }
 
 /// The pools of all declared jobs, before they are divided among shards.
@@ -125,6 +136,21 @@ fn central(context: &Context<'_>, live_dir: &Path) -> Option<Value> {
         job.insert("metric_relabel_configs".to_owned(), json!([none("exporter"), none("via")]));
     }
     (!exporters.is_empty()).then_some(Value::Object(job))
+}
+
+/// Outbound hosts are scraped through this node.
+fn host_job(context: &Context<'_>, name: &str, live_dir: &Path) -> Map<String, Value> {
+    let mut job = own_job(context, name, live_dir);
+    if context.state.of(Kind::Host).any(host::is_outbound) {
+        let through_node = json!({
+            "source_labels": ["__metrics_path__"],
+            "regex": format!("{}.+", host::TUNNEL_PATH),
+            "target_label": "__address__",
+            "replacement": socket(context.member.address, context.member.ports.scrape),
+        });
+        job.insert("relabel_configs".to_owned(), json!([through_node]));
+    }
+    job
 }
 
 /// What is behind scrape ports: our own components on nodes, exporters on hosts. A port shows its

@@ -1,11 +1,14 @@
 //! Machines become hosts, by the line that a node gives and over SSH, and stop being hosts. Each has its
 //! network, its files and a service manager that does what it is told.
 
+mod chat;
 mod checks;
 mod down;
 mod many;
 mod night;
+mod outbound;
 mod pack;
+mod push;
 mod router;
 mod site;
 

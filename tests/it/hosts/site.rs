@@ -66,7 +66,8 @@ pub struct Site {
     /// Further nodes.
     pub others: Vec<Machine>,
     pub programs: PathBuf,
-    _running: Vec<Running>,
+    /// Each node, and the line that starts it.
+    running: Mutex<Vec<(Running, String)>>,
     /// Networks of the hosts, whose agents nobody has started as a child. Held open, since the number of a network
     /// that is gone is the next one's: of a machine in another test.
     networks: Mutex<Vec<File>>,
@@ -128,7 +129,12 @@ impl Site {
 
     /// The same with its Alertmanager.
     pub async fn with_alertmanager(name: &str) -> Self {
-        Self::start(name, 1, link_program, "").await
+        Self::cluster(name, 1).await
+    }
+
+    /// So many nodes with their Alertmanagers: 10.0.0.1 and up.
+    pub async fn cluster(name: &str, n_nodes: usize) -> Self {
+        Self::start(name, n_nodes, link_program, "").await
     }
 
     /// The same for many hosts, with so many nodes: 10.0.0.1 and up. Each host gets a copy of the program that its
@@ -165,9 +171,10 @@ impl Site {
             let (bundle, conf) = (bundle(), conf.display());
             let up = format!("watchkeep up --conf {conf} --advertise {address}");
             let from = format!("--bundle {} --allow-unsigned", bundle.display());
-            node.start(&programs, &format!("{up} {from} {more}"))
+            let line = format!("{up} {from} {more}");
+            (node.start(&programs, &line), line)
         };
-        let running = nodes.iter().zip(&all).map(start).collect();
+        let running = Mutex::new(nodes.iter().zip(&all).map(start).collect());
         let node = nodes.remove(0);
         eventually("the node to answer", PATIENCE, || async {
             match node.run(&programs, "watchkeep host list").status.success() {
@@ -183,7 +190,7 @@ impl Site {
         })
         .await;
         let networks = Mutex::default();
-        Self { dir, wire, node, others: nodes, programs, _running: running, networks }
+        Self { dir, wire, node, others: nodes, programs, running, networks }
     }
 
     /// A machine that is no host yet, with folders of its own for what an installation changes.
@@ -196,6 +203,20 @@ impl Site {
         let network = File::open(format!("/proc/{}/ns/net", machine.pid())).unwrap();
         self.networks.lock().unwrap().push(network);
         machine
+    }
+
+    pub fn nodes(&self) -> Vec<&Machine> {
+        [&self.node].into_iter().chain(&self.others).collect()
+    }
+
+    /// `kill -9` of the node at this position of [`Self::nodes`]; its programs run on.
+    pub fn kill_node(&self, at: usize) {
+        self.running.lock().unwrap()[at].0.kill();
+    }
+
+    pub fn start_node(&self, at: usize) {
+        let (running, line) = &mut self.running.lock().unwrap()[at];
+        *running = self.nodes()[at].start(&self.programs, line);
     }
 
     /// Takes the cable of a machine out, or puts it back.

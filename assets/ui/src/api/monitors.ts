@@ -65,9 +65,10 @@ export function checkMonitor(id: string): Promise<CheckResult> {
   return call<CheckResult>("POST", `${pathOf(id)}/check`);
 }
 
+export type JobStatus = Of<"JobStatus">;
+
 export const jobStatus = (name: string) =>
   queryOptions({
     queryKey: ["jobs", "status", name],
-    queryFn: ({ signal }) =>
-      get<Of<"JobStatus">>(`/api/v1/jobs/${encodeURIComponent(name)}/status`, {}, signal),
+    queryFn: ({ signal }) => get<JobStatus>(`/api/v1/jobs/${encodeURIComponent(name)}/status`, {}, signal),
   });

@@ -3673,6 +3673,54 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/push/write": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Takes remote write 1.0 from a sender.
+         * @description The sender's token is the bearer token, or the password of any user.
+         */
+        post: operations["remote_write"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/push/metrics/{group}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Replaces a group of metrics
+         * @description Pushgateway's API. The sender's token is the bearer token, or the password of any user.
+         */
+        put: operations["put_group"];
+        /**
+         * Replaces the metrics of the same names in a group
+         * @description Pushgateway's API. The sender's token is the bearer token, or the password of any user.
+         */
+        post: operations["post_group"];
+        /**
+         * Deletes a group of metrics
+         * @description Pushgateway's API. The sender's token is the bearer token, or the password of any user.
+         */
+        delete: operations["delete_group"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agent/check/fail/{id}": {
         parameters: {
             query?: never;
@@ -5209,6 +5257,10 @@ export interface components {
             log?: components["schemas"]["JobReport"] | null;
             /** @description Of a run that has not ended. */
             running_since?: string | null;
+            /** @description It pushes metrics: below `address`, to `/write` or `/metrics/job/NAME`. */
+            sender: boolean;
+            /** @description What a sender authenticates with; only for who may change it. */
+            token?: string | null;
         };
         /** @description One join token without its secret. */
         JoinTokenLine: {
@@ -9097,13 +9149,15 @@ export interface components {
         Host: {
             /** @description Which agent: 32 hex digits made of its public key. */
             agent: string;
-            /** @description Where the nodes reach it: an IP address. */
+            /** @description Where the nodes reach it: an IP address. Of an outbound host, where it came from when it enrolled. */
             address: string;
             /**
              * Format: uint16
              * @description Port at which it is scraped.
              */
             port?: number;
+            /** @description The nodes cannot connect to it, as behind NAT: they scrape it through connections that it opens. */
+            outbound?: boolean;
             /** @description For people. */
             title?: string;
         };
@@ -9277,6 +9331,18 @@ export interface components {
              * @description Another number gives it a new address, and ends the old one.
              */
             generation?: number | null;
+            /** @description Makes it a sender: it pushes metrics with a token, and each push counts as a run. */
+            push?: components["schemas"]["JobPush"] | null;
+        };
+        /** @description The limits of a job that pushes metrics. */
+        JobPush: {
+            /**
+             * Format: uint32
+             * @description Further series are refused. None = 100000.
+             */
+            max_series?: number | null;
+            /** @description A group of the Pushgateway API ends so long after its last push. None = `2d`. */
+            expiry?: string | null;
         };
         /**
          * @description Spec of a `source`: another system is asked again and again which targets there are, and they become
@@ -26072,6 +26138,173 @@ export interface operations {
         responses: {
             /** @description The file */
             200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    remote_write: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description A `WriteRequest`, in snappy's block format */
+        requestBody: {
+            content: {
+                "application/x-protobuf": string;
+            };
+        };
+        responses: {
+            /** @description A Prometheus has stored it */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    put_group: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description `job/NAME`, and any pairs of `/LABEL/VALUE` */
+                group: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is stored */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_group: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description `job/NAME`, and any pairs of `/LABEL/VALUE` */
+                group: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is stored */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_group: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description `job/NAME`, and any pairs of `/LABEL/VALUE` */
+                group: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is stored */
+            202: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -5,5 +5,6 @@ mod deployments;
 mod jobs;
 mod machines;
 mod packs;
+mod push;
 mod renewals;
 mod sources;

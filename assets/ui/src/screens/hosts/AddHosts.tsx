@@ -1,5 +1,5 @@
 /** New hosts: a token for as many as there are, and the line to run on each. */
-import { Stack, Text, TextInput } from "@mantine/core";
+import { Checkbox, Stack, Text, TextInput } from "@mantine/core";
 import { IconKey } from "@tabler/icons-react";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
@@ -21,6 +21,7 @@ export function AddHosts({ close }: { close: () => void }) {
   const installer = useQuery(hostInstaller());
   const [count, setCount] = useState("1");
   const [only, setOnly] = useState("");
+  const [outbound, setOutbound] = useState(false);
   const token = useMutation({
     mutationFn: () => makeJoinToken(DAY_S, Number(count), "host", only.split(/[\s,]+/).filter(Boolean)),
     onSettled: () => queries.invalidateQueries({ queryKey: ["join-tokens"] }),
@@ -38,7 +39,7 @@ export function AddHosts({ close }: { close: () => void }) {
           first={
             <>
               <Text size="sm">{t("hosts.run")}</Text>
-              <CopyableText value={installer.data.line} />
+              <CopyableText value={installer.data.line + (outbound ? " --outbound" : "")} />
               {installer.data.pin ? null : (
                 <Text size="sm" c="dimmed">
                   {t("hosts.plain")}
@@ -71,6 +72,12 @@ export function AddHosts({ close }: { close: () => void }) {
               value={only}
               placeholder="10.0.0.7, 10.0.0.8"
               onChange={({ currentTarget: { value } }) => setOnly(value)}
+            />
+            <Checkbox
+              label={t("hosts.add_outbound")}
+              description={t("hosts.outbound_help")}
+              checked={outbound}
+              onChange={({ currentTarget: { checked } }) => setOutbound(checked)}
             />
             <FormButtons
               cancel={close}

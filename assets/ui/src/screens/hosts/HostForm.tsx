@@ -1,5 +1,5 @@
 /** Title of a host, and whose it is: all that runs there has the same labels. */
-import { Select, TextInput } from "@mantine/core";
+import { Checkbox, Select, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -25,6 +25,7 @@ interface HostFormProps {
 interface Draft extends DimensionValues {
   name: string;
   title: string;
+  outbound: boolean;
 }
 
 const kinds = { project: "project", department: "department", owner: "contact" } as const;
@@ -34,7 +35,10 @@ export function HostForm({ existing, close }: HostFormProps) {
   // As it was read: what is written here is a change to this, whatever others save meanwhile.
   const [read] = useState(existing);
   const { name, labels, spec } = read;
-  const fields = useFields<Draft>({ name, title: spec.title ?? "", ...dimensionValues(labels) }, () => ({}));
+  const fields = useFields<Draft>(
+    { name, title: spec.title ?? "", outbound: spec.outbound ?? false, ...dimensionValues(labels) },
+    () => ({}),
+  );
   const { draft, set, field } = fields;
   const projects = useQuery(objects("project")).data?.items ?? [];
   const given = givenBy(projects, draft);
@@ -42,7 +46,7 @@ export function HostForm({ existing, close }: HostFormProps) {
     kind: "host",
     name,
     labels: labelled(labels, draft, given),
-    spec: { ...spec, title: draft.title.trim() || undefined },
+    spec: { ...spec, title: draft.title.trim() || undefined, outbound: draft.outbound || undefined },
   };
   const input = (dimension: Dimension) => {
     const label = t(`hosts.whose.${dimension}`);
@@ -84,6 +88,12 @@ export function HostForm({ existing, close }: HostFormProps) {
   return (
     <Editor kind="host" existing={existing} fields={fields} document={document} close={close}>
       {dimensions.map(input)}
+      <Checkbox
+        label={t("hosts.outbound")}
+        description={t("hosts.outbound_help")}
+        checked={draft.outbound}
+        onChange={({ currentTarget: { checked } }) => set({ outbound: checked })}
+      />
     </Editor>
   );
 }

@@ -21,12 +21,15 @@ export default function EditJobPanel({ name, close }: { name: string; close: () 
 function JobForm({ existing, close }: { existing: Objects["job"]; close: () => void }) {
   const { t } = useTranslation();
   const [{ name, labels, spec }] = useState(existing);
-  const { schedule, title = "", zone = "" } = spec;
+  const { schedule, title = "", zone = "", push } = spec;
+  const limits = { max_series: String(push?.max_series ?? 100_000), expiry: push?.expiry ?? "2d" };
   const fields = useFields(
-    { name, title, schedule, zone, grace: spec.grace ?? "1h", renew: false },
+    { name, title, schedule, zone, grace: spec.grace ?? "1h", renew: false, ...limits },
     (draft) => ({
       schedule: first([draft.schedule.trim() !== "", "required"]),
       grace: first([isDuration(draft.grace), "duration"]),
+      max_series: first([/^[1-9]\d{0,6}$/.test(draft.max_series), "number"]),
+      expiry: first([isDuration(draft.expiry), "duration"]),
     }),
   );
   const { draft, set } = fields;
@@ -36,6 +39,7 @@ function JobForm({ existing, close }: { existing: Objects["job"]; close: () => v
     zone: draft.zone || undefined,
     grace: draft.grace,
     generation: draft.renew ? (spec.generation ?? 0) + 1 : spec.generation,
+    push: push ? { max_series: Number(draft.max_series), expiry: draft.expiry } : undefined,
   };
   const document = { kind: "job", name, labels, spec: { ...spec, ...changed } };
   return (
@@ -49,8 +53,19 @@ function JobForm({ existing, close }: { existing: Objects["job"]; close: () => v
         searchable
       />
       <TextField fields={fields} name="grace" label={t("jobs.grace")} help={t("jobs.grace_help")} />
+      {push ? (
+        <>
+          <TextField
+            fields={fields}
+            name="max_series"
+            label={t("jobs.max_series")}
+            help={t("jobs.max_series_help")}
+          />
+          <TextField fields={fields} name="expiry" label={t("jobs.expiry")} />
+        </>
+      ) : null}
       <Checkbox
-        label={t("jobs.renew")}
+        label={t(push ? "jobs.renew_token" : "jobs.renew")}
         checked={draft.renew}
         onChange={({ currentTarget: { checked } }) => set({ renew: checked })}
       />

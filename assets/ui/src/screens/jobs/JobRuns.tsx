@@ -1,5 +1,5 @@
 /** What a job has reported, and the address that it calls. */
-import { Code, Stack, Text } from "@mantine/core";
+import { Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
@@ -12,6 +12,8 @@ import { duration } from "../../parts/number";
 import { CopyableText } from "../../parts/OneTimeSecret";
 import { Stale } from "../../parts/Stale";
 import { clock } from "../projects/words";
+import { Output } from "./Output";
+import { SenderPushes } from "./SenderPushes";
 
 export default function JobRuns({ name, paused }: { name: string; paused: boolean }) {
   const { t, i18n } = useTranslation();
@@ -27,10 +29,11 @@ export default function JobRuns({ name, paused }: { name: string; paused: boolea
     [t("jobs.due"), time(due)],
   ];
   return (
-    <Card title={t("jobs.runs")}>
+    <Card title={t(query.data?.sender ? "jobs.pushes" : "jobs.runs")}>
       <Stale query={query} title={t("jobs.failed")} />
       {query.isPending ? <Loading rows={3} /> : null}
-      {query.data ? (
+      {query.data?.sender ? <SenderPushes status={query.data} /> : null}
+      {query.data && !query.data.sender ? (
         <Stack gap="sm">
           <Facts facts={facts.filter(([, value]) => value !== undefined)} />
           <Output label={t("jobs.output")} text={last?.output} />
@@ -47,17 +50,5 @@ export default function JobRuns({ name, paused }: { name: string; paused: boolea
         </Stack>
       ) : null}
     </Card>
-  );
-}
-
-function Output({ label, text }: { label: string; text: string | undefined }) {
-  if (!text) return null;
-  return (
-    <div>
-      <Text size="sm">{label}</Text>
-      <Code block mah={240} tabIndex={0} role="region" aria-label={label}>
-        {text}
-      </Code>
-    </div>
   );
 }

@@ -68,6 +68,6 @@ export function filledOf(pack: Pack, draft: Draft): Filled {
 /** The kind of the objects that somebody must be allowed to declare for it. */
 export function kindOf({ name, program, fields }: Pack): "exporter" | "target" | "job" | "rule-group" {
   if (program) return "exporter";
-  if (name === "job") return "job";
+  if (name === "job" || name === "push") return "job";
   return fields.some(({ type }) => type === "list") ? "target" : "rule-group";
 }

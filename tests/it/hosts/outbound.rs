@@ -1,0 +1,150 @@
+//! An office that the nodes have no route to: one host behind masquerading, and one behind a proxy with a login.
+
+use super::{
+    chat::{Chat, apply, monitor_is, replicas_have, value},
+    site::{PATIENCE, Site, run},
+};
+use crate::harness::{
+    machine::{Machine, Running},
+    needs,
+    wait::eventually,
+};
+use std::fs;
+
+const PROXY: &str = "Port 8888\nListen 10.0.1.1\nBasicAuth office canary-7\nConnectPort 8421\n";
+/// As in the manual. The proxy stands in for a service that only the office reaches.
+const CHECK: &str = r#"
+kind: exporter
+name: office
+spec:
+  program: blackbox_exporter
+  hosts: [desk]
+  asks: {path: /probe, params: {module: tcp}, targets: ["10.0.1.1:8888"]}
+  secrets: [{secret: modules, parameter: config.file}]
+---
+{kind: secret, name: modules, spec: {}}
+"#;
+const HOSTS_UP: &str = r#"sum(up{job="node_exporter",instance=~"desk|vault"})"#;
+
+struct Office {
+    desk: Machine,
+    vault: Machine,
+    _proxy: Running,
+    _router: Machine,
+}
+
+async fn build_office(site: &Site) -> Office {
+    let router = site.host("router", "10.0.0.254");
+    let (desk, vault) = (site.host("desk", "10.0.0.11"), site.host("vault", "10.0.0.12"));
+    router.succeeds(
+        &site.programs,
+        "ip link add lan type bridge; ip addr add 10.0.1.1/24 dev lan; ip link set lan up
+         echo 1 >/proc/sys/net/ipv4/ip_forward
+         nft 'add table ip nat; add chain ip nat out { type nat hook postrouting priority 100; }'
+         nft add rule ip nat out oifname eth0 masquerade",
+    );
+    for (n, host) in [(11, &desk), (12, &vault)] {
+        let cable = format!("ip link add lan{n} type veth peer name lan netns {}", host.pid());
+        router.succeeds(&site.programs, &format!("{cable}; ip link set lan{n} master lan up"));
+        let address =
+            format!("ip link del eth0; ip addr add 10.0.1.{n}/24 dev lan; ip link set lan up");
+        host.succeeds(&site.programs, &address);
+    }
+    desk.succeeds(&site.programs, "ip route add default via 10.0.1.1");
+    fs::write(router.home.join("proxy.conf"), PROXY).unwrap();
+    let proxy = router.start(&site.programs, "tinyproxy -d -c proxy.conf");
+    eventually("the proxy", PATIENCE, || async {
+        let listening = run(&router, &site.programs, "ss -Hltn sport = 8888");
+        if listening.is_empty() { Err(router.log()) } else { Ok(()) }
+    })
+    .await;
+    Office { desk, vault, _proxy: proxy, _router: router }
+}
+
+/// `vault` knows only the first node, which has to pass the other nodes' scrapes on.
+async fn enrol(site: &Site, office: &Office) {
+    run(
+        &site.node,
+        &site.programs,
+        "umask 077; watchkeep token new --role host --uses 2 >host.token",
+    );
+    let install =
+        format!("watchkeep agent install --token-file {}/host.token", site.node.home.display());
+    let all: Vec<String> = (1..=site.nodes().len()).map(|n| format!("10.0.0.{n}")).collect();
+    run(&office.desk, &site.programs, &format!("{install} --server {} --outbound", all.join(",")));
+
+    let proxied = "--server 10.0.0.1 --proxy http://10.0.1.1:8888 --proxy-login-file login";
+    fs::write(office.vault.home.join("login"), "office:canary-8\n").unwrap();
+    let refused = office
+        .vault
+        .start(&site.programs, &format!("{} {proxied}", install.replace(" install", "")));
+    eventually("the proxy's refusal", PATIENCE, || async {
+        let log = office.vault.log();
+        assert!(!log.contains("canary"), "{log}");
+        if log.contains("it needs the right login in --proxy-login-file") {
+            Ok(())
+        } else {
+            Err(log)
+        }
+    })
+    .await;
+    drop(refused);
+    fs::write(office.vault.home.join("login"), "office:canary-7\r\n").unwrap();
+    run(&office.vault, &site.programs, &format!("{install} {proxied}"));
+}
+
+/// The node stays away until its Prometheus fires for both hosts.
+async fn restart_a_node(site: &Site) {
+    let nodes = site.nodes();
+    let at = nodes.iter().rposition(|node| value(site, node, HOSTS_UP).is_ok()).unwrap();
+    eventually("the impatient rule", PATIENCE, || async {
+        let rules = nodes[at].told(&site.programs, "/api/v1/rules?rule_name[]=HostDown");
+        if rules.contains(r#""duration":4,"#) { Ok(()) } else { Err(rules) }
+    })
+    .await;
+    site.kill_node(at);
+    eventually("a false alert in its Prometheus", PATIENCE, || async {
+        let firing =
+            r#"count(count_over_time(ALERTS{alertname="HostDown",alertstate="firing"}[1m]) >= 3)"#;
+        value(site, nodes[at], firing)
+            .and_then(|count| if count == "2" { Ok(()) } else { Err(count) })
+    })
+    .await;
+    site.start_node(at);
+    replicas_have(site, HOSTS_UP, "2").await;
+}
+
+async fn story(name: &str, n_nodes: usize) {
+    ["nft", "tinyproxy"].into_iter().for_each(needs::installed);
+    let site = Site::cluster(name, n_nodes).await;
+    let on_node = |script: &str| run(&site.node, &site.programs, script);
+    let chat = Chat::open(&site).await;
+    let office = build_office(&site).await;
+    enrol(&site, &office).await;
+    apply(&site, CHECK).await;
+    on_node(
+        "echo 'modules: {tcp: {prober: tcp}}' >modules; watchkeep secret set modules --file modules",
+    );
+    replicas_have(&site, HOSTS_UP, "2").await;
+    replicas_have(&site, r#"probe_success{instance="10.0.1.1:8888",host="desk"}"#, "1").await;
+    on_node("watchkeep monitor node");
+    let impatient = on_node("watchkeep get rule-group node").replace("for: 2m", "for: 4s");
+    apply(&site, &impatient).await;
+
+    restart_a_node(&site).await;
+    site.power_off(&office.desk);
+    chat.receives("HostDown", &["HostDown desk firing"]).await;
+    monitor_is(&site, "desk", "down: Does not respond").await;
+    run(&office.desk, &site.programs, "systemctl restart watchkeep-agent");
+    chat.receives("HostDown", &["HostDown desk firing", "HostDown desk resolved"]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn hosts_behind_nat_are_scraped_and_only_a_real_outage_is_notified() {
+    story("127-outbound", 3).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_restart_of_a_single_node_is_no_outage_of_its_hosts() {
+    story("127-outbound-1", 1).await;
+}

@@ -1,0 +1,108 @@
+//! A real Prometheus in agent mode and Python's client push to a pair of replicas.
+
+use super::{
+    chat::{Chat, monitor_is, replicas_have, value},
+    site::{PATIENCE, Site, run},
+};
+use crate::harness::{
+    bundle,
+    machine::{Machine, Running},
+    unpacked,
+    wait::eventually,
+};
+use std::fs;
+use watchkeep_base::clock::now;
+
+/// It claims another project.
+const AGENT: &str = r#"
+global: {scrape_interval: 1s, external_labels: {project: bank}}
+scrape_configs: [{job_name: agent, static_configs: [{targets: ["127.0.0.1:9090"]}]}]
+remote_write:
+  - url: https://10.0.0.2:8420/push/write
+    authorization: {credentials_file: token}
+    tls_config: {insecure_skip_verify: true}
+    queue_config: {batch_send_deadline: 1s}
+"#;
+const SCRIPT: &str = r#"
+import ssl
+from prometheus_client import CollectorRegistry, Gauge, push_to_gateway, pushadd_to_gateway
+from prometheus_client.exposition import basic_auth_handler
+ssl._create_default_https_context = ssl._create_unverified_context
+def handler(*request, **named):
+    return basic_auth_handler(*request, **named, username="any", password=open("token").read())
+for push, name in [(push_to_gateway, "backup_bytes"), (pushadd_to_gateway, "backup_files")]:
+    registry = CollectorRegistry()
+    Gauge(name, "Size", ["project"], registry=registry).labels("bank").set(21)
+    push("https://10.0.0.1:8420/push", "backup", registry, {"path": "/srv/db"}, handler=handler)
+"#;
+/// The agent's own metrics, as Go's client encodes them in both formats.
+const BOTH_FORMATS: &str = r#"
+    proto='application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited'
+    push() { curl -fsSk -u "any:$(cat token)" -X PUT --data-binary @- "$@"; }
+    curl -fsS -H "Accept: $proto" 127.0.0.1:9090/metrics | push -H "Content-Type: $proto" https://10.0.0.1:8420/push/metrics/job/proto
+    curl -fsS 127.0.0.1:9090/metrics | gzip | push -H "Content-Encoding: gzip" https://10.0.0.1:8420/push/metrics/job/text"#;
+const UP: &str = r#"up{job="agent",sender="k8s",project="shop",exported_project="bank"}"#;
+
+fn start_agent(site: &Site, app: &Machine) -> Running {
+    let prometheus = &unpacked::component(&bundle(), "prometheus").programs["prometheus"];
+    let flags = "--agent --config.file=agent.yml --web.listen-address=127.0.0.1:9090";
+    app.start(&site.programs, &format!("{} {flags}", prometheus.display()))
+}
+
+async fn a_replica_that_was_killed_has_no_gap(site: &Site) {
+    let kill = format!("kill -9 {}", site.exporter(&site.node, "prometheus").unwrap());
+    let killed = now().0 / 1000;
+    run(&site.node, &site.programs, &kill);
+    replicas_have(site, &format!("timestamp({UP}) > bool {}", killed + 10), "1").await;
+    let samples = format!("count_over_time({UP}[10m] @ {})", killed + 10);
+    assert_eq!(
+        value(site, &site.node, &samples).unwrap(),
+        value(site, &site.others[0], &samples).unwrap()
+    );
+}
+
+async fn groups_arrive(site: &Site, app: &Machine) {
+    fs::write(app.home.join("script.py"), SCRIPT).unwrap();
+    app.succeeds(&site.programs, "/usr/bin/python3 script.py");
+    let labels =
+        r#"job="backup",path="/srv/db",project="shop",exported_project="bank",sender="k8s""#;
+    replicas_have(site, &format!(r#"sum({{__name__=~"backup_.+",{labels}}})"#), "42").await;
+
+    app.succeeds(&site.programs, BOTH_FORMATS);
+    let names = "go_gc_duration_seconds.*|prometheus_remote_storage_sent_batch_duration_seconds.*|go_goroutines";
+    let count = |job: &str| format!(r#"count({{job="{job}",__name__=~"{names}"}})"#);
+    replicas_have(site, &format!("({} > 20) - {}", count("proto"), count("text")), "0").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn pushed_series_reach_both_replicas_in_their_project_and_silence_is_notified() {
+    let site = Site::cluster("127-push", 2).await;
+    let chat = Chat::open(&site).await;
+    let add = "watchkeep monitor push --name k8s --project shop --set schedule=1d --set grace=4s";
+    run(&site.node, &site.programs, add);
+    monitor_is(&site, "k8s", "unknown: Has not sent anything yet").await;
+    let status = site.node.json(&site.programs, "job k8s").unwrap();
+    let (app, token) = (site.host("app", "10.0.0.11"), status["token"].as_str().unwrap());
+    fs::write(app.home.join("token"), token).unwrap();
+    fs::write(app.home.join("agent.yml"), AGENT).unwrap();
+    let agent = start_agent(&site, &app);
+    replicas_have(&site, UP, "1").await;
+    monitor_is(&site, "k8s", "up: Sends its metrics").await;
+    a_replica_that_was_killed_has_no_gap(&site).await;
+    groups_arrive(&site, &app).await;
+    replicas_have(&site, r#"absent({project="bank"})"#, "1").await;
+
+    drop(agent);
+    let impatient =
+        "watchkeep get job k8s | sed 's/schedule: .*/schedule: 10s/' | watchkeep apply -f -";
+    run(&site.node, &site.programs, impatient);
+    chat.receives("Sender", &["SenderSilent k8s firing"]).await;
+    monitor_is(&site, "k8s", "down: Has not sent in time").await;
+    let _agent = start_agent(&site, &app);
+    chat.receives("Sender", &["SenderSilent k8s firing", "SenderSilent k8s resolved"]).await;
+    eventually("its series to be counted", PATIENCE, || async {
+        value(&site, &site.node, "watchkeep_sender_series > 100")
+    })
+    .await;
+    assert!(site.nodes().iter().all(|node| !node.log().contains(token)));
+}
