@@ -1,10 +1,12 @@
-# Metrics: snmp_exporter, module `if_mib`.
+# Metrics: snmp_exporter, with the modules of ../snmp-modules.yml.
 name: snmp
 title: {en: Network devices (SNMP), zh: 网络设备（SNMP）}
 monitor: {type: device, alert: DeviceDown}
 about:
-  en: Whether switches, routers and firewalls answer, and the traffic, errors and state of their ports.
-  zh: 交换机、路由器和防火墙是否有响应，以及端口的流量、错误和状态。
+  en: >-
+    Whether switches, routers and firewalls answer, and the traffic, errors and state of their ports. CPU, memory and
+    temperature of Cisco, Huawei, H3C and Ruijie are untested on real devices.
+  zh: 交换机、路由器和防火墙是否有响应，以及端口的流量、错误和状态。思科、华为、H3C 和锐捷的 CPU、内存和温度未在真实设备上测试。
 
 fields:
   - name: devices
@@ -18,11 +20,32 @@ fields:
   - name: community
     type: secret
     title: {en: Community, zh: 团体名（Community）}
-    help: {en: "For SNMP version 2c; see the manual for version 3.", zh: 用于 SNMP v2c；v3 的配置方法见手册。}
+    help: {en: "For SNMP version 2c. For version 3, leave it empty and open More options.", zh: 用于 SNMP v2c。使用 v3 时请留空，并展开“更多选项”。}
+    or: user
   - name: project
     type: project
     title: {en: Project, zh: 项目}
     optional: true
+  - {name: user, title: {en: User (SNMP version 3), zh: 用户名（SNMP v3）}, optional: true, advanced: true, needs: password}
+  - {name: password, type: secret, title: {en: Authentication password, zh: 认证密码}, optional: true, advanced: true, needs: user}
+  - name: auth_protocol
+    title: {en: Authentication protocol, zh: 认证协议}
+    choices: [SHA, SHA224, SHA256, SHA384, SHA512, MD5]
+    default: SHA
+    advanced: true
+  - name: priv_password
+    type: secret
+    title: {en: Encryption password, zh: 加密密码}
+    help: {en: "Without one, requests are not encrypted.", zh: 留空则不加密。}
+    optional: true
+    advanced: true
+    needs: password
+  - name: priv_protocol
+    title: {en: Encryption protocol, zh: 加密协议}
+    help: {en: "Those that end with C are Cisco's.", zh: 以 C 结尾的用于思科设备。}
+    choices: [AES, AES192, AES256, AES192C, AES256C, DES]
+    default: AES
+    advanced: true
 
 own:
   - kind: secret
@@ -30,16 +53,30 @@ own:
     spec:
       title: {en: "SNMP login for ${name}", zh: "${name} 的 SNMP 登录信息"}
       project: "${project}"
-    value: {auths: {site: {community: "${community}", version: 2}}}
+    value:
+      auths:
+        site:
+          when: community
+          version: 2
+          community: "${community}"
+          otherwise:
+            when: priv_password
+            version: 3
+            security_level: authPriv
+            username: "${user}"
+            auth_protocol: "${auth_protocol}"
+            password: "${password}"
+            priv_protocol: "${priv_protocol}"
+            priv_password: "${priv_password}"
+            otherwise:
+              {version: 3, security_level: authNoPriv, username: "${user}", auth_protocol: "${auth_protocol}", password: "${password}"}
   - kind: exporter
     name: "${name}"
     spec:
       program: snmp_exporter
       hosts: "${hosts}"
-      # Its own file has the modules; the secret adds the login.
-      parameters: {config.file: snmp.yml}
       secrets: [{secret: "${name}", parameter: config.file}]
-      asks: {path: /snmp, targets: "${devices}", params: {module: if_mib, auth: site}}
+      asks: {path: /snmp, targets: "${devices}", params: {module: "watchkeep_ports,watchkeep_health", auth: site}}
       project: "${project}"
 
 shared:
@@ -81,11 +118,43 @@ shared:
             summary:
               en: "Port {{ $labels.ifName }} of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its speed"
               zh: "{{ $labels.instance }} 的端口 {{ $labels.ifName }} 已使用 {{ $value | humanizePercentage }} 的带宽"
+  # A group of its own, so that it also comes to clusters that have the one above already.
+  - kind: rule-group
+    name: snmp-health
+    spec:
+      title: {en: "Network devices: CPU, memory, temperature", zh: 网络设备：CPU、内存、温度}
+      rules:
+        - record: device_memory_percent
+          expr: 100 * device_memory_used_bytes / (device_memory_used_bytes + device_memory_free_bytes)
+        - alert: DeviceCpuBusy
+          expr: device_cpu_percent > 90
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary:
+              en: 'The CPU of {{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }} is {{ $value | printf "%.0f" }} % busy'
+              zh: '{{ $labels.instance }}{{ with $labels.part }}（{{ . }}）{{ end }} 的 CPU 使用率为 {{ $value | printf "%.0f" }}%'
+        - alert: DeviceMemoryShort
+          expr: device_memory_percent > 90
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary:
+              en: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }} uses {{ $value | printf "%.0f" }} % of its memory'
+              zh: '{{ $labels.instance }}{{ with $labels.part }}（{{ . }}）{{ end }} 的内存使用率为 {{ $value | printf "%.0f" }}%'
+        - alert: DeviceHot
+          expr: device_temperature_celsius > 80
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary:
+              en: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }} is at {{ $value | printf "%.0f" }} °C'
+              zh: '{{ $labels.instance }}{{ with $labels.part }}（{{ . }}）{{ end }} 的温度为 {{ $value | printf "%.0f" }} °C'
   - kind: dashboard
     name: snmp
     spec:
       title: {en: Network devices, zh: 网络设备}
-      description: {en: "Traffic, errors and state of the ports of all devices.", zh: 所有设备端口的流量、错误和状态。}
+      description: {en: "Ports, CPU, memory and temperature of all devices.", zh: 所有设备的端口、CPU、内存和温度。}
       tags: [snmp_exporter]
       schemaVersion: 39
       refresh: 1m
@@ -147,6 +216,27 @@ shared:
           fieldConfig: {defaults: {unit: short, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{instance}} {{ifName}}', expr: 'topk(10, max by (instance, ifName) (rate(ifInErrors{project=~"$project",instance=~"$instance"}[$__rate_interval]) + rate(ifOutErrors{project=~"$project",instance=~"$instance"}[$__rate_interval])))'}
+        - id: 7
+          type: timeseries
+          title: {en: CPU, zh: CPU 使用率}
+          gridPos: {x: 0, "y": 21, w: 8, h: 8}
+          fieldConfig: {defaults: {unit: percent, min: 0}, overrides: []}
+          targets:
+            - {refId: A, legendFormat: '{{instance}}', expr: 'topk(10, max by (instance) (device_cpu_percent{project=~"$project",instance=~"$instance"}))'}
+        - id: 8
+          type: timeseries
+          title: {en: Memory, zh: 内存使用率}
+          gridPos: {x: 8, "y": 21, w: 8, h: 8}
+          fieldConfig: {defaults: {unit: percent, min: 0}, overrides: []}
+          targets:
+            - {refId: A, legendFormat: '{{instance}}', expr: 'topk(10, max by (instance) (device_memory_percent{project=~"$project",instance=~"$instance"}))'}
+        - id: 9
+          type: timeseries
+          title: {en: Temperature, zh: 温度}
+          gridPos: {x: 16, "y": 21, w: 8, h: 8}
+          fieldConfig: {defaults: {unit: celsius}, overrides: []}
+          targets:
+            - {refId: A, legendFormat: '{{instance}}', expr: 'topk(10, max by (instance) (device_temperature_celsius{project=~"$project",instance=~"$instance"}))'}
 
 # For clusters that declared this pack with an earlier release.
 updates:
@@ -172,8 +262,13 @@ tests:
       - {series: 'ifHCInOctets{instance="10.0.9.1",ifName="ge-1"}', values: "0+3750000000x120"}
       - {series: 'ifHCOutOctets{instance="10.0.9.1",ifName="ge-1"}', values: "0+1000x120"}
       - {series: 'ifHighSpeed{instance="10.0.9.1",ifName="ge-1"}', values: "1000x120"}
+      # A short peak, as when the configuration is saved.
+      - {series: 'device_cpu_percent{instance="10.0.9.1"}', values: "20x104 99x5 20x10"}
+      - {series: 'device_memory_used_bytes{instance="10.0.9.1"}', values: "600x120"}
+      - {series: 'device_memory_free_bytes{instance="10.0.9.1"}', values: "400x120"}
+      - {series: 'device_temperature_celsius{instance="10.0.9.1"}', values: "55x120"}
     promql_expr_test:
-      - {expr: ALERTS, eval_time: 110m, exp_samples: []}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 110m, exp_samples: []}
   - name: each rule fires
     interval: 1m
     input_series:
@@ -185,7 +280,26 @@ tests:
       - {series: 'ifHCInOctets{instance="10.0.9.4",ifName="ge-1"}', values: "0+1000x120"}
       - {series: 'ifHCOutOctets{instance="10.0.9.4",ifName="ge-1"}', values: "0+7125000000x120"}
       - {series: 'ifHighSpeed{instance="10.0.9.4",ifName="ge-1"}', values: "1000x120"}
+      - {series: 'device_cpu_percent{instance="10.0.9.5",part="MPU Board 0"}', values: "97x120"}
+      - {series: 'device_memory_used_bytes{instance="10.0.9.6"}', values: "950x120"}
+      - {series: 'device_memory_free_bytes{instance="10.0.9.6"}', values: "50x120"}
+      - {series: 'device_temperature_celsius{instance="10.0.9.7"}', values: "85x120"}
     alert_rule_test:
+      - eval_time: 1h
+        alertname: DeviceCpuBusy
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: 10.0.9.5, part: MPU Board 0}
+            exp_annotations: {summary: "The CPU of 10.0.9.5 (MPU Board 0) is 97 % busy"}
+      - eval_time: 1h
+        alertname: DeviceMemoryShort
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: 10.0.9.6}
+            exp_annotations: {summary: "10.0.9.6 uses 95 % of its memory"}
+      - eval_time: 1h
+        alertname: DeviceHot
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: 10.0.9.7}
+            exp_annotations: {summary: 10.0.9.7 is at 85 °C}
       - eval_time: 1h
         alertname: DeviceDown
         exp_alerts:
@@ -211,68 +325,66 @@ manual:
   en: |
     # Network devices (SNMP)
 
-    One host asks the devices, so only that host has to reach them. Let them answer it, with a community of
-    their own that may read, and then:
+    One host asks the devices, so only that host has to reach them. Give it a community (version 2c) or a user
+    (version 3) that may read, and then:
 
     ```
     watchkeep monitor snmp 10.0.9.1 10.0.9.2 --host ops-1
+    watchkeep monitor snmp 10.0.9.3 --host ops-1 --name core --set user=monitor --set auth_protocol=SHA256
     ```
 
-    It asks for the community.
+    The first line asks for the community, the second for the user's two passwords. To change a login, remove the
+    service and add it again; its history stays.
 
-    For SNMP version 3, give the secret another value: what snmp_exporter takes as `auths`, under the name
-    `site`:
+    The vendor need not be named. All have the same metrics, `device_cpu_percent`, `device_memory_percent` and
+    `device_temperature_celsius`, with the board or sensor as `part`:
 
-    ```yaml
-    auths:
-      site:
-        version: 3
-        username: monitor
-        security_level: authPriv
-        auth_protocol: SHA
-        password: PASSWORD
-        priv_protocol: AES
-        priv_password: PASSWORD
-    ```
+    | vendor | read from |
+    | --- | --- |
+    | Cisco IOS and IOS XE | CISCO-PROCESS-MIB, the processor pool of CISCO-MEMORY-POOL-MIB, CISCO-ENVMON-MIB |
+    | Huawei | HUAWEI-ENTITY-EXTENT-MIB |
+    | H3C | HH3C-ENTITY-EXT-MIB, also under its older number |
+    | Ruijie | RUIJIE-PROCESS-MIB, RUIJIE-MEMORY-MIB, RUIJIE-SYSTEM-MIB |
 
-    ```
-    watchkeep secret set snmp-ops-1 --file auths.yml
-    ```
+    **These values are untested on real devices**: compare them once with what the device shows. The pack was tested
+    against Net-SNMP's `snmpd`, which was given the vendors' OIDs. The alerts begin at 90 % and 80 °C; a
+    [threshold](thresholds.md) sets another number for one device.
+
+    Devices that were added before version 0.3 go on with their ports alone. For the new values and panels, remove
+    them, run `watchkeep delete dashboard snmp` if it is still there, and add them again.
 
     | if it does not work | what to do |
     | --- | --- |
-    | a device does not answer | its access list must have the address of the host, and the community must be right: a wrong one gets no answer either |
-    | only some ports are there | devices show those of the view that the community may read |
+    | a device refuses the login | the user, a password or a protocol differs from the device's |
+    | a device does not answer | its access list must have the address of the host. A wrong community or encryption password gets no answer either |
+    | ports or values are missing | devices show only the view that the login may read. Huawei's and H3C's parts that report 0 are left out |
   zh: |
     # 网络设备（SNMP）
 
-    由一台主机负责采集，因此只有这台主机需要能访问设备。先在设备上配置只读的团体名并允许该主机访问，然后运行：
+    由一台主机负责采集，因此只有这台主机需要能访问设备。先在设备上为它配置只读的团体名（v2c）或用户（v3），然后运行：
 
     ```
     watchkeep monitor snmp 10.0.9.1 10.0.9.2 --host ops-1
+    watchkeep monitor snmp 10.0.9.3 --host ops-1 --name core --set user=monitor --set auth_protocol=SHA256
     ```
 
-    命令会提示输入团体名。
+    第一行会提示输入团体名，第二行会提示输入该用户的两个密码。如需更改登录信息，请移除该服务后重新添加，历史数据会保留。
 
-    使用 SNMP v3 时，请为机密设置新的值，即 snmp_exporter 的 `auths` 配置，名称为 `site`：
+    不需要指定厂商。所有厂商都使用相同的指标 `device_cpu_percent`、`device_memory_percent` 和 `device_temperature_celsius`，标签 `part` 是板卡或传感器：
 
-    ```yaml
-    auths:
-      site:
-        version: 3
-        username: monitor
-        security_level: authPriv
-        auth_protocol: SHA
-        password: PASSWORD
-        priv_protocol: AES
-        priv_password: PASSWORD
-    ```
+    | 厂商 | 数据来源 |
+    | --- | --- |
+    | 思科 IOS 和 IOS XE | CISCO-PROCESS-MIB、CISCO-MEMORY-POOL-MIB 的处理器内存池、CISCO-ENVMON-MIB |
+    | 华为 | HUAWEI-ENTITY-EXTENT-MIB |
+    | H3C | HH3C-ENTITY-EXT-MIB，包括旧的 OID |
+    | 锐捷 | RUIJIE-PROCESS-MIB、RUIJIE-MEMORY-MIB、RUIJIE-SYSTEM-MIB |
 
-    ```
-    watchkeep secret set snmp-ops-1 --file auths.yml
-    ```
+    **这些数值未在真实设备上测试**，请与设备自己显示的数值核对一次。测试使用的是配置了各厂商 OID 的 Net-SNMP `snmpd`。超过 90% 或 80 °C 时告警；可以用[阈值](thresholds.md)为某台设备设置其他数值。
+
+    在 0.3 版之前添加的设备会继续只采集端口。如需新的指标和面板，请移除这些设备，如果仪表盘还在，再运行 `watchkeep delete dashboard snmp`，然后重新添加。
 
     | 遇到的问题 | 处理方法 |
     | --- | --- |
-    | 设备没有响应 | 设备的访问列表必须包含该主机的地址，并且团体名必须正确：团体名错误时设备同样不会响应 |
-    | 只有部分端口 | 设备只提供该团体名有权读取的视图 |
+    | 设备拒绝登录 | 用户名、密码或协议与设备上的不一致 |
+    | 设备没有响应 | 设备的访问列表必须包含该主机的地址。团体名或加密密码错误时，设备同样不会响应 |
+    | 缺少端口或数值 | 设备只提供该登录信息有权读取的视图。华为和 H3C 设备上读数为 0 的部件会被忽略 |

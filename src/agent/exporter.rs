@@ -11,7 +11,10 @@ use std::{
 };
 use watchkeep_bundle::Installed;
 use watchkeep_model::process::{Probe, ProcessSpec, RunAs};
-use watchkeep_render::node_exporter::{self, Sources, TEXTFILE_DIRECTORY};
+use watchkeep_render::{
+    node_exporter::{self, Sources, TEXTFILE_DIRECTORY},
+    snmp_exporter::{self, CONFIG_FLAG, UPSTREAM_FILE},
+};
 
 const MEMORY: u64 = 128 << 20;
 /// Those that people declare may have much to say of a large database.
@@ -93,7 +96,7 @@ pub(super) fn declared(
         "" => format!("--{flag}"),
         value => format!("--{flag}={value}"),
     };
-    let files = secret_files(secrets, &name, order);
+    let files = secret_files(secrets, &name, order, Some(installed));
     let named = files.iter().map(|(flag, file, _)| format!("--{flag}={}", file.display()));
     let listen = format!("--web.listen-address={}", address(port));
     let args = [listen].into_iter().chain(order.parameters.iter().map(flag)).chain(named);
@@ -114,15 +117,29 @@ pub(super) fn declared(
     })
 }
 
-/// Flag, path and content of each file with a secret that the process `name` reads.
+/// Flag, path and content of each file that is written for the process `name`: its secrets, and SNMP modules.
+/// The paths are the same without `installed`.
 pub(super) fn secret_files<'o>(
     dir: &Path,
     name: &str,
     order: &'o Order,
+    installed: Option<&Installed>,
 ) -> Vec<(&'o str, PathBuf, &'o str)> {
     let file = |flag: &str| dir.join(format!("{name}.{flag}"));
     let files = order.files.iter();
-    files.map(|(flag, it)| (flag.as_str(), file(flag), it.0.expose().as_str())).collect()
+    let files = files.map(|(flag, it)| (flag.as_str(), file(flag), it.0.expose().as_str()));
+    let modules = snmp_modules(order, installed).map(|text| (CONFIG_FLAG, file("modules"), text));
+    files.chain(modules).collect()
+}
+
+/// None for an exporter that is given no file: the flag would replace its default.
+fn snmp_modules(order: &Order, installed: Option<&Installed>) -> Option<&'static str> {
+    let named = order.parameters.get(CONFIG_FLAG);
+    let has_file = named.is_some() || order.files.contains_key(CONFIG_FLAG);
+    (order.program == snmp_exporter::PROGRAM && has_file).then(|| {
+        let is_missing = installed.is_some_and(|it| !it.dir.join(UPSTREAM_FILE).exists());
+        snmp_exporter::modules(is_missing && named.is_some_and(|file| file == UPSTREAM_FILE))
+    })
 }
 
 /// A name that the supervisor takes, for any name of an object.
@@ -230,6 +247,22 @@ mod tests {
             assert!(spec.args.iter().any(|argument| argument == flag), "{:?}", spec.args);
             assert_eq!(spec.run_as, Some(user));
         }
+    }
+
+    #[test]
+    fn snmp_exporter_gets_if_mib_only_in_place_of_a_missing_file_of_upstream() {
+        let dir = tempfile::tempdir().unwrap();
+        let installed = Installed { dir: dir.path().into(), ..installed("snmp_exporter") };
+        let has_if_mib = |file: Option<&str>| {
+            let parameters = file.map(|it| (CONFIG_FLAG.into(), it.into())).into_iter().collect();
+            let order = Order { program: "snmp_exporter".into(), parameters, ..Order::default() };
+            snmp_modules(&order, Some(&installed)).map(|text| text.contains("if_mib"))
+        };
+        assert_eq!(has_if_mib(None), None);
+        assert_eq!(has_if_mib(Some("/etc/own.yml")), Some(false));
+        assert_eq!(has_if_mib(Some("snmp.yml")), Some(true));
+        watchkeep_base::atomic_file::write(&dir.path().join("snmp.yml"), b"", 0o644).unwrap();
+        assert_eq!(has_if_mib(Some("snmp.yml")), Some(false));
     }
 
     #[test]

@@ -225,7 +225,7 @@ impl Programs {
         let spec = exporter::declared(name, order, &installed, port, user, dir)
             .with_context(|| format!("the build of {} lacks its program", item.name))?;
         let reader = spec.run_as.map(|user| (user.uid, user.gid));
-        for (_, file, value) in exporter::secret_files(&self.secrets_dir, &spec.name, order) {
+        for (_, file, value) in exporter::secret_files(dir, &spec.name, order, Some(&installed)) {
             private_file::write(&file, value.as_bytes(), reader)
                 .with_context(|| format!("cannot write {}", file.display()))?;
         }
@@ -256,8 +256,9 @@ impl Programs {
         let orders = plan.declared.iter().flatten();
         let processes =
             orders.filter_map(|(name, order)| Some((&places.get(name)?.process, order)));
-        let files = processes
-            .flat_map(|(process, order)| exporter::secret_files(&self.secrets_dir, process, order));
+        let files = processes.flat_map(|(process, order)| {
+            exporter::secret_files(&self.secrets_dir, process, order, None)
+        });
         files.map(|(_, file, _)| file).collect()
     }
 }

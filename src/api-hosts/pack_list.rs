@@ -136,7 +136,7 @@ impl PackLine {
             help: field.help.as_ref().map(say).unwrap_or_default(),
             default: field.default.clone(),
             choices: field.choices.clone(),
-            optional: field.optional,
+            optional: field.optional || field.or.is_some(),
             advanced: field.advanced,
         };
         Self {

@@ -235,10 +235,13 @@ fn field<'p>(pack: &'p Value, name: &str) -> &'p Value {
     fields.find(|field| field["name"] == name).unwrap_or(&Value::Null)
 }
 
-/// Of the advanced fields only the password is asked for, once a user is set.
+/// Of the advanced fields only passwords are asked for, once a user is set. An SNMP user replaces the community.
 fn is_asked_for(pack: &Value, name: &str, args: &MonitorArgs) -> bool {
-    field(pack, name)["advanced"] != true
-        || name == "password" && args.set.iter().any(|text| text.starts_with("user="))
+    let has_user = args.set.iter().any(|text| text.starts_with("user="));
+    match field(pack, name)["advanced"] == true {
+        true => has_user && name.ends_with("password"),
+        false => !(has_user && name == "community"),
+    }
 }
 
 fn question(pack: &Value, name: &str) -> String {
@@ -282,6 +285,23 @@ mod tests {
                 MonitorArgs { set: vec![set.into()], dry_run: true, ..MonitorArgs::default() };
             let Ok(asked) = secrets(&pack, &args) else { panic!("it is refused") };
             assert_eq!(asked.iter().map(|(field, _)| *field).collect::<Vec<_>>(), expected);
+        }
+    }
+
+    #[test]
+    fn a_device_is_asked_for_its_community_or_for_the_passwords_of_its_user() {
+        let secret =
+            |name: &str| json!({"name": name, "type": "secret", "advanced": name != "community"});
+        let pack = json!({"fields": (["community", "password", "priv_password"].map(secret))});
+        for (set, expected) in [("project=a", "community"), ("user=ann", "password priv_password")]
+        {
+            let args =
+                MonitorArgs { set: vec![set.into()], dry_run: true, ..MonitorArgs::default() };
+            let Ok(asked) = secrets(&pack, &args) else { panic!("it is refused") };
+            assert_eq!(
+                asked.iter().map(|(field, _)| *field).collect::<Vec<_>>().join(" "),
+                expected
+            );
         }
     }
 

@@ -129,7 +129,9 @@ impl Pack {
                 format!("the name `{}` is taken", field.name)
             } else if !used.contains(field.name.as_str()) {
                 format!("no object in `own` uses `${{{}}}`", field.name)
-            } else if let Some(other) = field.needs.as_ref().filter(|it| self.field(it).is_none()) {
+            } else if let Some(other) =
+                field.needs.iter().chain(&field.or).find(|it| self.field(it).is_none())
+            {
                 format!("it needs `{other}`, which is not a field of the form")
             } else {
                 continue;

@@ -6,6 +6,8 @@ use serde_json::{Map, Value};
 
 /// A field of a mapping that is none: the mapping is there only where the named field is filled in.
 pub(super) const WHEN: &str = "when";
+/// Beside [`WHEN`]: what stands in the mapping's place where that field is empty.
+const OTHERWISE: &str = "otherwise";
 
 /// Fills in a template; `None` = nothing of it is left.
 pub(super) fn fill(template: &Value, answers: &FormValues) -> Option<Value> {
@@ -38,9 +40,10 @@ impl Filling<'_> {
             Value::Object(fields) => {
                 let when = fields.get(WHEN).and_then(Value::as_str);
                 if when.is_some_and(|field| !self.answers.has(field)) {
-                    return None;
+                    return self.value(fields.get(OTHERWISE)?);
                 }
-                let fields = fields.iter().filter(|(name, _)| *name != WHEN);
+                let is_content = |name: &str| name != WHEN && (when.is_none() || name != OTHERWISE);
+                let fields = fields.iter().filter(|(name, _)| is_content(name));
                 let mut was_empty = true;
                 let mut filled = Map::new();
                 for (name, value) in fields {

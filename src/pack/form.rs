@@ -47,6 +47,9 @@ pub struct Field {
     /// A field that must be filled in if this one is.
     #[serde(default)]
     pub(super) needs: Option<String>,
+    /// A field that may be filled in instead of this one, but not with it.
+    #[serde(default)]
+    pub or: Option<String>,
 }
 
 /// What a field takes.
@@ -275,7 +278,7 @@ impl Pack {
                 _ => None,
             };
             let message = match answers.take(field, values.remove(name), secret) {
-                Ok(is_there) if is_there || field.optional => continue,
+                Ok(is_there) if is_there || field.optional || field.or.is_some() => continue,
                 Ok(_) => "is missing".to_owned(),
                 Err(message) => message,
             };
@@ -286,6 +289,15 @@ impl Pack {
                 let message = format!("is missing: `{}` needs it", field.name);
                 wrong.push(FieldError { field: needed.clone(), message });
             }
+        }
+        for field in &self.fields {
+            let Some(other) = &field.or else { continue };
+            let message = match (answers.has(&field.name), answers.has(other)) {
+                (true, true) => format!("must be empty if `{other}` is filled in"),
+                (false, false) => format!("is missing: fill in this or `{other}`"),
+                _ => continue,
+            };
+            wrong.push(FieldError { field: field.name.clone(), message });
         }
         let fields: Vec<&str> = self.fields.iter().map(|field| field.name.as_str()).collect();
         let message = format!("is not a field of {}; it has {}", self.name, fields.join(", "));

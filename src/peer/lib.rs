@@ -28,6 +28,7 @@ pub mod place;
 pub mod port_clash;
 #[cfg(test)]
 mod port_tests;
+mod refused_login;
 pub mod renewal;
 pub mod replacement;
 pub mod resolve;

@@ -215,7 +215,7 @@ async fn exporter(
     if answer.status().is_success() {
         shared.note_scrape(name);
     }
-    answer
+    super::refused_login::mark(answer).await
 }
 
 impl Shared {

@@ -25,6 +25,7 @@ pub mod rendered;
 pub mod routing;
 pub mod rule_tests;
 pub mod scrape_pools;
+pub mod snmp_exporter;
 pub mod thanos;
 pub mod thresholds;
 pub mod website_checks;

@@ -53,6 +53,9 @@ pub struct Service {
 pub struct Fault {
     /// Alerts that say so.
     pub fires: Vec<String>,
+    /// What the list of monitors says meanwhile.
+    #[serde(default)]
+    pub reason: Option<String>,
     #[serde(rename = "do")]
     pub script: String,
     #[serde(default)]

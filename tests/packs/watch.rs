@@ -102,7 +102,7 @@ impl<'s> Watch<'s> {
         self.monitor(&found);
         self.all_are_fired();
         self.answers().await;
-        self.shorten();
+        self.objects("rule-group").into_iter().for_each(|group| self.shorten(group));
         let (last, earlier) = self.case.faults.split_last().unwrap();
         for fault in earlier {
             self.fire(fault, async {}).await;
@@ -228,14 +228,14 @@ impl<'s> Watch<'s> {
     }
 
     /// Changes the rules in the store, as anybody may, so that they fire within seconds.
-    fn shorten(&self) {
-        let mut group = self.object("rule-group");
+    fn shorten(&self, mut group: Value) {
         let spans = regex::Regex::new(r"\[\d+[smhd]\]").unwrap();
         for rule in group["spec"]["rules"].as_array_mut().unwrap() {
             rule.as_object_mut().unwrap().remove("for");
             let expr = rule["expr"].as_str().unwrap();
             let mut expr = spans.replace_all(expr, format!("[{SPAN}]")).into_owned();
-            if let Some((from, to)) = self.case.edits.get(rule["alert"].as_str().unwrap()) {
+            if let Some((from, to)) = rule["alert"].as_str().and_then(|it| self.case.edits.get(it))
+            {
                 assert!(expr.contains(from.as_str()), "{expr}");
                 expr = expr.replace(from.as_str(), to);
             }
@@ -275,6 +275,15 @@ impl<'s> Watch<'s> {
             .await;
             println!("{}: {alert} fired", self.pack.name);
         }
+        if let Some(reason) = &fault.reason {
+            let line = format!("watchkeep monitor list --project {}", self.pack.name);
+            eventually("the reason", PATIENCE, || async {
+                sleep(LOOK).await;
+                let table = run(&self.site.node, &self.site.programs, &line);
+                if table.contains(reason) { Ok(()) } else { Err(table) }
+            })
+            .await;
+        }
         if let Some(script) = &fault.undo {
             self.script(script);
         }
@@ -282,10 +291,9 @@ impl<'s> Watch<'s> {
 
     /// A rule that is added to a pack needs a fault.
     fn all_are_fired(&self) {
-        let group = self.object("rule-group");
-        let rules = group["spec"]["rules"].as_array().unwrap();
-        let there: BTreeSet<&str> =
-            rules.iter().filter_map(|rule| rule["alert"].as_str()).collect();
+        let groups = self.objects("rule-group");
+        let rules = groups.iter().flat_map(|group| group["spec"]["rules"].as_array().unwrap());
+        let there: BTreeSet<&str> = rules.filter_map(|rule| rule["alert"].as_str()).collect();
         let fired = self.case.faults.iter().flat_map(|fault| &fault.fires);
         let known: BTreeSet<&str> =
             fired.chain(self.case.promtool.keys()).map(String::as_str).collect();

@@ -129,7 +129,7 @@ fn every_alert_is_tested() {
 
 #[test]
 fn every_summary_says_where_in_one_line_and_has_no_prefix_for_small_numbers() {
-    for rule in all().iter().flat_map(|pack| rules(pack)) {
+    for rule in all().iter().flat_map(|pack| rules(pack)).filter(|it| it["alert"].is_string()) {
         let summary = rule["annotations"]["summary"].as_str().unwrap();
         assert!(summary.contains("$labels.instance") && !summary.contains('\n'), "{summary}");
         // `humanize` writes 0.17 as "170m".
@@ -198,6 +198,42 @@ fn an_unfit_form_is_refused_with_every_field_and_no_answer() {
     assert_eq!(fields, ["hosts", "user", "password", "colour", "user"]);
     let text = format!("{wrong:?}");
     assert!(!text.contains("open") && !text.contains("hidden") && !text.contains("red"), "{text}");
+}
+
+#[test]
+fn an_snmp_login_is_a_community_or_a_user_with_the_level_that_its_passwords_give() {
+    let login = |user: &str, passwords: &[&str]| {
+        let pack = get("snmp").unwrap();
+        let values = json!({"devices": "10.0.9.1", "hosts": "ops-1", "user": user});
+        let secret = |name: &&str| ((*name).to_owned(), Secret::new(format!("canary {name}")));
+        let secrets = passwords.iter().map(secret).collect();
+        let answers = pack.answers(serde_json::from_value(values).unwrap(), secrets);
+        let answers = answers.map_err(|wrong| wrong[0].field.clone())?;
+        let made = pack.declare(&"core".parse().unwrap(), answers, Language::En).unwrap();
+        assert!(!format!("{:?}", made.own).contains("canary"));
+        let value: Value = serde_json::from_str(made.values[0].1.expose()).unwrap();
+        Ok::<_, String>(value["auths"]["site"].clone())
+    };
+    assert_eq!(
+        login("", &["community"]),
+        Ok(json!({"version": 2, "community": "canary community"}))
+    );
+    let mut expected = json!({"version": 3, "security_level": "authNoPriv", "username": "ann",
+        "auth_protocol": "SHA", "password": "canary password"});
+    assert_eq!(login("ann", &["password"]), Ok(expected.clone()));
+    expected["security_level"] = "authPriv".into();
+    expected["priv_protocol"] = "AES".into();
+    expected["priv_password"] = "canary priv_password".into();
+    assert_eq!(login("ann", &["password", "priv_password"]), Ok(expected));
+    for (user, passwords, wrong) in [
+        ("", &[][..], "community"),
+        ("ann", &["community", "password"], "community"),
+        ("ann", &["priv_password"], "password"),
+        ("", &["community", "priv_password"], "password"),
+        ("", &["community", "password"], "user"),
+    ] {
+        assert_eq!(login(user, passwords), Err(wrong.to_owned()), "{user} {passwords:?}");
+    }
 }
 
 #[test]

@@ -56,7 +56,7 @@ fn a_threshold_must_fit_a_rule_that_its_project_may_affect() {
 fn every_rule_of_the_packs_takes_never_and_a_value_unless_it_tests_for_equality() {
     let mut n_values = 0;
     for pack in watchkeep_pack::built_in::all() {
-        for rule in super::packs::rules(pack) {
+        for rule in super::packs::rules(pack).into_iter().filter(|it| it["alert"].is_string()) {
             let mut state = shop();
             put(&mut state, Kind::RuleGroup, "pack", json!({"rules": [rule]}));
             let errors = |field: &str, value: Value| {

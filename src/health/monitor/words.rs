@@ -67,7 +67,20 @@ impl Status<'_> {
     fn scrape_failure(&self) -> (&'static str, &'static str) {
         let error = self.scrape.and_then(|scrape| scrape.error.as_deref()).unwrap_or_default();
         let has_exporter = self.entry.monitor.source.kind == Kind::Exporter;
-        if has_exporter && self.monitor_type() == MonitorType::Device {
+        let is_device = has_exporter && self.monitor_type() == MonitorType::Device;
+        // The scrape port gives a refused SNMP login this status.
+        if is_device && error.contains("HTTP status 403") {
+            (
+                "The device refuses the login: the user name, a password or a protocol is wrong",
+                "设备拒绝登录：用户名、密码或协议有误",
+            )
+        } else if self.entry.scrape_job == "snmp_exporter" {
+            // Devices drop what they cannot decrypt.
+            (
+                "The device or its exporter does not respond, or the community or encryption password is wrong",
+                "设备或其采集器没有响应，或者团体名、加密密码有误",
+            )
+        } else if is_device {
             ("The device or its exporter does not respond", "设备或其采集器没有响应")
         } else if has_exporter {
             ("The exporter or its host does not respond", "采集器或其所在主机没有响应")

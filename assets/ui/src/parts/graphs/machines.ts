@@ -1,6 +1,6 @@
 /** Graphs of machines, by the exporter that measures them. */
 
-import type { Offer, Select } from "./offer";
+import type { Offer, OfferName, Select } from "./offer";
 import { noDisk, noDrive, noMount, noWire } from "./virtualDevices";
 
 /** Of wires; a machine that has none (a container) shows what it has. */
@@ -116,8 +116,20 @@ const windows: Offer[] = [
   },
 ];
 
+const ofParts = (known: OfferName, unit: "ratio" | "celsius", metric: string): Offer => ({
+  title: { known },
+  unit,
+  needs: [metric],
+  curves: ({ of }) => [
+    { by: ["part"], expr: `max by (part) (${of(metric)})${unit === "ratio" ? " / 100" : ""}` },
+  ],
+});
+
 /** snmp_exporter: switches, routers, whatever has ports. */
-const ports: Offer[] = [
+const devices: Offer[] = [
+  ofParts("cpu", "ratio", "device_cpu_percent"),
+  ofParts("memory", "ratio", "device_memory_percent"),
+  ofParts("temperature", "celsius", "device_temperature_celsius"),
   {
     title: { known: "network" },
     unit: "bits/s",
@@ -129,4 +141,4 @@ const ports: Offer[] = [
   },
 ];
 
-export const machines: readonly Offer[] = [...linux, ...windows, ...ports];
+export const machines: readonly Offer[] = [...linux, ...windows, ...devices];

@@ -33,6 +33,7 @@ export type OfferName =
   | "network"
   | "disk_io"
   | "load"
+  | "temperature"
   | "answers"
   | "answer_time"
   | "certificate"
