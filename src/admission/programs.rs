@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use watchkeep_bundle::{
     Accepted, Arch, Item,
-    catalog::{self, Form},
+    catalog::{self, Form, WINDOWS_EXPORTER},
     manifest::{Description, ItemKind},
     version,
 };
@@ -56,6 +56,10 @@ pub(crate) fn announced(store: &Store) -> Result<impl Iterator<Item = Item>, Sto
     Ok(rows.filter_map(|(_, _, row)| Some(serde_json::from_slice::<Accepted>(&row).ok()?.item)))
 }
 
+fn is_declarable(kind: ItemKind, name: &str) -> bool {
+    kind == ItemKind::Exporter && ![HOST_EXPORTER, WINDOWS_EXPORTER].contains(&name)
+}
+
 /// A cluster that `downloads` has those of the catalogue as soon as one is declared.
 fn of_items(items: impl Iterator<Item = Item>, downloads: bool) -> Vec<Program> {
     let catalogue = catalog::entries().unwrap_or_default();
@@ -67,7 +71,7 @@ fn of_items(items: impl Iterator<Item = Item>, downloads: bool) -> Vec<Program> 
     let mut items: Vec<Item> = items.collect();
     items.sort_by(|a, b| version::compare(&a.version, &b.version));
     for item in items {
-        if item.kind == ItemKind::Exporter && item.name.as_str() != HOST_EXPORTER {
+        if is_declarable(item.kind, item.name.as_str()) {
             descriptions.extend(item.install.description.map(|it| (item.name.to_string(), it)));
             let versions = found.entry(item.name.to_string()).or_default();
             let machines = versions.entry(item.version.clone()).or_default();
@@ -77,9 +81,8 @@ fn of_items(items: impl Iterator<Item = Item>, downloads: bool) -> Vec<Program> 
             }
         }
     }
-    let is_offered = |entry: &&catalog::Entry| {
-        downloads && entry.kind == ItemKind::Exporter && entry.name.as_str() != HOST_EXPORTER
-    };
+    let is_offered =
+        |entry: &&catalog::Entry| downloads && is_declarable(entry.kind, entry.name.as_str());
     for entry in catalogue.iter().filter(is_offered) {
         let versions = found.entry(entry.name.to_string()).or_default();
         for arch in [Arch::Amd64, Arch::Arm64].map(|arch| arch.to_string()) {
@@ -130,6 +133,7 @@ mod tests {
                 item("redis_exporter", "1.10.0", Arch::Arm64, exporter),
                 item("own_exporter", "1", Arch::Any, exporter),
                 item("node_exporter", "1", Arch::Any, exporter),
+                item("windows_exporter", "1", Arch::Amd64, exporter),
                 item("prometheus", "3", Arch::Any, ItemKind::Component),
             ]
             .into_iter(),

@@ -55,6 +55,8 @@ pub(crate) struct HostInstaller {
     servers: Vec<String>,
     /// By which key curl knows the node that answers: `sha256//…`; none where it speaks no TLS.
     pin: Option<String>,
+    /// For PowerShell on a Windows machine, which gets `windows_exporter` instead of an agent. It asks for an API token.
+    windows_line: String,
 }
 
 /// The line that makes a machine a host. It holds no secret.
@@ -71,7 +73,9 @@ async fn host_installer(
     };
     let (servers, pin) = (servers(&state), deps.installer.pin());
     let line = line(&me.url, pin.as_deref(), &servers);
-    Ok(axum::Json(HostInstaller { line, servers, pin }))
+    let certificate = deps.installer.certificate_pin();
+    let windows_line = super::install_windows::line(&me.url, certificate.as_deref(), &state);
+    Ok(axum::Json(HostInstaller { line, servers, pin, windows_line }))
 }
 
 /// The portal answers before a new node has told the cluster where it is: moments later it has.
@@ -143,11 +147,14 @@ fn unreadable(error: std::io::Error) -> Problem {
 #[utoipa::path(get, path = "/install/watchkeep", tag = "hosts",
     responses((status = 200, description = "A Linux program", content_type = "application/octet-stream")))]
 async fn install_program(ScopedDeps(deps): ScopedDeps) -> Result<Response, Problem> {
-    let Program { file, bytes, .. } = deps.installer.program().await.map_err(unreadable)?;
+    deps.installer.program().await.map(download).map_err(unreadable)
+}
+
+pub(super) fn download(Program { file, bytes, .. }: Program) -> Response {
     let body = Body::from_stream(ReaderStream::with_capacity(file.take(bytes), 64 << 10));
     let mime = "application/octet-stream".to_owned();
     let headers = [(header::CONTENT_TYPE, mime), (header::CONTENT_LENGTH, bytes.to_string())];
-    Ok((headers, body).into_response())
+    (headers, body).into_response()
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ mod found;
 pub mod hosts;
 mod http_sd;
 mod install;
+mod install_windows;
 mod jobs;
 mod pack_list;
 mod pack_update;
@@ -28,6 +29,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         exporters::routes,
         http_sd::routes,
         install::routes,
+        install_windows::routes,
         jobs::routes,
         pack_list::routes,
         pack_update::routes,

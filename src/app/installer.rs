@@ -1,11 +1,12 @@
 //! What this node gives machines that become hosts: the program that runs here. One that has the node inside
-//! is no agent, and nobody gets it.
+//! is no agent, and nobody gets it. Windows machines get the installer of their exporter.
 
 use super::listeners::PublicListener;
 use futures_util::future::BoxFuture;
-use std::{io, sync::Arc};
-use tokio::sync::OnceCell;
-use watchkeep_bundle::{Arch, embed};
+use std::{fs::File, io, path::PathBuf, sync::Arc};
+use tokio::sync::{Mutex, OnceCell};
+use watchkeep_bundle::{Arch, catalog::WINDOWS_EXPORTER, embed, sum};
+use watchkeep_upgrade::Intake;
 use watchkeep_web::deps::{Installer, Program};
 
 /// Leads to the running program also after its file was replaced.
@@ -17,11 +18,20 @@ pub(super) struct OwnProgram {
     /// Length and sum: the program that runs does not change.
     known: OnceCell<(u64, String)>,
     is_watchkeep: bool,
+    bundles: Intake,
+    /// Anybody may request it, so it is hashed once, and looked for by one request at a time.
+    for_windows: Arc<Mutex<Option<HashedFile>>>,
+}
+
+struct HashedFile {
+    path: PathBuf,
+    sha256: String,
+    bytes: u64,
 }
 
 impl OwnProgram {
-    pub(super) fn new(public: Arc<PublicListener>, is_watchkeep: bool) -> Self {
-        Self { public, known: OnceCell::new(), is_watchkeep }
+    pub(super) fn new(public: Arc<PublicListener>, is_watchkeep: bool, bundles: Intake) -> Self {
+        Self { public, known: OnceCell::new(), is_watchkeep, bundles, for_windows: Arc::default() }
     }
 
     async fn open(&self) -> io::Result<Program> {
@@ -43,6 +53,28 @@ impl OwnProgram {
     }
 }
 
+/// Blocking. An unpacked file never changes: another version has another path.
+fn windows_installer(
+    bundles: &Intake,
+    last: &mut Option<HashedFile>,
+) -> io::Result<Option<Program>> {
+    let installed = bundles.library().and_then(|library| library.install(WINDOWS_EXPORTER));
+    let installed = installed.map_err(io::Error::other)?;
+    let Some(path) = installed.and_then(|mut it| it.programs.remove(WINDOWS_EXPORTER)) else {
+        return Ok(None);
+    };
+    let file = File::open(&path)?.into();
+    let hashed = match last.take().filter(|it| it.path == path) {
+        Some(hashed) => hashed,
+        None => {
+            let (sha256, bytes) = sum::of_reader(&mut File::open(&path)?)?;
+            HashedFile { path, sha256, bytes }
+        }
+    };
+    let HashedFile { sha256, bytes, .. } = last.insert(hashed);
+    Ok(Some(Program { file, bytes: *bytes, sha256: sha256.clone(), arch: "amd64" }))
+}
+
 impl Installer for OwnProgram {
     fn program(&self) -> BoxFuture<'_, io::Result<Program>> {
         Box::pin(self.open())
@@ -51,12 +83,23 @@ impl Installer for OwnProgram {
     fn pin(&self) -> Option<String> {
         self.public.pin()
     }
+
+    fn certificate_pin(&self) -> Option<String> {
+        self.public.certificate_pin()
+    }
+
+    fn for_windows(&self) -> BoxFuture<'_, io::Result<Option<Program>>> {
+        Box::pin(async {
+            let mut last = Arc::clone(&self.for_windows).lock_owned().await;
+            let bundles = self.bundles.clone();
+            tokio::task::spawn_blocking(move || windows_installer(&bundles, &mut last)).await?
+        })
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use watchkeep_bundle::sum;
 
     #[test]
     fn the_own_program_has_a_length_and_a_sum() {

@@ -1,10 +1,12 @@
 //! Certificates and ports of a formed node: what components need to be reached and to reach.
 
 use super::{machine, options::NodeOptions};
+use data_encoding::BASE64;
 use rustls::{
     ServerConfig,
     pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject as _},
 };
+use sha2::{Digest as _, Sha256};
 use std::{
     net::IpAddr,
     path::{Path, PathBuf},
@@ -117,13 +119,13 @@ pub struct PublicListener {
     /// An own certificate was given: none of the cluster CA replaces it.
     pub own: bool,
     /// By what others can know the port; `None` without TLS.
-    pin: watch::Sender<Option<String>>,
+    certificate: watch::Sender<Option<CertificateDer<'static>>>,
     /// The address that the leader has.
     also: watch::Sender<Option<IpAddr>>,
 }
 
 /// How a port speaks TLS, and by what others can know it.
-type PortTls = (ServerConfig, Option<String>);
+type PortTls = (ServerConfig, Option<CertificateDer<'static>>);
 
 impl PublicListener {
     /// Plain, with the certificate of `[public]`, or self-signed until there is a CA.
@@ -133,11 +135,11 @@ impl PublicListener {
     pub fn open(options: &NodeOptions) -> Result<Self, ListenerError> {
         use super::conf::TlsMode;
         if options.public.tls == TlsMode::Off {
-            let pin = watch::Sender::new(None);
+            let certificate = watch::Sender::new(None);
             let also = watch::Sender::default();
-            return Ok(Self { tls: PublicTls::Off, swap: None, own: false, pin, also });
+            return Ok(Self { tls: PublicTls::Off, swap: None, own: false, certificate, also });
         }
-        let ((config, pin), own) = match (&options.public.cert, &options.public.key) {
+        let ((config, certificate), own) = match (&options.public.cert, &options.public.key) {
             (Some(cert), Some(key)) => (given(cert, key)?, true),
             _ => {
                 let names = [options.listen.to_string(), machine::loopback(options).to_string()];
@@ -147,9 +149,9 @@ impl PublicListener {
             }
         };
         let (swap, receiver) = watch::channel(Arc::new(config));
-        let pin = watch::Sender::new(pin);
+        let certificate = watch::Sender::new(certificate);
         let also = watch::Sender::default();
-        Ok(Self { tls: PublicTls::On(receiver), swap: Some(swap), own, pin, also })
+        Ok(Self { tls: PublicTls::On(receiver), swap: Some(swap), own, certificate, also })
     }
 
     /// Has the next certificate be good for an address that goes from node to node, too. Says whether
@@ -161,7 +163,13 @@ impl PublicListener {
     /// By what others can know the port, in the form of curl's `--pinnedpubkey`; `None` without TLS.
     #[must_use]
     pub fn pin(&self) -> Option<String> {
-        self.pin.borrow().clone()
+        self.certificate.borrow().as_ref().and_then(cert::public_key_pin)
+    }
+
+    /// SHA-256 of its certificate, in Base64; `None` without TLS.
+    #[must_use]
+    pub fn certificate_pin(&self) -> Option<String> {
+        self.certificate.borrow().as_ref().map(|der| BASE64.encode(&Sha256::digest(der)))
     }
 
     /// Goes over to a certificate of the cluster CA, unless an own one was given.
@@ -180,9 +188,9 @@ impl PublicListener {
         let role = Role::Public { names: name.into_iter().collect(), addresses };
         let path = data_dir.join("tls/public.pem");
         let issued = ensure_certificate(&path, &role, authority, None)?;
-        let (config, pin) = server_config(&issued, Some(authority))?;
+        let (config, certificate) = server_config(&issued, Some(authority))?;
         swap.send_replace(Arc::new(config));
-        self.pin.send_replace(pin);
+        self.certificate.send_replace(certificate);
         Ok(())
     }
 }
@@ -216,11 +224,11 @@ fn build(
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
 ) -> Result<PortTls, ListenerError> {
-    let pin = chain.first().and_then(cert::public_key_pin);
+    let certificate = chain.first().cloned();
     let mut config = ServerConfig::builder_with_provider(tls::provider())
         .with_safe_default_protocol_versions()
         .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, key))
         .map_err(TlsError::from)?;
     config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
-    Ok((config, pin))
+    Ok((config, certificate))
 }

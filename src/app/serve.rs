@@ -333,6 +333,7 @@ impl Node {
         tasks: &mut JoinSet<()>,
     ) {
         let current = self.current.subscribe();
+        let upgrades = self.intake();
         let deps = web::deps::Deps {
             node: self.me.id,
             store: self.store.clone(),
@@ -349,8 +350,9 @@ impl Node {
             installer: Arc::new(OwnProgram::new(
                 Arc::clone(&self.public),
                 self.options.embedded.is_none(),
+                upgrades.clone(),
             )),
-            upgrades: self.intake(),
+            upgrades,
             blocks: ReplicaBlocks {
                 me: self.me.id,
                 local: self.blocks.clone(),

@@ -15,6 +15,9 @@ use std::{
 use watchkeep_base::text_file;
 use watchkeep_model::Name;
 
+/// An installer that the nodes serve to Windows machines. No node or host can run it.
+pub const WINDOWS_EXPORTER: &str = "windows_exporter";
+
 #[derive(RustEmbed)]
 #[folder = "../../bundles/"]
 #[include = "*.toml"]
@@ -258,7 +261,8 @@ mod tests {
                 "redis_exporter",
                 "snmp_exporter",
                 "systemd_exporter",
-                "thanos"
+                "thanos",
+                "windows_exporter"
             ]
         );
         for entry in &entries {
@@ -285,7 +289,8 @@ mod tests {
             watchkeep_base::atomic_file::write(&dir.path().join("x.toml"), &bytes, 0o644).unwrap();
             let all = entries_with(Some(dir.path())).unwrap();
             assert_eq!(all.len(), entries().unwrap().len());
-            assert_eq!(all.last().unwrap().upstream.version, "9.9.9");
+            let thanos = all.iter().find(|entry| entry.name.as_str() == "thanos").unwrap();
+            assert_eq!(thanos.upstream.version, "9.9.9");
         }
         assert!(entries_with(Some(&dir.path().join("missing"))).is_err());
     }

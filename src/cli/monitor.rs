@@ -92,6 +92,9 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     if let Some(service) = &args.remove {
         return stop(common, args, &client, &format!("{services}/{}", part(service)));
     }
+    if name == "windows" && args.addresses.is_empty() && args.set.is_empty() {
+        return windows_line(common, &client);
+    }
     if pack["needs_name"] == true && args.name.is_none() {
         return Err(Stop::Usage(format!("give the {name} a name with --name")));
     }
@@ -122,6 +125,19 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     if name == "job" {
         output::talk(&format!("`watchkeep job {service}` shows the address that it has to call"));
     }
+    Ok(Exit::Done)
+}
+
+fn windows_line(common: &Common, client: &Client) -> Outcome {
+    let installer = client::run(client.get("/api/v1/host-installer", &[]))?;
+    let line = &installer["windows_line"];
+    match common.output {
+        Format::Table => output::line(line.as_str().unwrap_or_default())?,
+        Format::Json => output::json(&json!({ "line": line }))?,
+    }
+    output::talk(
+        "run it in PowerShell as administrator; it asks for an API token: see `watchkeep manual windows`",
+    );
     Ok(Exit::Done)
 }
 

@@ -110,6 +110,14 @@ impl Intake {
         Self { files, data_dir, believes, added, one: Arc::default() }
     }
 
+    /// The node's programs, under the keys that it trusts now. Blocking.
+    ///
+    /// # Errors
+    /// As [`Library::open`].
+    pub fn library(&self) -> Result<Library, BundleError> {
+        Library::open(&self.data_dir, (self.believes)())
+    }
+
     /// A name to write a file under.
     ///
     /// # Errors

@@ -116,7 +116,7 @@ pub trait Notify: Send + Sync + 'static {
     ) -> Result<Change, SecretError>;
 }
 
-/// The program of a node as a machine gets it that becomes a host.
+/// A program that a machine downloads from a node.
 pub struct Program {
     /// Holds it from the beginning on.
     pub file: tokio::fs::File,
@@ -135,6 +135,12 @@ pub trait Installer: Send + Sync + 'static {
 
     /// By what curl's `--pinnedpubkey` knows the public port; `None` where it speaks no TLS.
     fn pin(&self) -> Option<String>;
+
+    /// The same for PowerShell, which cannot get at the key's bytes: SHA-256 of the certificate, in Base64.
+    fn certificate_pin(&self) -> Option<String>;
+
+    /// The installer of `windows_exporter`; `None` while no bundle has brought it.
+    fn for_windows(&self) -> BoxFuture<'_, std::io::Result<Option<Program>>>;
 }
 
 /// Everything a formed node has.

@@ -15,7 +15,7 @@ use std::{
 use tokio::time::sleep;
 use watchkeep_dashboard::built_in;
 use watchkeep_model::language::Language;
-use watchkeep_pack::{FieldKind, MonitorType, Pack};
+use watchkeep_pack::{FieldKind, Pack};
 
 /// How far rules look back here.
 pub const SPAN: &str = "20s";
@@ -142,7 +142,7 @@ impl<'s> Watch<'s> {
     /// Fills the form in, as the portal does.
     fn monitor(&self, found: &BTreeMap<String, String>) {
         let name = &self.pack.name;
-        if self.pack.monitor.monitor_type == MonitorType::Machine {
+        if name.as_str() == "node" {
             self.put_host_in_project();
         }
         let mut secrets = String::new();

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 use std::collections::BTreeSet;
-use watchkeep_bundle::Arch;
+use watchkeep_bundle::{Arch, catalog::WINDOWS_EXPORTER};
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
@@ -33,7 +33,9 @@ pub(super) fn programs(
         Some(_) => &["thanos"],
     };
     let chosen = settings.bundles.download.iter().flatten().map(String::as_str);
-    let components = needed.chain(for_storage.iter().copied()).chain(chosen);
+    // The job comes with the first machine of the pack.
+    let for_windows = state.get(Kind::ScrapeJob, "windows").map(|_| WINDOWS_EXPORTER);
+    let components = needed.chain(for_storage.iter().copied()).chain(chosen).chain(for_windows);
     let mut programs: BTreeSet<Program> = components.map(|name| (name.to_owned(), own)).collect();
     let declared = state.of(Kind::Exporter).filter_map(|it| it.spec["program"].as_str());
     for name in declared.chain([HOST_EXPORTER]) {
@@ -75,6 +77,14 @@ mod tests {
         assert_eq!(always.len(), 4);
         let all = programs(&state, &Settings::of(&state), own, &hosts.iter().copied().collect());
         all.difference(&always).map(|(name, arch)| format!("{name} {arch}")).collect()
+    }
+
+    #[test]
+    fn the_installer_for_windows_comes_with_the_job_of_its_pack() {
+        let mut state = fixture::empty();
+        fixture::put(&mut state, Kind::ScrapeJob, "windows", json!({}));
+        let all = programs(&state, &Settings::default(), Arch::Arm64, &BTreeSet::new());
+        assert!(all.contains(&(WINDOWS_EXPORTER.to_owned(), Arch::Arm64)));
     }
 
     #[test]

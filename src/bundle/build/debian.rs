@@ -154,7 +154,7 @@ async fn try_suite(
         return Err(BundleError::NotFound { name: format!("package {absent} in {name}") });
     }
     (bench.say)(&format!(
-        "using Debian {name} from {mirror}. It has no Grafana, Thanos, Garage or systemd exporter, and \
+        "using Debian {name} from {mirror}. It has no Grafana, Thanos, Garage, systemd or Windows exporter, and \
          its programs need a recent glibc; --from upstream has all, for any Linux"
     ));
     Ok(Suite { name: name.to_owned(), mirror: mirror.to_owned(), packages })

@@ -31,6 +31,7 @@ use super::{
     install,
     library::{Accepted, Library},
     manifest::{Arch, Description, Install, Item, ItemKind, Manifest, Source},
+    pack::{self, PackFile},
     sign::CATALOGUE,
     sum, unpack, wkb,
 };
@@ -261,6 +262,17 @@ fn built(
         install: Install { description, ..install },
     };
     Ok(Built { item, archive: archive.to_owned() })
+}
+
+/// A release's file as a blob: one that is the program itself is packed.
+fn as_archive(bench: &Bench<'_>, entry: &Entry, version: &str, file: PathBuf) -> Result<PathBuf> {
+    if !entry.upstream.is_program {
+        return Ok(file);
+    }
+    let program = |path: &String| (path.clone(), PackFile { from: file.clone(), executable: true });
+    let packed = bench.work.path(&format!("{}-{version}.tar.gz", entry.name));
+    pack::tar_gz(&packed, &entry.upstream.programs.values().map(program).collect())?;
+    Ok(packed)
 }
 
 /// How an archive in upstream's layout is installed.

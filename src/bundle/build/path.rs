@@ -6,12 +6,13 @@
 //!
 //! The last two do not say which version they are: it must be given, unless the entry lies in a folder.
 
-use super::{Bench, Built, built, upstream_install};
+use super::{Bench, Built, as_archive, built, upstream_install};
 use crate::{
     catalog::Entry,
     error::{BundleError, Result, io_error},
     manifest::{Arch, Source},
     pack::{self, PackFile},
+    sum,
 };
 use std::{
     collections::BTreeMap,
@@ -49,16 +50,18 @@ fn archives(bench: &Bench<'_>, entry: &Entry, files: &[PathBuf]) -> Result<Vec<B
     for path in files {
         let file = path.file_name().unwrap_or_default().to_string_lossy();
         let Some(version) = version_in(template, &file, bench.arch) else { continue };
-        let source = Source::Path { file: file.to_string() };
-        let one = built(entry, version, bench.arch, source, upstream_install(entry), path)?;
         let pinned = entry.archive(Some(version), bench.arch).ok();
-        if let Some(expected) = pinned.and_then(|(archive, ..)| archive.sha256.clone())
-            && expected != one.item.sha256
-        {
-            let (what, found) = (path.display().to_string(), one.item.sha256);
-            return Err(BundleError::WrongSum { what, expected, found });
+        if let Some(expected) = pinned.and_then(|(archive, ..)| archive.sha256.clone()) {
+            let found = fs::File::open(path).and_then(|mut file| sum::of_reader(&mut file));
+            let (found, _) = found.map_err(io_error("read", path))?;
+            if found != expected {
+                let what = path.display().to_string();
+                return Err(BundleError::WrongSum { what, expected, found });
+            }
         }
-        items.push(one);
+        let source = Source::Path { file: file.to_string() };
+        let archive = as_archive(bench, entry, version, path.clone())?;
+        items.push(built(entry, version, bench.arch, source, upstream_install(entry), &archive)?);
     }
     Ok(items)
 }

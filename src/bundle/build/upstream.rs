@@ -1,11 +1,10 @@
 //! Items from the projects' own releases, whose archives are taken as they are.
 
-use super::{Bench, Built, OnProgress, built, upstream_install};
+use super::{Bench, Built, OnProgress, as_archive, built, upstream_install};
 use crate::{
     catalog::{Archive, Entry},
     error::{BundleError, Result},
     manifest::{Item, NOT_PINNED, Source},
-    pack::{self, PackFile},
     sum,
 };
 use reqwest::Url;
@@ -59,14 +58,8 @@ pub(super) async fn item(
         _ => sum_of_release(bench, entry, archive, &url, sums_url).await?,
     };
     let urls = [bench.network.source_of(&url)];
-    let mut file = bench.downloads.pinned(&urls, &sha256, None, on_progress).await?;
-    if entry.upstream.is_program {
-        let program =
-            |path: &String| (path.clone(), PackFile { from: file.clone(), executable: true });
-        let packed = bench.work.path(&format!("{}.tar.gz", entry.name));
-        pack::tar_gz(&packed, &entry.upstream.programs.values().map(program).collect())?;
-        file = packed;
-    }
+    let file = bench.downloads.pinned(&urls, &sha256, None, on_progress).await?;
+    let file = as_archive(bench, entry, &archive.version, file)?;
     let mut install = upstream_install(entry);
     install.traits.extend(archive.sha256.is_none().then(|| NOT_PINNED.to_owned()));
     built(entry, &archive.version, archive.arch, source, install, &file)

@@ -9,6 +9,8 @@ use watchkeep_model::maintenance::Window;
 
 /// As in the rules of the pack `node`.
 const REAL_DISKS: &str = r#"fstype!~"tmpfs|ramfs|devtmpfs|squashfs|iso9660|nsfs|fuse.*""#;
+/// As in those of the pack `windows`: volumes without a letter are for booting and recovery, and full by nature.
+const WINDOWS_DISKS: &str = r#"volume!~"HarddiskVolume.*""#;
 /// The processors' use is averaged over this time at least, for the peak too.
 const CPU_WINDOW_MS: u64 = 300_000;
 /// A longer period gets longer windows.
@@ -88,7 +90,8 @@ impl History<'_> {
 
 fn idle(only: &str, window_ms: u64) -> String {
     format!(
-        r#"avg without (cpu, mode) (rate(node_cpu_seconds_total{{mode="idle",{only}}}[{window_ms}ms]))"#
+        r#"avg without (cpu, mode) (rate(node_cpu_seconds_total{{mode="idle",{only}}}[{window_ms}ms]))
+        or avg without (core, mode) (rate(windows_cpu_time_total{{mode="idle",{only}}}[{window_ms}ms]))"#
     )
 }
 
@@ -96,16 +99,28 @@ fn idle(only: &str, window_ms: u64) -> String {
 fn free(only: &str, cpu: String, read: &dyn Fn(String) -> String) -> [(&'static str, String); 3] {
     let memory = |metric: &str| read(format!("node_memory_{metric}_bytes{{{only}}}"));
     let disk = |metric: &str| read(format!("node_filesystem_{metric}{{{REAL_DISKS},{only}}}"));
+    let windows = |metric: &str| read(format!("windows_{metric}_bytes{{{WINDOWS_DISKS},{only}}}"));
     [
         ("cpu", cpu),
-        ("memory", format!("{} / {}", memory("MemAvailable"), memory("MemTotal"))),
+        (
+            "memory",
+            format!(
+                "{} / {} or {} / {}",
+                memory("MemAvailable"),
+                memory("MemTotal"),
+                windows("memory_available"),
+                windows("memory_physical_total")
+            ),
+        ),
         (
             "disk",
             format!(
-                "{} / {} and {} == 0",
+                "{} / {} and {} == 0 or {} / {}",
                 disk("avail_bytes"),
                 disk("size_bytes"),
-                disk("readonly")
+                disk("readonly"),
+                windows("logical_disk_free"),
+                windows("logical_disk_size")
             ),
         ),
     ]

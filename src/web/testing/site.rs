@@ -54,6 +54,14 @@ impl Installer for FakeInstaller {
     fn pin(&self) -> Option<String> {
         Some("sha256//AbC=".into())
     }
+
+    fn certificate_pin(&self) -> Option<String> {
+        Some("DeF=".into())
+    }
+
+    fn for_windows(&self) -> BoxFuture<'_, std::io::Result<Option<Program>>> {
+        async { self.program().await.map(Some) }.boxed()
+    }
 }
 
 fn lookup() -> Lookup {

@@ -8,6 +8,7 @@ mod night;
 mod pack;
 mod router;
 mod site;
+mod windows;
 
 use crate::harness::{machine::Machine, program, wait::eventually};
 use site::{PATIENCE, Site, run};

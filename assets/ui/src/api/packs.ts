@@ -92,3 +92,11 @@ export function foreseeUpdate(pack: string): Promise<Plan> {
 export function updatePack(pack: string, why: string): Promise<Done> {
   return write("POST", updatePath(pack), { headers: reason(why) });
 }
+
+/** The line for PowerShell; no `pin` where the node speaks no TLS. Administrators only. */
+export const windowsInstaller = () =>
+  queryOptions({
+    queryKey: ["members", "installer"],
+    queryFn: ({ signal }) =>
+      get<{ windows_line: string; pin?: string | null }>("/api/v1/host-installer", {}, signal),
+  });

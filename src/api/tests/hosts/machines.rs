@@ -224,6 +224,23 @@ async fn what_was_found_and_is_refused_is_said_on_the_host_until_it_is_monitored
 }
 
 #[tokio::test]
+async fn any_node_gives_windows_machines_the_script_and_the_installer() {
+    let site = site().await;
+    site.is_member().await;
+    let admin = site.cookie("admin").await;
+    let told = site.call(&admin, "GET", "/api/v1/host-installer", Value::Null).await.json();
+    let line = told["windows_line"].as_str().unwrap();
+    assert!(line.contains("$u='https://10.9.8.7:8420';$p='DeF=';"), "{line}");
+    assert!(line.ends_with(" -Nodes '10.9.8.7'") && !line.contains('\n'), "{line}");
+
+    let installer = get(&site.router, "/install/windows_exporter.msi").await.body;
+    let script = String::from_utf8(get(&site.router, "/install/windows").await.body).unwrap();
+    assert!(
+        script.contains(&format!("$sha256 = '{}'", watchkeep_bundle::sum::of_bytes(&installer)))
+    );
+}
+
+#[tokio::test]
 async fn any_node_gives_machines_the_script_and_the_program() {
     let site = site().await;
     site.is_member().await;

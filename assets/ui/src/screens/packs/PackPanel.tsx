@@ -21,6 +21,7 @@ import { type Given, kindOf } from "./draft";
 import { PackForm } from "./PackForm";
 import style from "./Packs.module.css";
 import { PackUpdate } from "./PackUpdate";
+import { WindowsLine } from "./WindowsLine";
 
 const PackManual = lazy(() => import("./PackManual"));
 
@@ -85,6 +86,7 @@ function Content({ pack, given, formOnly = false, close }: Omit<PackPanelProps, 
           <PackManual text={pack.manual} />
         </Suspense>
       </Fold>
+      {pack.name === "windows" ? <WindowsLine /> : null}
       {may ? (
         <>
           <h3 className={panel.section}>{t("packs.new")}</h3>
