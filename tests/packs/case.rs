@@ -3,7 +3,8 @@
 use serde::Deserialize;
 use std::{collections::BTreeMap, fs, path::Path};
 
-/// Scripts are bash's and run in the home folder of the machine. `$ADDRESS` is its address; `run PROGRAM …`
+/// Scripts are bash's and run in the home folder of the machine. `$ADDRESS` is its address; `$SERVER` is
+/// what `scripts/packs` has made of a `conda.txt` or `pom.xml` in `tests/packs/NAME`; `run PROGRAM …`
 /// starts something that goes on; `stop [SIGNAL] PID` returns once the process has ended.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -45,6 +46,9 @@ pub struct Service {
     pub name: Option<String>,
     #[serde(default)]
     pub set: BTreeMap<String, String>,
+    /// Fields that get the content of a file in the machine's folder.
+    #[serde(default)]
+    pub files: BTreeMap<String, String>,
 }
 
 /// Something that goes wrong.
@@ -58,6 +62,7 @@ pub struct Fault {
     pub reason: Option<String>,
     #[serde(rename = "do")]
     pub script: String,
+    /// After it the alerts must resolve. Empty for a fault that passes by itself.
     #[serde(default)]
     pub undo: Option<String>,
 }

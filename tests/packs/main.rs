@@ -7,7 +7,7 @@
 //!                                             faults, one after the other ─► alerts ─► panels
 //!                                                      the last one ─► down in every view
 //! ```
-//! All machines live at the same time, on one wire with one node. Rules fire after minutes, which nobody
+//! The machines of a round live at the same time, on one wire with one node. Rules fire after minutes, which nobody
 //! waits for here: in the store of this run they have no `for` and look back over [`watch::SPAN`].
 
 #![allow(clippy::unwrap_used, reason = "a harness that fails should say so loudly")]
@@ -42,6 +42,8 @@ use watchkeep_pack::{self as pack, Pack};
 
 /// Packs without a server of their own; `tests/it` has their faults.
 const IN_SYSTEM_TESTS: [&str; 3] = ["job", "check", "containers"];
+/// They have a round of their own: beside all the others, two cores would not answer scrapes in time.
+const HEAVY: [&str; 4] = ["java", "elasticsearch", "mongodb", "kafka"];
 
 /// Real servers, real faults. Needs root, and says so when it has to skip.
 #[derive(Debug, Parser)]
@@ -66,13 +68,17 @@ async fn main() -> ExitCode {
     };
     let wanted: Vec<&'static Pack> =
         pack::built_in::all().iter().map(|pack| &**pack).filter(is_wanted).collect();
-    let site = Site::for_many("127-packs", 1).await;
-    declare(&site).await;
-    if all(&site, &wanted) {
-        return ExitCode::SUCCESS;
+    let rounds: (Vec<_>, Vec<_>) = wanted.iter().partition(|it| !HEAVY.contains(&it.name.as_str()));
+    let mut code = ExitCode::SUCCESS;
+    for packs in [rounds.0, rounds.1].iter().filter(|packs| !packs.is_empty()) {
+        let site = Site::for_many("127-packs", 1).await;
+        declare(&site).await;
+        if !all(&site, packs) {
+            eprintln!("--- end of the log of the node ---\n{}", ending(&site.node.log()));
+            code = ExitCode::FAILURE;
+        }
     }
-    eprintln!("--- end of the log of the node ---\n{}", ending(&site.node.log()));
-    ExitCode::FAILURE
+    code
 }
 
 /// What all of them need.

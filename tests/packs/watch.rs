@@ -65,7 +65,9 @@ impl<'s> Watch<'s> {
 
     /// Runs a script on the machine. What it leaves behind goes on.
     fn script(&self, script: &str) {
-        let text = format!("export ADDRESS={}\n{PRELUDE}\n{script}\n", self.address);
+        let server = format!("$WATCHKEEP_TEST_OTHER_SERVERS/{}", self.pack.name);
+        let text =
+            format!("export ADDRESS={} SERVER={server}\n{PRELUDE}\n{script}\n", self.address);
         fs::write(self.machine.home.join("script.sh"), text).unwrap();
         // Not to us: whatever goes on would keep our end open.
         let line = format!(
@@ -163,6 +165,8 @@ impl<'s> Watch<'s> {
             }
             let set = service.set.iter().map(|(field, text)| (field.clone(), self.fill(text)));
             values.extend(set);
+            let read = |file| fs::read_to_string(self.machine.home.join(file)).unwrap();
+            values.extend(service.files.iter().map(|(field, file)| (field.clone(), read(file))));
             let set: Vec<String> =
                 values.iter().map(|(field, value)| format!(" --set '{field}={value}'")).collect();
             let called =
@@ -252,12 +256,12 @@ impl<'s> Watch<'s> {
             let matchers = format!("alertname=\"{alert}\",alertstate=\"firing\",");
             self.of_machine("ALERTS", &matchers)
         };
+        let is_quiet = async |alert: &str| {
+            let found = self.asks(&firing(alert)).await?;
+            if found.is_empty() { Ok(()) } else { Err(format!("{alert}: {found:?}")) }
+        };
         for alert in &fault.fires {
-            eventually("all to be well", PATIENCE, || async {
-                let early = self.asks(&firing(alert)).await?;
-                if early.is_empty() { Ok(()) } else { Err(format!("{alert}: {early:?}")) }
-            })
-            .await;
+            eventually("all to be well", PATIENCE, || is_quiet(alert)).await;
         }
         let began = Instant::now();
         self.script(&fault.script);
@@ -284,8 +288,11 @@ impl<'s> Watch<'s> {
             })
             .await;
         }
-        if let Some(script) = &fault.undo {
-            self.script(script);
+        let Some(script) = &fault.undo else { return };
+        self.script(script);
+        for alert in &fault.fires {
+            eventually("the alert to resolve", PATIENCE, || is_quiet(alert)).await;
+            println!("{}: {alert} resolved", self.pack.name);
         }
     }
 
