@@ -250,6 +250,7 @@ mod tests {
                 "alertmanager",
                 "apache_exporter",
                 "blackbox_exporter",
+                "elasticsearch_exporter",
                 "garage",
                 "grafana",
                 "mysqld_exporter",

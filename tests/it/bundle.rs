@@ -70,14 +70,14 @@ async fn a_bundle_of_debian_packages_is_built_signed_carried_installed_and_runs(
         said.lock().unwrap().push(line.to_owned());
     };
     let manifest = build(request(Origin::Debian(debian()), bundle.clone()), &say).await.unwrap();
-    assert_eq!(manifest.items.len(), 11);
+    assert_eq!(manifest.items.len(), 12);
     assert!(said.lock().unwrap().iter().any(|line| line.starts_with("using Debian ")));
 
     let key = SecretKey::generate().unwrap();
     Bundle::inspect(&bundle).unwrap().sign_to(&key, &bundle).unwrap();
     let trust = Trust { keys: vec![key.public()], allow_unsigned: false };
     let library = Library::open(&dir.path().join("data"), trust).unwrap();
-    assert_eq!(library.import(&bundle, false).unwrap().added.len(), 11);
+    assert_eq!(library.import(&bundle, false).unwrap().added.len(), 12);
 
     for item in &manifest.items {
         let installed = library.install(item.name.as_str()).unwrap().unwrap();
