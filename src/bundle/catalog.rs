@@ -253,6 +253,7 @@ mod tests {
                 "elasticsearch_exporter",
                 "garage",
                 "grafana",
+                "mongodb_exporter",
                 "mysqld_exporter",
                 "nginx_exporter",
                 "node_exporter",
