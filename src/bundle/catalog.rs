@@ -253,6 +253,7 @@ mod tests {
                 "elasticsearch_exporter",
                 "garage",
                 "grafana",
+                "kafka_exporter",
                 "mongodb_exporter",
                 "mysqld_exporter",
                 "nginx_exporter",

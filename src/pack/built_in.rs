@@ -12,7 +12,7 @@ macro_rules! files {
 /// In the order in which they are shown.
 pub(crate) static FILES: &[(&str, &str)] = &files!(
     "node" "windows" "http" "job" "tcp" "icmp" "dns" "certificate" "mysqld" "postgres" "redis"
-    "mongodb" "elasticsearch" "nginx" "apache" "haproxy" "rabbitmq" "java" "process"
+    "mongodb" "elasticsearch" "nginx" "apache" "haproxy" "rabbitmq" "kafka" "java" "process"
     "systemd" "check" "containers" "snmp"
 );
 

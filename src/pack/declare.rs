@@ -7,7 +7,7 @@ use super::{
 use serde_json::{Map, Value};
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
-    Name, label::Labels, language::Language, name::NameError, resource::Declared,
+    Kind, Name, label::Labels, language::Language, name::NameError, resource::Declared,
 };
 
 /// Label of all objects that a pack declared: its name.
@@ -100,8 +100,22 @@ impl Template {
         let name = fill_text(&self.name, answers).filter(|_| is_needed);
         let Some(name) = name else { return Ok(None) };
         let spec = fill(&language.spoken(&self.spec), answers);
-        let spec = spec.unwrap_or_else(|| Value::Object(Map::new()));
+        let mut spec = spec.unwrap_or_else(|| Value::Object(Map::new()));
+        if self.kind == Kind::Exporter {
+            write_switches(&mut spec);
+        }
         Ok(Some(Declared { kind: self.kind, name: name.parse()?, labels, spec }))
+    }
+}
+
+/// A flag of the form becomes `true`, and a mapping with only a `when` becomes `{}`. An exporter's switch is an empty
+/// text, which no field can give: what has an empty field in it is left out.
+fn write_switches(exporter: &mut Value) {
+    let parameters = exporter.get_mut("parameters").and_then(Value::as_object_mut);
+    for value in parameters.into_iter().flat_map(Map::values_mut) {
+        if *value == true || value.as_object().is_some_and(Map::is_empty) {
+            *value = "".into();
+        }
     }
 }
 
@@ -117,6 +131,23 @@ fn plain(place: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn a_switch_of_an_exporter_follows_the_form() {
+        let parameters = |values: Value, password: &str| {
+            let pack = crate::built_in::get("kafka").unwrap();
+            let secrets = [("password".to_owned(), Secret::new(password.to_owned()))].into();
+            let answers = pack.answers(serde_json::from_value(values).unwrap(), secrets).unwrap();
+            let made = pack.declare(&"mq".parse().unwrap(), answers, Language::En).unwrap();
+            let parameters = &made.own.last().unwrap().spec["parameters"];
+            ["sasl.enabled", "tls.enabled"].map(|it| parameters.get(it).cloned())
+        };
+        let (on, hosts) = (Some(Value::from("")), "mq-1");
+        assert_eq!(parameters(json!({"hosts": hosts, "tls": "false"}), ""), [None, None]);
+        assert_eq!(parameters(json!({"hosts": hosts, "tls": "true"}), ""), [None, on.clone()]);
+        assert_eq!(parameters(json!({"hosts": hosts, "user": "ann"}), "x"), [on, None]);
+    }
 
     #[test]
     fn a_place_becomes_a_part_of_a_name() {

@@ -212,6 +212,9 @@ mod tests {
         assert_eq!(said(&[("docker-proxy", 5432), ("docker-proxy", 8080)]).len(), 1);
         let rabbit = said(&[("beam.smp", 5672), ("beam.smp", 25672)]);
         assert_eq!(rabbit, [r#"rabbitmq 5672 {"targets": "10.0.0.7:15692"}"#]);
+        let java = said(&[("java", 8080), ("java", 9092), ("java", 9200), ("java", 9300)]);
+        let search = r#"elasticsearch 9200 {"address": "http://127.0.0.1:9200"}"#;
+        assert_eq!(java, [search, r#"kafka 9092 {"address": "127.0.0.1:9092"}"#]);
         assert_eq!(said(&[("beam.smp", 5222), ("java", 3306), ("docker-proxy", 80)]), [""; 0]);
     }
 }

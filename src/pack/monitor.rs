@@ -13,6 +13,9 @@ pub struct MonitorSpec {
     /// The metric that is 1 while the thing is up. None = a successful scrape shows that.
     #[serde(default)]
     pub up: Option<String>,
+    /// `up` is a count, such as of brokers: anything above 0 is up.
+    #[serde(default)]
+    pub counts: bool,
     /// Set if `up` counts processes instead: the label that names their program. Each program needs one at least.
     #[serde(default)]
     pub program_label: Option<String>,

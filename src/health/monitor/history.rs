@@ -206,13 +206,14 @@ fn check_parts(monitors: &[&Status<'_>], packs: &Packs, range_ms: u64) -> Parts 
     wanted.into_iter().map(part).collect()
 }
 
-/// A range vector with 1 for up and 0 for down. Counts of processes become that in a subquery.
+/// A range vector with 1 for up and 0 for down. Counts become that in a subquery.
 fn results(packs: &Packs, metric: &str, only: &str, range_ms: u64) -> String {
     let mut monitors = packs.iter().map(|pack| &pack.monitor);
     let monitor = monitors.find(|it| it.up.as_deref() == Some(metric));
-    let Some(label) = monitor.and_then(|it| it.program_label.as_ref()) else {
+    let Some(monitor) = monitor.filter(|it| it.counts || it.program_label.is_some()) else {
         return format!("{metric}{{{only}}}[{range_ms}ms]");
     };
+    let label = monitor.program_label.as_deref().unwrap_or_default();
     let step_ms = (range_ms / SUBQUERY_STEPS).clamp(1_000, 60_000);
     format!("min without ({label}) ({metric}{{{only}}} > bool 0)[{range_ms}ms:{step_ms}ms]")
 }
@@ -257,6 +258,16 @@ fn day(status: &Status<'_>, samples: &Samples, start: UnixMs, windows: &[Vec<Win
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn three_brokers_are_up_once() {
+        let of = |metric| results(&Packs::default(), metric, "", 120_000);
+        assert_eq!(
+            of("kafka_brokers"),
+            "min without () (kafka_brokers{} > bool 0)[120000ms:1000ms]"
+        );
+        assert_eq!(of("redis_up"), "redis_up{}[120000ms]");
+    }
 
     #[test]
     fn overlapping_windows_are_left_out_once() {

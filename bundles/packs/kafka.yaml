@@ -1,0 +1,263 @@
+# Metrics: kafka_exporter 1.9, which reads the whole cluster through one broker.
+name: kafka
+title: {en: Kafka, zh: Kafka}
+monitor: {type: service, up: kafka_brokers, counts: true, alert: KafkaDown}
+about:
+  en: Whether the cluster responds, partitions without a leader or replicas, and consumer lag. Not yet tested with the real exporter.
+  zh: 集群是否可用、没有主副本或副本不足的分区，以及消费延迟。尚未用真实的采集器测试。
+
+fields:
+  - name: hosts
+    type: hosts
+    title: {en: Hosts, zh: 主机}
+    help: {en: One is enough for a cluster. The exporter is installed there., zh: 每个集群一台即可，采集器会安装在该主机上。}
+  - name: address
+    title: {en: Address of a broker, zh: Broker 地址}
+    help: {en: As seen from the host., zh: 从该主机访问的地址。}
+    default: 127.0.0.1:9092
+  - name: user
+    title: {en: Account, zh: 账号}
+    optional: true
+    needs: password
+  - name: password
+    type: secret
+    title: {en: Password, zh: 密码}
+    help: {en: Empty without SASL., zh: 未启用 SASL 时留空。}
+    optional: true
+    needs: user
+  - name: project
+    type: project
+    title: {en: Project, zh: 项目}
+    optional: true
+  - name: mechanism
+    title: {en: SASL mechanism, zh: SASL 机制}
+    choices: [plain, scram-sha256, scram-sha512]
+    default: plain
+    advanced: true
+  - name: tls
+    type: flag
+    title: {en: TLS, zh: TLS}
+    optional: true
+    advanced: true
+  - name: ca
+    type: lines
+    title: {en: Own certificate authority, zh: 自有证书颁发机构}
+    help: {en: "Its certificate, as PEM text.", zh: "该机构的证书，PEM 格式。"}
+    optional: true
+    advanced: true
+    needs: tls
+
+finds: {perhaps: [java], port: 9092, fills: {address: "${address}"}}
+
+own:
+  - kind: secret
+    name: "${name}"
+    when: password
+    spec:
+      title: {en: "Password for ${name}", zh: "${name} 的密码"}
+      project: "${project}"
+    value: "${password}"
+  - kind: secret
+    name: "${name}-ca"
+    when: ca
+    spec: {project: "${project}"}
+    value: "${ca}"
+  - kind: exporter
+    name: "${name}"
+    spec:
+      program: kafka_exporter
+      hosts: "${hosts}"
+      parameters:
+        kafka.server: "${address}"
+        sasl.enabled: {when: password}
+        sasl.username: "${user}"
+        sasl.mechanism: "${mechanism}"
+        tls.enabled: "${tls}"
+      secrets:
+        - {when: password, secret: "${name}", variable: SASL_USER_PASSWORD}
+        - {when: ca, secret: "${name}-ca", parameter: tls.ca-file}
+      project: "${project}"
+
+shared:
+  - kind: rule-group
+    name: kafka
+    spec:
+      title: {en: Kafka, zh: Kafka}
+      rules:
+        - alert: KafkaDown
+          # The exporter does not start without a broker.
+          expr: kafka_brokers == 0 or up{job="kafka_exporter"} == 0
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: {en: "Kafka cannot be reached from {{ $labels.instance }}", zh: "无法从 {{ $labels.instance }} 连接 Kafka"}
+        - alert: KafkaPartitionsOffline
+          # A partition without a leader has no series for one.
+          expr: >-
+            (kafka_topic_partitions - count without (partition) (kafka_topic_partition_leader) or kafka_topic_partitions) > 0
+            and ignoring (topic) kafka_brokers > 0
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary:
+              en: "Partitions of {{ $labels.topic }} without a leader: {{ $value }} (Kafka at {{ $labels.instance }})"
+              zh: "{{ $labels.topic }} 有 {{ $value }} 个分区没有主副本（{{ $labels.instance }} 的 Kafka）"
+        - alert: KafkaUnderReplicated
+          expr: sum without (topic, partition) (kafka_topic_partition_under_replicated_partition) > 0
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary:
+              en: "Partitions with replicas out of sync: {{ $value }} (Kafka at {{ $labels.instance }})"
+              zh: "有 {{ $value }} 个分区的副本不同步（{{ $labels.instance }} 的 Kafka）"
+        - alert: KafkaConsumerLag
+          # A group that is catching up is no fault.
+          expr: kafka_consumergroup_lag_sum > 1000 and deriv(kafka_consumergroup_lag_sum[15m]) > 0
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary:
+              en: '{{ $labels.consumergroup }} is {{ $value | printf "%.0f" }} messages behind in {{ $labels.topic }}, and the lag grows (Kafka at {{ $labels.instance }})'
+              zh: '{{ $labels.consumergroup }} 在 {{ $labels.topic }} 上落后 {{ $value | printf "%.0f" }} 条消息，并且还在增加（{{ $labels.instance }} 的 Kafka）'
+  - kind: dashboard
+    name: kafka
+    spec:
+      title: {en: Kafka, zh: Kafka}
+      description: {en: "Brokers, messages and consumers of all Kafka clusters.", zh: 所有 Kafka 集群的 Broker、消息和消费者。}
+      tags: [kafka_exporter]
+      schemaVersion: 39
+      refresh: 1m
+      time: {from: now-6h, to: now}
+      templating:
+        list:
+          - {type: query, name: project, label: {en: Project, zh: 项目}, query: 'label_values(kafka_brokers, project)',
+             refresh: 2, sort: 1, multi: true, includeAll: true, allValue: '.*', current: &all {text: {en: All, zh: 全部}, value: $__all}}
+          - {type: query, name: instance, label: {en: Host, zh: 主机}, query: 'label_values(kafka_brokers{project=~"$project"}, instance)',
+             refresh: 2, sort: 1, multi: true, includeAll: true, allValue: '.*', current: *all}
+      panels:
+        - id: 1
+          type: timeseries
+          title: {en: Brokers, zh: Broker 数}
+          gridPos: {x: 0, "y": 0, w: 12, h: 8}
+          fieldConfig: {defaults: {unit: none, min: 0}}
+          targets:
+            - {refId: A, legendFormat: '{{instance}}', expr: 'kafka_brokers{project=~"$project",instance=~"$instance"}'}
+        - id: 2
+          type: timeseries
+          title: {en: Under-replicated partitions, zh: 副本不足的分区}
+          gridPos: {x: 12, "y": 0, w: 12, h: 8}
+          fieldConfig: {defaults: {unit: none, min: 0}}
+          targets:
+            - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (kafka_topic_partition_under_replicated_partition{project=~"$project",instance=~"$instance"})'}
+        - id: 3
+          type: timeseries
+          title: {en: Produced per second, zh: 每秒生产的消息}
+          gridPos: {x: 0, "y": 8, w: 12, h: 8}
+          fieldConfig: {defaults: {unit: short, min: 0}}
+          targets:
+            - {refId: A, legendFormat: '{{topic}}', expr: 'sum by (topic) (rate(kafka_topic_partition_current_offset{topic!~"__.*",project=~"$project",instance=~"$instance"}[$__rate_interval]))'}
+        - id: 4
+          type: timeseries
+          title: {en: Consumed per second, zh: 每秒消费的消息}
+          gridPos: {x: 12, "y": 8, w: 12, h: 8}
+          fieldConfig: {defaults: {unit: short, min: 0}}
+          targets:
+            - {refId: A, legendFormat: '{{consumergroup}}', expr: 'sum by (consumergroup) (rate(kafka_consumergroup_current_offset{project=~"$project",instance=~"$instance"}[$__rate_interval]))'}
+        - id: 5
+          type: timeseries
+          title: {en: Consumer lag, zh: 消费延迟}
+          gridPos: {x: 0, "y": 16, w: 12, h: 8}
+          fieldConfig: {defaults: {unit: short, min: 0}}
+          targets:
+            - {refId: A, legendFormat: '{{consumergroup}} {{topic}}', expr: 'kafka_consumergroup_lag_sum{project=~"$project",instance=~"$instance"}'}
+        - id: 6
+          type: timeseries
+          title: {en: Consumers, zh: 消费者数}
+          gridPos: {x: 12, "y": 16, w: 12, h: 8}
+          fieldConfig: {defaults: {unit: none, min: 0}}
+          targets:
+            - {refId: A, legendFormat: '{{consumergroup}}', expr: 'kafka_consumergroup_members{project=~"$project",instance=~"$instance"}'}
+
+tests:
+  - name: a healthy cluster with a group that catches up
+    interval: 1m
+    input_series:
+      - {series: 'kafka_brokers{instance="a"}', values: "3x40"}
+      - {series: 'kafka_topic_partitions{instance="a",topic="t"}', values: "1x40"}
+      - {series: 'kafka_topic_partition_leader{instance="a",topic="t",partition="0"}', values: "0x40"}
+      - {series: 'kafka_consumergroup_lag_sum{instance="a"}', values: "9000-10x40"}
+    promql_expr_test: [{expr: ALERTS, eval_time: 30m, exp_samples: []}]
+  - name: each rule fires
+    interval: 1m
+    input_series:
+      - {series: 'kafka_brokers{instance="a"}', values: "2x40"}
+      - {series: 'kafka_topic_partitions{instance="a",topic="t"}', values: "3x40"}
+      - {series: 'kafka_topic_partition_leader{instance="a",topic="t",partition="0"}', values: "1x40"}
+      - {series: 'kafka_topic_partition_under_replicated_partition{instance="a",topic="t"}', values: "1x40"}
+      - {series: 'kafka_consumergroup_lag_sum{instance="a",consumergroup="g",topic="t"}', values: "2000+10x40"}
+      - {series: 'kafka_brokers{instance="b"}', values: "0x40"}
+      - {series: 'kafka_topic_partitions{instance="b",topic="t"}', values: "3x40"}
+      - {series: 'up{job="kafka_exporter",instance="c"}', values: "0x40"}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: KafkaDown
+        exp_alerts:
+          - {exp_labels: {severity: critical, instance: b}, exp_annotations: {summary: Kafka cannot be reached from b}}
+          - {exp_labels: {severity: critical, job: kafka_exporter, instance: c}, exp_annotations: {summary: Kafka cannot be reached from c}}
+      - eval_time: 30m
+        alertname: KafkaPartitionsOffline
+        exp_alerts: [{exp_labels: {severity: critical, instance: a, topic: t}, exp_annotations: {summary: "Partitions of t without a leader: 2 (Kafka at a)"}}]
+      - eval_time: 30m
+        alertname: KafkaUnderReplicated
+        exp_alerts: [{exp_labels: {severity: warning, instance: a}, exp_annotations: {summary: "Partitions with replicas out of sync: 1 (Kafka at a)"}}]
+      - eval_time: 30m
+        alertname: KafkaConsumerLag
+        exp_alerts: [{exp_labels: {severity: warning, instance: a, consumergroup: g, topic: t}, exp_annotations: {summary: "g is 2300 messages behind in t, and the lag grows (Kafka at a)"}}]
+
+manual:
+  en: |
+    # Kafka
+
+    One exporter reads the whole cluster. Its host must reach every broker at the address that the broker advertises.
+    The cluster is up while one broker responds.
+
+    ```
+    watchkeep monitor kafka --host mq-1
+    ```
+
+    With SASL, give it an account that may describe the cluster, all topics and all groups. The command asks for the password.
+
+    ```
+    watchkeep monitor kafka --host mq-1 --set user=exporter --set mechanism=scram-sha512 --set tls=true
+    ```
+
+    | if it does not work | what to do |
+    | --- | --- |
+    | the cluster has no `kafka_exporter` | Debian's packages lack it: `watchkeep bundle build --from upstream --only kafka_exporter` |
+    | the exporter keeps ending | it starts only if it reaches the broker of the form; its log is on the host's page |
+    | a group that nobody uses alerts | delete the group, or switch `KafkaConsumerLag` off for it with a [threshold](thresholds.md) |
+
+    Untested with the real kafka_exporter, and so are SASL and TLS. Tested with two brokers of Kafka 4.1 and a stand-in
+    with the metric names of kafka_exporter 1.9.
+  zh: |
+    # Kafka
+
+    一个采集器即可读取整个集群。它所在的主机必须能通过各 Broker 公布的地址访问所有 Broker。只要有一个 Broker 响应，集群即为正常。
+
+    ```
+    watchkeep monitor kafka --host mq-1
+    ```
+
+    启用了 SASL 时，请提供一个对集群、所有主题和所有消费组有 Describe 权限的账号。命令会提示输入密码。
+
+    ```
+    watchkeep monitor kafka --host mq-1 --set user=exporter --set mechanism=scram-sha512 --set tls=true
+    ```
+
+    | 遇到的问题 | 处理方法 |
+    | --- | --- |
+    | 集群中没有 `kafka_exporter` | Debian 的软件包不含它：`watchkeep bundle build --from upstream --only kafka_exporter` |
+    | 采集器反复退出 | 只有连得上表单中的 Broker 时它才能启动；日志见主机页面 |
+    | 已无人使用的消费组触发告警 | 删除该消费组，或用[阈值](thresholds.md)为它关闭 `KafkaConsumerLag` |
+
+    尚未用真实的 kafka_exporter 测试，SASL 和 TLS 也未测试。已用两个 Kafka 4.1 Broker 和一个替身程序测试，替身的指标名称与 kafka_exporter 1.9 相同。
