@@ -19,7 +19,8 @@ start: |
   END
   . ./device.sh snmp-canary-1
   echo 'rocommunity canary-7' >earlier.conf
-  SNMP_PERSISTENT_DIR=$PWD MIBS= run snmpd -f -Lo -C -c earlier.conf udp:127.0.0.1:1161
+  # Not this folder: it saves its state as snmpd.conf.
+  SNMP_PERSISTENT_DIR=$PWD/earlier MIBS= run snmpd -f -Lo -C -c earlier.conf udp:127.0.0.1:1161
 # As version 0.2 of the pack declared a device. It has to be up, too.
 node: |
   watchkeep apply -f - <<END
@@ -41,13 +42,14 @@ secrets: {password: snmp-canary-1, priv_password: snmp-canary-2}
 monitor:
   - {set: {devices: "${host}", user: monitor, auth_protocol: SHA256}}
 faults:
-  - fires: [PortWentDown]
-    do: ip link set far1 down
   # It says of its loopback that it makes 10 Mbit/s. Nobody listens there, so every second write is in vain.
   - fires: [PortFull]
     do: |
       timeout 20 bash -c 'exec 3>/dev/udp/127.0.0.1/9
         while :; do for _ in {1..100}; do printf %8000s x >&3; done; sleep 0.05; done' 2>/dev/null &
+  # Not the first: the port must have been scraped while it was up.
+  - fires: [PortWentDown]
+    do: ip link set far1 down
   # A tunnel to a place that no route leads to.
   - fires: [PortErrors]
     do: |
