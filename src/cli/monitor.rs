@@ -92,6 +92,9 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     if let Some(service) = &args.remove {
         return stop(common, args, &client, &format!("{services}/{}", part(service)));
     }
+    if name == "windows" && args.addresses.is_empty() && args.set.is_empty() {
+        return windows_line(common, &client);
+    }
     if pack["needs_name"] == true && args.name.is_none() {
         return Err(Stop::Usage(format!("give the {name} a name with --name")));
     }
@@ -124,6 +127,19 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     } else if name == "push" {
         output::talk(&format!("`watchkeep job {service}` shows its addresses and its token"));
     }
+    Ok(Exit::Done)
+}
+
+fn windows_line(common: &Common, client: &Client) -> Outcome {
+    let installer = client::run(client.get("/api/v1/host-installer", &[]))?;
+    let line = &installer["windows_line"];
+    match common.output {
+        Format::Table => output::line(line.as_str().unwrap_or_default())?,
+        Format::Json => output::json(&json!({ "line": line }))?,
+    }
+    output::talk(
+        "run it in PowerShell as administrator; it asks for an API token: see `watchkeep manual windows`",
+    );
     Ok(Exit::Done)
 }
 
@@ -237,10 +253,13 @@ fn field<'p>(pack: &'p Value, name: &str) -> &'p Value {
     fields.find(|field| field["name"] == name).unwrap_or(&Value::Null)
 }
 
-/// Of the advanced fields only the password is asked for, once a user is set.
+/// Of the advanced fields only passwords are asked for, once a user is set. An SNMP user replaces the community.
 fn is_asked_for(pack: &Value, name: &str, args: &MonitorArgs) -> bool {
-    field(pack, name)["advanced"] != true
-        || name == "password" && args.set.iter().any(|text| text.starts_with("user="))
+    let has_user = args.set.iter().any(|text| text.starts_with("user="));
+    match field(pack, name)["advanced"] == true {
+        true => has_user && name.ends_with("password"),
+        false => !(has_user && name == "community"),
+    }
 }
 
 fn question(pack: &Value, name: &str) -> String {
@@ -284,6 +303,23 @@ mod tests {
                 MonitorArgs { set: vec![set.into()], dry_run: true, ..MonitorArgs::default() };
             let Ok(asked) = secrets(&pack, &args) else { panic!("it is refused") };
             assert_eq!(asked.iter().map(|(field, _)| *field).collect::<Vec<_>>(), expected);
+        }
+    }
+
+    #[test]
+    fn a_device_is_asked_for_its_community_or_for_the_passwords_of_its_user() {
+        let secret =
+            |name: &str| json!({"name": name, "type": "secret", "advanced": name != "community"});
+        let pack = json!({"fields": (["community", "password", "priv_password"].map(secret))});
+        for (set, expected) in [("project=a", "community"), ("user=ann", "password priv_password")]
+        {
+            let args =
+                MonitorArgs { set: vec![set.into()], dry_run: true, ..MonitorArgs::default() };
+            let Ok(asked) = secrets(&pack, &args) else { panic!("it is refused") };
+            assert_eq!(
+                asked.iter().map(|(field, _)| *field).collect::<Vec<_>>().join(" "),
+                expected
+            );
         }
     }
 

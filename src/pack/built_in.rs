@@ -11,8 +11,9 @@ macro_rules! files {
 
 /// In the order in which they are shown.
 pub(crate) static FILES: &[(&str, &str)] = &files!(
-    "node" "http" "job" "push" "tcp" "icmp" "dns" "certificate" "mysqld" "postgres" "redis" "nginx"
-    "apache" "haproxy" "rabbitmq" "process" "systemd" "check" "containers" "snmp"
+    "node" "windows" "http" "job" "push" "tcp" "icmp" "dns" "certificate" "mysqld" "postgres"
+    "redis" "mongodb" "elasticsearch" "nginx" "apache" "haproxy" "rabbitmq" "kafka" "java" "process"
+    "systemd" "check" "containers" "snmp"
 );
 
 #[must_use]

@@ -15,7 +15,7 @@ use std::{
 use tokio::time::sleep;
 use watchkeep_dashboard::built_in;
 use watchkeep_model::language::Language;
-use watchkeep_pack::{FieldKind, MonitorType, Pack};
+use watchkeep_pack::{FieldKind, Pack};
 
 /// How far rules look back here.
 pub const SPAN: &str = "20s";
@@ -65,7 +65,9 @@ impl<'s> Watch<'s> {
 
     /// Runs a script on the machine. What it leaves behind goes on.
     fn script(&self, script: &str) {
-        let text = format!("export ADDRESS={}\n{PRELUDE}\n{script}\n", self.address);
+        let server = format!("$WATCHKEEP_TEST_OTHER_SERVERS/{}", self.pack.name);
+        let text =
+            format!("export ADDRESS={} SERVER={server}\n{PRELUDE}\n{script}\n", self.address);
         fs::write(self.machine.home.join("script.sh"), text).unwrap();
         // Not to us: whatever goes on would keep our end open.
         let line = format!(
@@ -102,7 +104,7 @@ impl<'s> Watch<'s> {
         self.monitor(&found);
         self.all_are_fired();
         self.answers().await;
-        self.shorten();
+        self.objects("rule-group").into_iter().for_each(|group| self.shorten(group));
         let (last, earlier) = self.case.faults.split_last().unwrap();
         for fault in earlier {
             self.fire(fault, async {}).await;
@@ -142,7 +144,7 @@ impl<'s> Watch<'s> {
     /// Fills the form in, as the portal does.
     fn monitor(&self, found: &BTreeMap<String, String>) {
         let name = &self.pack.name;
-        if self.pack.monitor.monitor_type == MonitorType::Machine {
+        if name.as_str() == "node" {
             self.put_host_in_project();
         }
         let mut secrets = String::new();
@@ -163,6 +165,8 @@ impl<'s> Watch<'s> {
             }
             let set = service.set.iter().map(|(field, text)| (field.clone(), self.fill(text)));
             values.extend(set);
+            let read = |file| fs::read_to_string(self.machine.home.join(file)).unwrap();
+            values.extend(service.files.iter().map(|(field, file)| (field.clone(), read(file))));
             let set: Vec<String> =
                 values.iter().map(|(field, value)| format!(" --set '{field}={value}'")).collect();
             let called =
@@ -228,14 +232,14 @@ impl<'s> Watch<'s> {
     }
 
     /// Changes the rules in the store, as anybody may, so that they fire within seconds.
-    fn shorten(&self) {
-        let mut group = self.object("rule-group");
+    fn shorten(&self, mut group: Value) {
         let spans = regex::Regex::new(r"\[\d+[smhd]\]").unwrap();
         for rule in group["spec"]["rules"].as_array_mut().unwrap() {
             rule.as_object_mut().unwrap().remove("for");
             let expr = rule["expr"].as_str().unwrap();
             let mut expr = spans.replace_all(expr, format!("[{SPAN}]")).into_owned();
-            if let Some((from, to)) = self.case.edits.get(rule["alert"].as_str().unwrap()) {
+            if let Some((from, to)) = rule["alert"].as_str().and_then(|it| self.case.edits.get(it))
+            {
                 assert!(expr.contains(from.as_str()), "{expr}");
                 expr = expr.replace(from.as_str(), to);
             }
@@ -252,12 +256,12 @@ impl<'s> Watch<'s> {
             let matchers = format!("alertname=\"{alert}\",alertstate=\"firing\",");
             self.of_machine("ALERTS", &matchers)
         };
+        let is_quiet = async |alert: &str| {
+            let found = self.asks(&firing(alert)).await?;
+            if found.is_empty() { Ok(()) } else { Err(format!("{alert}: {found:?}")) }
+        };
         for alert in &fault.fires {
-            eventually("all to be well", PATIENCE, || async {
-                let early = self.asks(&firing(alert)).await?;
-                if early.is_empty() { Ok(()) } else { Err(format!("{alert}: {early:?}")) }
-            })
-            .await;
+            eventually("all to be well", PATIENCE, || is_quiet(alert)).await;
         }
         let began = Instant::now();
         self.script(&fault.script);
@@ -275,17 +279,28 @@ impl<'s> Watch<'s> {
             .await;
             println!("{}: {alert} fired", self.pack.name);
         }
-        if let Some(script) = &fault.undo {
-            self.script(script);
+        if let Some(reason) = &fault.reason {
+            let line = format!("watchkeep monitor list --project {}", self.pack.name);
+            eventually("the reason", PATIENCE, || async {
+                sleep(LOOK).await;
+                let table = run(&self.site.node, &self.site.programs, &line);
+                if table.contains(reason) { Ok(()) } else { Err(table) }
+            })
+            .await;
+        }
+        let Some(script) = &fault.undo else { return };
+        self.script(script);
+        for alert in &fault.fires {
+            eventually("the alert to resolve", PATIENCE, || is_quiet(alert)).await;
+            println!("{}: {alert} resolved", self.pack.name);
         }
     }
 
     /// A rule that is added to a pack needs a fault.
     fn all_are_fired(&self) {
-        let group = self.object("rule-group");
-        let rules = group["spec"]["rules"].as_array().unwrap();
-        let there: BTreeSet<&str> =
-            rules.iter().filter_map(|rule| rule["alert"].as_str()).collect();
+        let groups = self.objects("rule-group");
+        let rules = groups.iter().flat_map(|group| group["spec"]["rules"].as_array().unwrap());
+        let there: BTreeSet<&str> = rules.filter_map(|rule| rule["alert"].as_str()).collect();
         let fired = self.case.faults.iter().flat_map(|fault| &fault.fires);
         let known: BTreeSet<&str> =
             fired.chain(self.case.promtool.keys()).map(String::as_str).collect();

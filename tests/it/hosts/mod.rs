@@ -11,6 +11,7 @@ mod pack;
 mod push;
 mod router;
 mod site;
+mod windows;
 
 use crate::harness::{machine::Machine, program, wait::eventually};
 use site::{PATIENCE, Site, run};
