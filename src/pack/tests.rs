@@ -1,7 +1,7 @@
 //! The files of the packs. What they declare is tested in `admission`, which can plan it.
 
 use super::{
-    built_in::{FILES, all},
+    built_in::{self, all},
     *,
 };
 use std::collections::BTreeSet;
@@ -26,10 +26,10 @@ fn between<'t>(text: &'t str, open: &str, close: &str) -> Vec<&'t str> {
 
 #[test]
 fn every_file_is_a_pack_that_is_called_like_it() {
-    for (name, text) in FILES {
-        let pack: Result<Pack, _> = serde_saphyr::from_str(text);
+    for (name, text) in built_in::files() {
+        let pack: Result<Pack, _> = serde_saphyr::from_str(&text);
         let pack = pack.unwrap_or_else(|error| panic!("{name}: {error}"));
-        assert_eq!(pack.name.as_str(), *name);
+        assert_eq!(pack.name.as_str(), name);
         assert_eq!(pack.problems(&Packs::default()), [], "{name}");
         let job = pack.job().unwrap_or("node");
         assert_eq!(Packs::default().of_job(job).unwrap().name, pack.name);
@@ -37,14 +37,14 @@ fn every_file_is_a_pack_that_is_called_like_it() {
     let folder = watchkeep_base::testing::repository_path("bundles/packs");
     let files = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());
     let files: BTreeSet<String> = files.map(|file| file.into_string().unwrap()).collect();
-    assert_eq!(files, FILES.iter().map(|(name, _)| format!("{name}.yaml")).collect());
-    assert_eq!(all().len(), FILES.len());
+    assert_eq!(files, built_in::files().map(|(name, _)| format!("{name}.yaml")).collect());
+    assert_eq!(all().len(), files.len());
 }
 
 #[test]
 fn both_languages_have_the_same_in_them() {
-    for (pack, text) in FILES {
-        let file: Value = serde_saphyr::from_str(text).unwrap();
+    for (pack, text) in built_in::files() {
+        let file: Value = serde_saphyr::from_str(&text).unwrap();
         walk(&file, "", &mut |field, value| {
             let (Some(en), Some(zh)) = (value["en"].as_str(), value["zh"].as_str()) else {
                 return;

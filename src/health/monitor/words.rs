@@ -19,7 +19,9 @@ impl Status<'_> {
                 return summary.cloned().unwrap_or_default();
             }
             Reason::ServerUnreachable if is_check => ("The check fails", "检查未通过"),
-            Reason::NotChecked if is_sender => ("Has not sent anything yet", "尚未发送数据"),
+            Reason::NotChecked if is_sender => {
+                ("No push has been accepted yet", "尚未收到有效的推送")
+            }
             Reason::ServerUnreachable if is_sender => ("Has not sent in time", "没有按时发送数据"),
             Reason::Responding if is_sender => ("Sends its metrics", "正在发送指标"),
             Reason::NotChecked if is_job => ("Has not reported yet", "尚未报告"),

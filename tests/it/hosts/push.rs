@@ -80,7 +80,7 @@ async fn pushed_series_reach_both_replicas_in_their_project_and_silence_is_notif
     let chat = Chat::open(&site).await;
     let add = "watchkeep monitor push --name k8s --project shop --set schedule=1d --set grace=4s";
     run(&site.node, &site.programs, add);
-    monitor_is(&site, "k8s", "unknown: Has not sent anything yet").await;
+    monitor_is(&site, "k8s", "unknown: No push has been accepted yet").await;
     let status = site.node.json(&site.programs, "job k8s").unwrap();
     let (app, token) = (site.host("app", "10.0.0.11"), status["token"].as_str().unwrap());
     fs::write(app.home.join("token"), token).unwrap();

@@ -6,7 +6,7 @@ export function Output({ label, text }: { label: string; text: string | undefine
   return (
     <div>
       <Text size="sm">{label}</Text>
-      <Code block mah={240} tabIndex={0} role="region" aria-label={label}>
+      <Code block mah={240} style={{ whiteSpace: "pre-wrap" }} tabIndex={0} role="region" aria-label={label}>
         {text}
       </Code>
     </div>

@@ -33,11 +33,11 @@ function wellWords(t: TFunction, { targets, alerts }: Pick<Told, "targets" | "al
 
 const DAY_MS = 86_400_000;
 
-/** The time of day, with the date where it was not within a day. */
+/** The time of day, with the date unless it is in the last day or the next twelve hours. */
 export function clock(at: string, language: string): string {
   const instant = Date.parse(at);
   const time: Intl.DateTimeFormatOptions = { hour: "2-digit", minute: "2-digit", hour12: false };
-  const far = Math.abs(Date.now() - instant) > DAY_MS;
+  const far = Date.now() - instant > DAY_MS || instant - Date.now() > DAY_MS / 2;
   const format: Intl.DateTimeFormatOptions = far ? { ...time, day: "numeric", month: "short" } : time;
   return new Intl.DateTimeFormat(language, format).format(instant);
 }
