@@ -52,3 +52,27 @@ async fn a_certificate_with_the_id_of_another_key_is_not_served() {
     assert!(host.send(Request::get("/").body(Body::empty()).unwrap()).await.is_err());
     end.cancel();
 }
+
+#[tokio::test]
+async fn a_tunnel_passes_metrics_and_a_refused_login_but_no_redirect() {
+    use tower::ServiceExt as _;
+    let (host, tunnels, (near, far)) =
+        (HostKey::mint().unwrap().id(), super::Tunnels::default(), tokio::io::duplex(4096));
+    let respond = async |axum::extract::Path(status): axum::extract::Path<u16>| {
+        (http::StatusCode::from_u16(status).unwrap(), [("location", "/elsewhere")])
+    };
+    let routes = Router::new().route("/{status}", get(respond));
+    tokio::spawn(async move { crate::connection::serve_http(far, routes, &Shutdown::new()).await });
+    tunnels.accept(host, near).await.unwrap();
+    let other = HostKey::mint().unwrap().id();
+    for (host, sent, expected) in
+        [(host, 200, 200), (host, 403, 403), (host, 302, 502), (host, 404, 502), (other, 200, 404)]
+    {
+        let request = Request::get(format!("/peer/v1/hosts/{host}/{sent}")).body(Body::empty());
+        let response = tunnels.peer_router().oneshot(request.unwrap()).await.unwrap();
+        assert_eq!(
+            (response.status().as_u16(), response.headers().get("location")),
+            (expected, None)
+        );
+    }
+}

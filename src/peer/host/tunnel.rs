@@ -81,11 +81,14 @@ impl Tunnels {
         let mut sender = self.lock().get(&scrape.host).cloned()?;
         let request = scrape.request(&format!("https://host/{}", scrape.path))?;
         let (parts, body) = sender.send_request(request).await.ok()?.into_parts();
-        // Prometheus would follow a redirect, and 503 means something else here.
-        if !parts.status.is_success() {
+        // Prometheus would follow a redirect, and 404 and 503 mean something else here. 403 is a device's refused login.
+        if !parts.status.is_success() && parts.status != StatusCode::FORBIDDEN {
             return Some(StatusCode::BAD_GATEWAY.into_response());
         }
-        Some((only(&parts.headers, &RESPONSE_HEADERS), Body::new(body)).into_response())
+        Some(
+            (parts.status, only(&parts.headers, &RESPONSE_HEADERS), Body::new(body))
+                .into_response(),
+        )
     }
 }
 
@@ -136,10 +139,8 @@ async fn scrape(State(scraper): State<Arc<Scraper>>, request: Request) -> Respon
     let through = async |node| scraper.client.request(node, scrape.request(&path)?).await.ok();
     let mut responses: FuturesUnordered<_> = (scraper.others)().into_iter().map(through).collect();
     while let Some(response) = responses.next().await {
-        match response {
-            Some(response) if response.status().is_success() => return response,
-            Some(response) if response.status() == StatusCode::BAD_GATEWAY => return response,
-            _ => {}
+        if let Some(response) = response.filter(|it| it.status() != StatusCode::NOT_FOUND) {
+            return response;
         }
     }
     let is_starting = scraper.started.elapsed() < RECONNECT;
