@@ -17,11 +17,11 @@ export function WindowsLine() {
       <h3 className={panel.section}>{t("packs.windows_title")}</h3>
       <Stack gap="sm">
         <Text size="sm">{isAdmin ? t("packs.windows_run") : t("packs.windows_admin")}</Text>
-        <Stale query={installer} title={t("hosts.installer_failed")} />
+        <Stale query={installer} title={t("packs.windows_failed")} />
         {installer.data ? <CopyableText value={installer.data.windows_line} /> : null}
         {installer.data && !installer.data.pin ? (
           <Text size="sm" c="dimmed">
-            {t("hosts.plain")}
+            {t("packs.windows_plain")}
           </Text>
         ) : null}
       </Stack>
