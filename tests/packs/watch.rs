@@ -110,12 +110,25 @@ impl<'s> Watch<'s> {
             self.fire(fault, async {}).await;
         }
         let views = Views::once_up(self.site, self.pack).await;
+        self.history_has_it_up().await;
         self.fire(last, views.all_say_down()).await;
         if self.pack.dashboard.is_none() {
             let dashboard = self.object("dashboard");
             let empty = empty_panels(self.site, &dashboard["spec"]);
             assert!(empty.is_empty(), "{}: panels without data: {empty:?}", self.pack.name);
         }
+    }
+
+    /// A day's availability samples a count only every 15 seconds, which can miss a short life.
+    async fn history_has_it_up(&self) {
+        let monitor = &self.pack.monitor;
+        let is_count = monitor.counts || monitor.program_label.is_some();
+        let Some(metric) = monitor.up.as_deref().filter(|_| is_count) else { return };
+        let query = format!("last_over_time(min({})[15s:15s]) > 0", self.of_machine(metric, ""));
+        eventually("a sample that has it up", PATIENCE, || async {
+            if self.asks(&query).await?.is_empty() { Err(query.clone()) } else { Ok(()) }
+        })
+        .await;
     }
 
     /// What the node knows of the server by itself.

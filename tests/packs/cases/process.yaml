@@ -14,4 +14,5 @@ faults:
       ulimit -n 16
       run ./wk-reads -f file{1..12}
   - fires: [ProcessGone]
-    do: stop "$(cat pid)"
+    # The exporter counts a zombie until init has reaped it.
+    do: stop "$(cat pid)"; while [ -e "/proc/$(cat pid)" ]; do sleep 0.1; done
