@@ -200,9 +200,13 @@ impl Site {
                    mkdir -p /run/systemd/system";
         run(&machine, &self.programs, own);
         fs::write(self.dir.path().join("machines").join(name), machine.pid()).unwrap();
+        self.end_with_the_site(&machine);
+        machine
+    }
+
+    fn end_with_the_site(&self, machine: &Machine) {
         let network = File::open(format!("/proc/{}/ns/net", machine.pid())).unwrap();
         self.networks.lock().unwrap().push(network);
-        machine
     }
 
     pub fn nodes(&self) -> Vec<&Machine> {
@@ -211,6 +215,7 @@ impl Site {
 
     /// `kill -9` of the node at this position of [`Self::nodes`]; its programs run on.
     pub fn kill_node(&self, at: usize) {
+        self.end_with_the_site(self.nodes()[at]);
         self.running.lock().unwrap()[at].0.kill();
     }
 
