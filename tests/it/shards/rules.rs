@@ -9,6 +9,7 @@ use crate::harness::{
     processes::pids,
     wait::{always, eventually},
 };
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Value, json};
 use std::{net::TcpListener, time::Duration};
 use watchkeep_demo::inbox::Inbox;
@@ -32,7 +33,7 @@ async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing()
     site.takes(&thanos).await;
     site.set_fault(0, false).await;
     site.has_settled(3).await;
-    site.sees_sum(0, "11").await;
+    site.has_scraped_all(0).await;
     site.applies(&rules).unwrap();
 
     let evaluators = site.nodes_with(0, "thanos_rule").await;
@@ -130,11 +131,13 @@ impl Site {
         self.nodes[n].put(&self.admin, "targets/batch", batch).await;
     }
 
-    async fn sees_sum(&self, n: usize, expected: &str) {
+    /// Until `batch` is scraped, `JobGone` is right to fire. One replica may find a target five seconds after the other.
+    async fn has_scraped_all(&self, n: usize) {
+        let query = r#"count(count_over_time(up{job=~"probe|batch"}[1m]) >= 5)"#;
+        let query = utf8_percent_encode(query, NON_ALPHANUMERIC);
         eventually("all targets", PATIENCE, || async {
-            let path = "/prometheus/api/v1/query?query=count(up%7Bjob%3D%22probe%22%7D)";
-            let response = self.asks(n, path).await?;
-            let is_it = response["data"]["result"][0]["value"][1] == expected;
+            let response = self.asks(n, &format!("/prometheus/api/v1/query?query={query}")).await?;
+            let is_it = response["data"]["result"][0]["value"][1] == "12";
             if is_it { Ok(()) } else { Err(response.to_string()) }
         })
         .await;
