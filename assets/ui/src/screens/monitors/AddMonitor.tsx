@@ -25,10 +25,13 @@ export function AddMonitor() {
   const changes = useSession().session?.changes ?? [];
   const isAdmin = useMayEverywhere("admin");
   const may = (kind: string) => changes.includes(kind);
-  const services = query.data?.filter((pack) => pack.name !== WEBSITES && may(kindOf(pack)));
+  const main = (["exporter", "target", "job"] as const).find(may) ?? "target";
+  // A developer can add jobs and senders; the other packs declare objects for all projects.
+  const isOffered = (kind: string) => may(kind) && (main !== "job" || kind === "job");
+  const services = query.data?.filter((pack) => pack.name !== WEBSITES && isOffered(kindOf(pack)));
   return (
     <Dialog opened title={t("monitor.add")} close={() => back()} size={760}>
-      <NeedsRight kind={may("exporter") ? "exporter" : "target"}>
+      <NeedsRight kind={main}>
         <div className={style.choices}>
           {may("target") ? (
             <Choice

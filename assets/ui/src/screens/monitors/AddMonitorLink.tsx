@@ -9,7 +9,7 @@ import { useKeys } from "../../shell/keys";
 export function AddMonitorLink({ size = "sm", project }: { size?: string; project?: string }) {
   const { t } = useTranslation();
   const navigate = useNavigate();
-  const may = [useMayChange("target"), useMayChange("exporter")].some(Boolean);
+  const may = [useMayChange("target"), useMayChange("exporter"), useMayChange("job")].some(Boolean);
   const link = { to: "/monitors/add", search: project ? { project } : {} } as const;
   useKeys(may ? [{ key: "n", text: t("monitor.add"), act: () => void navigate(link) }] : []);
   if (!may) return null;
