@@ -34,20 +34,27 @@ pub(super) fn write(key_file: &Path, data_dir: &Path) {
 /// # Errors
 /// It has belonged to a cluster, and is empty now.
 pub(super) fn check(key_file: &Path, data_dir: &Path) -> anyhow::Result<()> {
-    let path = marker(key_file);
     let is_used = ["lock", "node.json"].iter().any(|name| data_dir.join(name).exists());
-    if is_used || !is_listed(&fs::read_to_string(&path).unwrap_or_default(), data_dir) {
-        return Ok(());
+    match obstacle(key_file, data_dir).filter(|_| !is_used) {
+        Some(message) => anyhow::bail!(message),
+        None => Ok(()),
     }
-    anyhow::bail!(
-        "the data directory {} is empty, but this machine has been a member of a cluster. Is its disk mounted?\n\
-         If the data is lost:\n  \
-         - join again, with --cluster and a token of `watchkeep token new --role node`\n  \
-         - or restore a backup: `watchkeep snapshot restore`\n  \
-         - or remove {} to start a new cluster",
-        data_dir.display(),
-        path.display()
-    )
+}
+
+/// Why no new cluster may be founded in `data_dir`; `None` = it has never belonged to one.
+pub(super) fn obstacle(key_file: &Path, data_dir: &Path) -> Option<String> {
+    let path = marker(key_file);
+    is_listed(&fs::read_to_string(&path).unwrap_or_default(), data_dir).then(|| {
+        format!(
+            "the data directory {} is empty, but this machine has been a member of a cluster. Is its disk mounted?\n\
+             If the data is lost:\n  \
+             - join again, with --cluster and a token of `watchkeep token new --role node`\n  \
+             - or restore a backup: `watchkeep snapshot restore`\n  \
+             - or remove {} to start a new cluster",
+            data_dir.display(),
+            path.display()
+        )
+    })
 }
 
 #[cfg(test)]

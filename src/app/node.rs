@@ -269,6 +269,7 @@ impl Ground<'_> {
             entries,
             own,
             token,
+            founding_obstacle: member_marker::obstacle(&options.key_file, &options.data_dir),
         };
         let formation =
             tokio::task::spawn_blocking(move || Formation::open(plan, dir, keys)).await??;

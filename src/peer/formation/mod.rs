@@ -60,6 +60,8 @@ pub struct Plan {
     pub own: usize,
     /// Needed for more than one entry.
     pub token: Option<Token>,
+    /// Why this node must not found a cluster. It may still join one.
+    pub founding_obstacle: Option<String>,
 }
 
 /// Why formation cannot go on by itself.

@@ -9,7 +9,6 @@ use std::{
 /// One other entry of the list.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerNote {
-    /// Its entry.
     pub entry: String,
     /// What is in its way; `None` = nothing.
     pub problem: Option<String>,

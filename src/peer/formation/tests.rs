@@ -61,6 +61,7 @@ struct Machine {
     token: Option<FormationToken>,
     /// Wins over `token`.
     join: Option<NodeToken>,
+    founding_obstacle: Option<String>,
 }
 
 /// A running node.
@@ -82,6 +83,7 @@ async fn machines(n: usize) -> Vec<Machine> {
             entries: Vec::new(),
             token: Some(token.clone()),
             join: None,
+            founding_obstacle: None,
         });
     }
     let entries: Vec<_> = machines
@@ -129,6 +131,7 @@ impl Machine {
                 Some(token) => Some(Token::Node(token.clone())),
                 None => self.token.clone().map(Token::Formation),
             },
+            founding_obstacle: self.founding_obstacle.clone(),
         }
     }
 
@@ -390,4 +393,15 @@ async fn a_man_in_the_middle_gains_nothing_by_passing_proofs_on() {
     let connector = tokio_rustls::TlsConnector::from(near.client.clone());
     let mut stream = connector.connect(name(), tcp).await.unwrap().into();
     near.prove_as_client(&mut stream).await.unwrap();
+}
+
+#[tokio::test]
+async fn former_members_that_all_lack_their_data_found_no_new_cluster() {
+    let mut machines = machines(3).await;
+    let mut processes = Vec::new();
+    for machine in &mut machines {
+        machine.founding_obstacle = Some("is its disk mounted?".to_owned());
+        processes.push(machine.start().await);
+    }
+    join_all(processes.iter().map(|it| it.status(|status| status.text.contains("mounted")))).await;
 }
