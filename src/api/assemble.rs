@@ -3,12 +3,12 @@
 use crate::assets;
 use axum::{
     extract::Request,
-    http::{Method, Uri},
+    http::{Method, StatusCode, Uri},
     response::{IntoResponse as _, Response},
 };
 use watchkeep_api_query::grafana;
 use watchkeep_web::{
-    AppState,
+    AppState, consul_compat,
     router::{ApiRouter, GuardedRouter, is_own, no_such_path},
 };
 
@@ -48,5 +48,10 @@ async fn fallback(
             None => assets::page_or_file(&front, Request::from_parts(parts, body)).await,
         };
     }
-    no_such_path(path).into_response()
+    let mut problem = no_such_path(path);
+    // Consul's clients take 404 for an empty result. That is true of keys alone: there are none.
+    if path.starts_with(consul_compat::PREFIX) && !path.starts_with("/v1/kv/") {
+        problem.status = StatusCode::NOT_IMPLEMENTED;
+    }
+    problem.into_response()
 }

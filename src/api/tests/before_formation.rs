@@ -53,7 +53,7 @@ async fn unknown_paths_are_problems_below_our_own_prefixes_and_the_portal_elsewh
         assert_eq!(problem["request_id"], answer.header("x-request-id"));
     }
     let of_consul = get(&router, "/v1/x").await;
-    assert_eq!(of_consul.status, StatusCode::NOT_FOUND);
+    assert_eq!(of_consul.status, StatusCode::NOT_IMPLEMENTED);
     assert!(of_consul.header("content-type").starts_with("text/plain"));
     for path in ["/cluster/node-1", "/hosts/web-1.example.com", "/dashboards/redis-1.x"] {
         let page = get(&router, path).await;
