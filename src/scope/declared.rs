@@ -72,9 +72,13 @@ pub fn confine(state: &DeclaredState, projects: &Projects) -> DeclaredState {
         let Some(object) = found.filter(|_| !known) else { continue };
         // What is somebody's is visible by being within, never by being referred to.
         let owner = Owner::of(key.kind, key.name.as_str(), &object.spec, state);
-        if owner == Owner::Shared && key.kind != Kind::Silence {
-            add(&mut visible, &mut asked, object);
+        if owner != Owner::Shared || key.kind == Kind::Silence {
+            continue;
         }
+        // A project's first target creates its job, so the author may belong to another project.
+        let anonymous = (key.kind == Kind::ScrapeJob)
+            .then(|| Arc::new(Resource { by: String::new(), ..Resource::clone(object) }));
+        add(&mut visible, &mut asked, anonymous.as_ref().unwrap_or(object));
     }
     DeclaredState { resources: visible, ..state.clone() }
 }

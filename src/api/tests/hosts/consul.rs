@@ -105,6 +105,11 @@ async fn a_new_service_brings_its_job_and_uses_none_that_has_settings_for_others
     let state = site.store.state();
     assert_eq!(*state.get(Kind::ScrapeJob, "queue").unwrap().spec, json!({}));
     assert_eq!(state.of(Kind::Target).filter(|it| it.spec["job"] == "queue").count(), 3);
+    // Other projects may come to use the job, and must not learn who created it.
+    assert_ne!(state.get(Kind::ScrapeJob, "queue").unwrap().by, "");
+    let shown = site.bearer(&token, "GET", "/api/v1/scrape-jobs/queue", Value::Null).await;
+    assert_eq!(shown.status, StatusCode::OK, "{}", text(&shown));
+    assert_eq!(shown.json()["by"].as_str().unwrap_or_default(), "", "{}", text(&shown));
 
     let refused = register("l1", "ledger").await;
     assert_eq!(refused.status, StatusCode::UNPROCESSABLE_ENTITY, "{}", text(&refused));
@@ -139,6 +144,9 @@ async fn refusals_are_consuls_own() {
         json!({"Name": "web", "Address": "10.0.0.5", "Port": 80, "Meta": {"project": "bank"}});
     let others = ask(&site, &token, "PUT", "/v1/agent/service/register", body).await;
     assert!(text(&others).contains("Permission denied"), "{}", text(&others));
+    // Clients would take 404 for "no such session".
+    let unserved = ask(&site, &token, "GET", "/v1/session/list", Value::Null).await;
+    assert_eq!(unserved.status, StatusCode::NOT_IMPLEMENTED, "{}", text(&unserved));
     // Elsewhere that header means nothing.
     let api = ask(&site, &token, "GET", "/api/v1/targets", Value::Null).await;
     assert_eq!(api.status, StatusCode::UNAUTHORIZED);
