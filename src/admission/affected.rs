@@ -40,7 +40,6 @@ pub enum Effect {
 /// What happens to one component of one node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Affected {
-    /// Where.
     pub node: NodeId,
     /// Name of that node, for people.
     pub node_name: String,
@@ -163,7 +162,9 @@ fn effect(old: Option<&Component>, new: Option<&Component>) -> Option<Effect> {
         (None, None) => None,
         (None, Some(_)) => Some(Effect::Start),
         (Some(_), None) => Some(Effect::Stop),
-        (Some(old), Some(new)) if old.process != new.process => Some(Effect::Restart),
+        (Some(old), Some(new)) if old.process.while_running() != new.process.while_running() => {
+            Some(Effect::Restart)
+        }
         (Some(old), Some(new)) if old.files != new.files => Some(Effect::Reload),
         (Some(old), Some(new)) if old.live_files != new.live_files => Some(Effect::Targets),
         _ => None,
@@ -176,7 +177,7 @@ fn contents(component: Option<&Component>) -> BTreeMap<Cow<'_, str>, Cow<'_, [u8
     let config = component.files.iter().map(|(path, file)| (path.into(), file));
     let live =
         component.live_files.iter().map(|(path, file)| (format!("targets/{path}").into(), file));
-    let files = config.chain(live).map(|(path, file)| (path, Cow::from(&file.bytes)));
+    let files = config.chain(live).map(|(path, file)| (path, Cow::from(&*file.bytes)));
     let process = serde_json::to_vec_pretty(&component.process).unwrap_or_default();
     files.chain([(PROCESS.into(), process.into())]).collect()
 }
@@ -245,6 +246,15 @@ mod tests {
         let names: Vec<&str> = affected.iter().map(|it| it.component.as_str()).collect();
         assert_eq!(names, ["alertmanager"; 3]);
         assert_eq!(affected[0].node, NodeId(2), "the answering node comes first");
+    }
+
+    #[test]
+    fn a_flag_that_waits_for_the_next_start_is_not_called_a_restart() {
+        let storage = json!({"url": "https://mimir.example/api/v1/push"});
+        let affected = after(|state| fixture::put(state, Kind::RemoteStorage, "far", storage));
+        let effects: Vec<_> =
+            affected.iter().map(|it| (it.component.as_str(), it.effect)).collect();
+        assert_eq!(effects, [("prometheus", Effect::Reload); 2]);
     }
 
     #[test]
