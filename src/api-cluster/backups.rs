@@ -42,7 +42,6 @@ pub(crate) struct BackupLine {
     name: String,
     /// When it was made, RFC 3339.
     at: String,
-    /// Its size.
     bytes: u64,
     /// Names of the nodes that have a copy; empty for a bucket.
     nodes: Vec<String>,

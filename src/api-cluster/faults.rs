@@ -16,7 +16,6 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router.add(Policy::Role(RoleName::Operator), routes!(dismiss_fault))
 }
 
-/// Which one.
 #[derive(Debug, Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Dismissed {

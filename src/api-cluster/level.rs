@@ -66,9 +66,7 @@ pub(crate) struct LevelStep {
 /// A node that a step waits for.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct LevelBehind {
-    /// Its id.
     id: String,
-    /// Its name.
     name: String,
     /// Highest feature level that its binary knows; none = it does not answer.
     level: Option<u32>,

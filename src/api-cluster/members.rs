@@ -35,7 +35,6 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 /// One member of the cluster.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub(crate) struct MemberLine {
-    /// Its id.
     pub id: String,
     /// For people.
     pub name: String,
@@ -172,7 +171,6 @@ pub(super) fn role(node: NodeId, raft: &RaftStatus) -> &'static str {
 pub(crate) struct Removal {
     /// Who is removed.
     id: String,
-    /// Its name.
     name: String,
     /// `leaving`
     state: String,

@@ -6,6 +6,7 @@ use std::time::Duration;
 use tokio::time::timeout;
 use watchkeep_health::replica::get;
 use watchkeep_model::NodeId;
+use watchkeep_telemetry::names::with_names;
 use watchkeep_web::deps::Deps;
 
 /// For one program to say how it does.
@@ -24,7 +25,7 @@ pub(super) async fn ask(
     match timeout(PATIENCE, deps.cluster.forward(node, program, get(path))).await {
         Ok(Ok(answer)) if answer.status() == StatusCode::OK => Ok(answer.into_body()),
         Ok(Ok(answer)) => Err(format!("it answers with status {}", answer.status().as_u16())),
-        Ok(Err(error)) => Err(error.to_string()),
+        Ok(Err(error)) => Err(with_names(&error.to_string())),
         Err(_) => Err("it does not answer in time".to_owned()),
     }
 }

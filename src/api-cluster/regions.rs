@@ -91,7 +91,6 @@ pub(crate) struct RegionFigures {
     cluster: String,
     /// Whether it can be changed.
     quorum: bool,
-    /// Its nodes.
     nodes: Vec<RegionNode>,
     /// What somebody there should look at.
     n_faults: usize,

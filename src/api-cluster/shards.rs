@@ -71,7 +71,6 @@ pub(crate) struct ShardOwner {
 /// A metric of a shard.
 #[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ShardMetric {
-    /// Its name.
     name: String,
     /// In memory.
     series: f64,

@@ -58,7 +58,6 @@ pub struct DownloadLine {
     pub node: String,
     /// `prometheus`, `redis_exporter`, …
     pub name: String,
-    /// Its version.
     pub version: String,
     /// `amd64` or `arm64`
     pub arch: String,
@@ -94,7 +93,6 @@ pub struct ClusterLine {
 /// One member.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct NodeLine {
-    /// Its id.
     pub id: String,
     /// For people.
     pub name: String,
@@ -229,7 +227,7 @@ pub fn of(deps: &Deps) -> Status {
     let mut faults = faults::of(deps, &state, &seen, &mut nodes);
     let responding = || seen.iter().filter(|node| node.age_ms < SILENT_AGE_MS);
     let downloads: Vec<DownloadLine> = responding().flat_map(lines::downloads).collect();
-    faults.retain(|fault| !faults::is_download(fault, &downloads));
+    faults::remove_downloaded(&mut faults, &downloads);
     let offered = responding().map(|node| &node.status.downloads.offered).max_by_key(|it| it.len());
     Status {
         cluster: ClusterLine {

@@ -4,7 +4,7 @@ use super::{StepLog, StorageStep, StorageTried::Secret, s3};
 use std::time::Instant;
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_garage::keys::{AccessKey, access_key};
-use watchkeep_model::spec::S3Place;
+use watchkeep_model::spec::{S3Place, Settings, StoragePlace};
 use watchkeep_render::garage::{BUCKET, REGION, s3_of};
 use watchkeep_web::deps::Deps;
 
@@ -24,6 +24,10 @@ pub(super) fn access(deps: &Deps) -> Result<s3::Access, String> {
     let Some(member) = state.members.get(&deps.node) else {
         return Err("this node is not ready yet".to_owned());
     };
+    let place = Settings::of(&state).storage.map(|storage| storage.place);
+    if !matches!(place, Some(StoragePlace::Site(_))) {
+        return Err("Garage starts with these settings: apply them, then try it".to_owned());
+    }
     let (address, AccessKey { id, secret }) = (s3_of(member), access_key(&deps.data_key));
     let place = S3Place {
         endpoint: address.to_string(),

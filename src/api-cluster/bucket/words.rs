@@ -14,7 +14,6 @@ pub(super) struct Refusal<'a> {
     pub(super) status: u16,
     /// How far our clock is ahead of the service's.
     pub(super) ahead_ms: i64,
-    /// Its body.
     pub(super) said: &'a str,
 }
 

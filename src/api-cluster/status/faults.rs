@@ -37,11 +37,16 @@ pub(super) fn of(
     faults
 }
 
-/// Whether it only says that a program is missing which is on its way.
-pub(super) fn is_download(fault: &FaultLine, downloads: &[DownloadLine]) -> bool {
-    let kind = fault.object.strip_prefix("component/").and_then(known::known);
-    fault.code == "WK-3014"
-        && kind.is_some_and(|kind| downloads.iter().any(|it| it.name == kind.build))
+/// Removes "import a bundle" for programs that are being downloaded, or whose download has a fault of its own.
+pub(super) fn remove_downloaded(faults: &mut Vec<FaultLine>, downloads: &[DownloadLine]) {
+    let failed = faults.iter().filter_map(|fault| fault.object.strip_prefix("program/"));
+    let active = downloads.iter().map(|download| download.name.as_str());
+    let programs: Vec<String> = failed.chain(active).map(str::to_owned).collect();
+    faults.retain(|fault| {
+        let kind = fault.object.strip_prefix("component/").and_then(known::known);
+        fault.code != "WK-3014"
+            || kind.is_none_or(|it| !programs.iter().any(|name| name == it.build))
+    });
 }
 
 pub(super) fn line(fault: &Fault) -> FaultLine {

@@ -134,6 +134,11 @@ mod tests {
     /// Of three nodes the second is asked: how long ago it heard of the others, and to whom it gets no
     /// connection itself.
     fn second_says(heard: [u64; 2], unreached: &[u64]) -> Vec<String> {
+        let faults = faults_of_second(heard, unreached, "refused");
+        faults.iter().map(|it| format!("{} {}", it.code, it.object)).collect()
+    }
+
+    fn faults_of_second(heard: [u64; 2], unreached: &[u64], reason: &str) -> Vec<FaultLine> {
         let status = |id: u64| NodeStatus {
             id: NodeId(id),
             version: "1".into(),
@@ -154,7 +159,7 @@ mod tests {
             node: NodeId(*id),
             address: "10.0.0.9:8421".into(),
             since: UnixMs(0),
-            reason: "refused".into(),
+            reason: reason.into(),
         };
         let own = NodeStatus { unreached: unreached.iter().map(to).collect(), ..status(2) };
         let seen = [(status(1), heard[0]), (own, 0), (status(3), heard[1])];
@@ -173,8 +178,15 @@ mod tests {
         };
         let mut nodes: Vec<NodeLine> = seen.iter().map(line).collect();
         let me = member(2, "vm2", [10, 0, 0, 2].into());
-        let faults = faults(Some(&me), &seen, &mut nodes);
-        faults.iter().map(|it| format!("{} {}", it.code, it.object)).collect()
+        faults(Some(&me), &seen, &mut nodes)
+    }
+
+    #[test]
+    fn another_cluster_at_the_address_of_a_member_is_named() {
+        let message =
+            |reason| faults_of_second([3 * SILENT_AGE_MS, 0], &[1], reason).remove(0).message;
+        assert!(message("invalid peer certificate: UnknownIssuer").contains("another cluster"));
+        assert!(!message("refused").contains("another cluster"));
     }
 
     #[test]

@@ -71,7 +71,6 @@ pub(crate) struct StorageCompact {
 /// A node that keeps metrics of years itself, for all.
 #[derive(Debug, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct StorageNode {
-    /// Its name.
     pub(super) node: String,
     /// How it does.
     state: StorageNodeState,
@@ -236,7 +235,10 @@ pub(super) fn unread_by(log: &str) -> Option<String> {
 
 /// Why Compact got no further, and tries again later; `None` = it did the last time.
 pub(super) fn held_up_by(log: &str) -> Option<String> {
-    last_try(log, ["retriable error", "downsampling iterations done"])
+    // Its first attempt may come before Garage has the key, and the next one five minutes later. If the key stays
+    // missing, every Store says so.
+    let error = last_try(log, ["retriable error", "downsampling iterations done"]);
+    error.filter(|error| !error.contains("No such key: GK"))
 }
 
 /// What went wrong, by what is said when something did and when nothing did.
@@ -259,6 +261,17 @@ mod tests {
 {"level":"warn","ts":"2026-11-21T11:59:30.1Z","err":"upload 01: no such bucket","uploaded":0}
 not of Thanos
 "#;
+
+    #[test]
+    fn a_compactor_that_started_before_garage_is_not_failing() {
+        let log = |error: &str| {
+            format!(
+                r#"{{"level":"error","ts":"2026-11-21T11:00:00Z","msg":"retriable error","err":"{error}"}}"#
+            )
+        };
+        assert_eq!(held_up_by(&log("iter bucket: Forbidden: No such key: GK2d17")), None);
+        assert_eq!(held_up_by(&log("iter bucket: timeout")).unwrap(), "iter bucket: timeout");
+    }
 
     #[test]
     fn uploads_are_read_from_metrics() {

@@ -22,7 +22,6 @@ pub(crate) struct Upgrade {
 /// A binary of Watchkeep.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct UpgradeBuild {
-    /// Its version.
     version: String,
     /// Sum of the file.
     sha256: String,
@@ -68,9 +67,7 @@ pub(crate) struct UpgradeWait {
 /// How far a node is.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 pub(crate) struct UpgradeNode {
-    /// Its id.
     id: String,
-    /// Its name.
     name: String,
     /// `preparing`, `ready`, `exchanging`, `done`, `refused` (it cannot run the binary) or `returned` (it
     /// has tried, and runs the one before).

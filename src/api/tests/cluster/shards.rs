@@ -119,7 +119,10 @@ async fn a_query_does_not_wait_for_a_dead_machine_that_still_counts_as_ready() {
         );
     }
     *site.cluster.hanging_node.lock().unwrap() = Some(2);
+    tokio::time::pause();
+    let began = tokio::time::Instant::now();
     let response = site.call(&vera, "GET", "/prometheus/api/v1/targets", Value::Null).await;
     assert_eq!(response.json()["status"], "success");
+    assert!(began.elapsed() <= std::time::Duration::from_secs(3), "{:?}", began.elapsed());
     assert_eq!(site.cluster.asked.lock().unwrap().last().unwrap().0, 3);
 }

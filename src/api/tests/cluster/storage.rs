@@ -90,3 +90,12 @@ async fn an_admin_tries_the_declared_place_or_another_one() {
     let answer = site.call(&olga, "POST", CHECK, json!({})).await;
     assert_eq!(answer.status, StatusCode::FORBIDDEN);
 }
+
+#[tokio::test]
+async fn the_sites_own_storage_cannot_be_tried_before_it_is_declared() {
+    let site = declared("/srv/blocks").await;
+    let admin = site.cookie("admin").await;
+    let place = json!({"place": {"type": "site", "size_gib": 10}});
+    let tried = site.call(&admin, "POST", CHECK, place).await.json();
+    assert!(tried.to_string().contains("apply them, then try it"), "{tried}");
+}
