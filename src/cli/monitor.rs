@@ -99,6 +99,7 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         return Err(Stop::Usage(format!("give the {name} a name with --name")));
     }
     let values = values(pack, args)?;
+    require(pack, &values)?;
     let secrets = secrets(pack, args)?;
     let secrets: BTreeMap<&str, &str> =
         secrets.iter().map(|(field, value)| (*field, value.expose().as_str())).collect();
@@ -121,6 +122,7 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         return Ok(if wrong { Exit::Problems } else { Exit::Done });
     }
     let service = answer["service"].as_str().unwrap_or_default();
+    default_address(pack, &values).iter().for_each(|line| output::talk(line));
     output::talk(&format!("{service} is monitored"));
     if name == "job" {
         output::talk(&format!("`watchkeep job {service}` shows the address that it has to call"));
@@ -216,6 +218,35 @@ fn values(pack: &Value, args: &MonitorArgs) -> Result<Map<String, Value>, Stop> 
         values.insert(field.to_owned(), value.into());
     }
     Ok(values)
+}
+
+/// Names the flag of the first field that needs a value. The server would name its path in the request.
+fn require(pack: &Value, values: &Map<String, Value>) -> Result<(), Stop> {
+    for field in pack["fields"].as_array().into_iter().flatten() {
+        let name = field["name"].as_str().unwrap_or_default();
+        let has_default = field["default"].as_str().is_some_and(|it| !it.is_empty());
+        if values.contains_key(name) || field["optional"] == true || has_default {
+            continue;
+        }
+        let flag = match field["type"].as_str() {
+            Some("secret") => continue,
+            Some("hosts") => "--host".to_owned(),
+            Some("list") => "an address".to_owned(),
+            Some("project") => "--project".to_owned(),
+            _ => format!("--set {name}=VALUE"),
+        };
+        let pack = pack["name"].as_str().unwrap_or_default();
+        return Err(Stop::Usage(format!("{pack} needs {flag}; see `watchkeep manual {pack}`")));
+    }
+    Ok(())
+}
+
+/// Where the exporter looks for the service, if the command did not say: a wrong guess makes the service look down.
+fn default_address(pack: &Value, values: &Map<String, Value>) -> Option<String> {
+    let field = field(pack, "address");
+    let address = field["default"].as_str().filter(|_| !values.contains_key("address"))?;
+    let [title, help] = ["title", "help"].map(|key| field[key].as_str().unwrap_or_default());
+    Some(format!("{title}: {address} (change it with --set address=…). {help}"))
 }
 
 /// Passwords, each with its field. A dry run keeps none, so it needs none.
@@ -338,6 +369,23 @@ mod tests {
         assert_eq!(refused(values(http, &args)), "http does not take --host");
         assert_eq!(refused(find(&packs, "x")), "`x` is not one of mysqld, http");
         assert!(list(&packs).contains("a, b"));
+    }
+
+    #[test]
+    fn a_missing_value_is_named_by_its_flag() {
+        let packs = packs();
+        let missing = |values: Value| require(&packs[0], values.as_object().unwrap());
+        assert!(refused(missing(json!({}))).starts_with("mysqld needs --host;"));
+        assert!(refused(missing(json!({"hosts": ["a"]}))).contains("needs --set user=VALUE"));
+        assert!(missing(json!({"hosts": ["a"], "user": "b"})).is_ok());
+    }
+
+    #[test]
+    fn an_address_that_was_not_given_is_shown_with_its_help() {
+        let pack = json!({"fields": [{"name": "address", "default": "a:1", "help": "Needs stub_status."}]});
+        let line = |values: Value| default_address(&pack, values.as_object().unwrap());
+        assert!(line(json!({})).is_some_and(|it| it.contains("a:1") && it.contains("stub_status")));
+        assert_eq!(line(json!({"address": "b:2"})), None);
     }
 
     #[test]

@@ -45,9 +45,20 @@ pub(super) fn run(common: &Common, args: &TopologyArgs) -> Outcome {
     }
     match common.output {
         Format::Json => output::json(&state)?,
-        Format::Table => output::line(&shown(&state))?,
+        Format::Table => {
+            output::line(&shown(&state))?;
+            let shards = client::run(client.get("/api/v1/shards", &[]))?;
+            overlap(&shards).iter().try_for_each(|line| output::line(line))?;
+        }
     }
     Ok(Exit::Done)
+}
+
+fn overlap(shards: &Value) -> Option<String> {
+    let (before, wanted) = (shards["before"].as_u64()?, &shards["wanted"]);
+    Some(format!(
+        "\nThe number of shards is changing from {before} to {wanted}. Targets that move are scraped by both."
+    ))
 }
 
 fn go(client: &Client, common: &Common, state: &Value, wanted: &str, dry_run: bool) -> Outcome {
@@ -78,7 +89,7 @@ fn change<'a>(state: &'a Value, wanted: &str) -> Result<&'a Value, Stop> {
 
 fn needs(stage: &Value) -> String {
     let word = |needs: &Value| match needs.as_str() {
-        Some("receiver") => "somebody who is notified",
+        Some("receiver") => "a receiver with a channel",
         Some("nodes") => "three nodes",
         Some("thanos") => "a bundle with Thanos",
         Some("region") => "another cluster",
@@ -113,6 +124,12 @@ fn shown(state: &Value) -> String {
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn a_change_of_shards_is_shown_while_it_lasts() {
+        let line = |before| overlap(&json!({"before": before, "wanted": 3}));
+        assert!(line(Some(1)).unwrap().contains("from 1 to 3") && line(None).is_none());
+    }
 
     #[test]
     fn it_shows_where_the_cluster_is_and_the_way_on() {

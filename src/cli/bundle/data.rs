@@ -152,6 +152,7 @@ pub(super) fn prune(common: &Common, args: &PruneArgs) -> Outcome {
     let removed = args.data.library()?.prune(usize::from(args.keep))?;
     match common.output {
         Format::Json => output::json(&serde_json::json!({ "removed": removed }))?,
+        Format::Table if removed.is_empty() => output::talk("there is nothing to remove"),
         Format::Table => {
             removed.iter().try_for_each(|item| output::line(&format!("removed {item}")))?;
         }

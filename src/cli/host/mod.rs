@@ -48,7 +48,7 @@ enum HostCommand {
   watchkeep host add
       prints the line that does the same where it is run")]
 struct AddArgs {
-    /// Machines to sign in to, as root or as somebody who may use sudo without a
+    /// Machines to sign in to, as root or as a user who may use sudo without a
     /// password
     #[arg(long, value_name = "USER@HOST", num_args = 1.., value_delimiter = ',')]
     ssh: Vec<String>,
@@ -102,7 +102,7 @@ fn add(common: &Common, args: &AddArgs) -> Outcome {
         if n_failed == 0 {
             return Ok(Exit::Done);
         }
-        Err(Stop::Failed(anyhow::anyhow!("{n_failed} of {} could not be added", results.len())))
+        Err(Stop::Failed(anyhow::anyhow!("{n_failed} of {} are not monitored yet", results.len())))
     })
 }
 

@@ -66,10 +66,11 @@ pub(super) struct Installed {
 impl Installed {
     pub(super) fn line(&self, width: usize) -> String {
         let (word, text) = match &self.outcome {
-            Ok(text) => ("ok    ", text),
+            Ok(text) => ("ok", text),
+            Err(text) if text.contains(" has enrolled ") => ("not started", text),
             Err(text) => ("failed", text),
         };
-        format!("{:width$}  {word}  {text}", self.target.to_string())
+        format!("{:width$}  {word:6}  {text}", self.target.to_string())
     }
 
     pub(super) fn to_json(&self) -> Value {

@@ -114,7 +114,7 @@ async fn many_machines_become_hosts_over_ssh_and_each_has_its_line() {
         ("root@db2", "ok", "db2 is now a host"),
         ("root@db3", "ok", "db3 is now a host"),
         ("root@gone", "failed", "No route to host"),
-        ("root@bare", "failed", "watchkeep agent"),
+        ("root@bare", "not started", "watchkeep agent"),
     ] {
         let line = lines.lines().find(|line| line.starts_with(machine));
         let line = line.unwrap_or_else(|| panic!("{machine}: {lines}"));
