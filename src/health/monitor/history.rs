@@ -107,7 +107,8 @@ impl History<'_> {
                 .for_each(|at| sums[*at].maintenance_ms = period.end.since(period.start) - outside);
             let group: Vec<_> = members.iter().map(|at| monitors[*at]).collect();
             for gap in gaps {
-                let parts = check_parts(&group, &self.catalog.packs, gap.end.since(gap.start));
+                let parts =
+                    check_parts(&group, &self.catalog.packs, gap.end.since(gap.start), gap.end);
                 queries.push(async move {
                     Ok::<_, String>((members, self.query(&parts, Evaluation::At(gap.end)).await?))
                 });
@@ -131,7 +132,7 @@ impl History<'_> {
         let range =
             Evaluation::Range { first: UnixMs(start.0 + BUCKET_MS), last, step_ms: BUCKET_MS };
         let samples =
-            self.query(&check_parts(monitors, &self.catalog.packs, BUCKET_MS), range).await?;
+            self.query(&check_parts(monitors, &self.catalog.packs, BUCKET_MS, now), range).await?;
         let period = Window { start, end: now };
         let windows = self.catalog.windows(period);
         let mut days: Vec<Day> =
@@ -191,7 +192,7 @@ fn metrics<'o>(status: &Status<'o>) -> (&'o str, Option<&'o str>) {
     }
 }
 
-fn check_parts(monitors: &[&Status<'_>], packs: &Packs, range_ms: u64) -> Parts {
+fn check_parts(monitors: &[&Status<'_>], packs: &Packs, range_ms: u64, until: UnixMs) -> Parts {
     let mut wanted = BTreeSet::new();
     for (every, further) in monitors.iter().map(|status| metrics(status)) {
         wanted
@@ -200,14 +201,14 @@ fn check_parts(monitors: &[&Status<'_>], packs: &Packs, range_ms: u64) -> Parts 
     let only = selector(monitors);
     let part = |(function, metric)| {
         let expression =
-            format!("{function}_over_time({})", results(packs, metric, &only, range_ms));
+            format!("{function}_over_time({})", results(packs, metric, &only, range_ms, until));
         (format!("{function}:{metric}"), expression)
     };
     wanted.into_iter().map(part).collect()
 }
 
 /// A range vector with 1 for up and 0 for down. Counts become that in a subquery.
-fn results(packs: &Packs, metric: &str, only: &str, range_ms: u64) -> String {
+fn results(packs: &Packs, metric: &str, only: &str, range_ms: u64, until: UnixMs) -> String {
     let mut monitors = packs.iter().map(|pack| &pack.monitor);
     let monitor = monitors.find(|it| it.up.as_deref() == Some(metric));
     let Some(monitor) = monitor.filter(|it| it.counts || it.program_label.is_some()) else {
@@ -215,7 +216,10 @@ fn results(packs: &Packs, metric: &str, only: &str, range_ms: u64) -> String {
     };
     let label = monitor.program_label.as_deref().unwrap_or_default();
     let step_ms = (range_ms / SUBQUERY_STEPS).clamp(1_000, 60_000);
-    format!("min without ({label}) ({metric}{{{only}}} > bool 0)[{range_ms}ms:{step_ms}ms]")
+    // The last bucket ends in the future, where each step would repeat the newest sample for five minutes.
+    let is_past = format!("vector(time()) <= {}", (until.0 + step_ms) / 1_000);
+    let is_up = format!("min without ({label}) ({metric}{{{only}}} > bool 0)");
+    format!("({is_up} and on () {is_past})[{range_ms}ms:{step_ms}ms]")
 }
 
 /// Shares are multiplied, since two series that are joined from replicas can differ in their numbers of samples.
@@ -261,10 +265,10 @@ mod tests {
 
     #[test]
     fn three_brokers_are_up_once() {
-        let of = |metric| results(&Packs::default(), metric, "", 120_000);
+        let of = |metric| results(&Packs::default(), metric, "", 120_000, UnixMs(600_000));
         assert_eq!(
             of("kafka_brokers"),
-            "min without () (kafka_brokers{} > bool 0)[120000ms:1000ms]"
+            "(min without () (kafka_brokers{} > bool 0) and on () vector(time()) <= 601)[120000ms:1000ms]"
         );
         assert_eq!(of("redis_up"), "redis_up{}[120000ms]");
     }
