@@ -5,7 +5,7 @@
 //! ```text
 //! cases/NAME.yaml ─► a machine with the server ─► what the node found there ─► the pack's form
 //!                                             faults, one after the other ─► alerts ─► panels
-//!                                                      the last one ─► down in every view
+//!                                                      the last one ─► down in every view, two messages
 //! ```
 //! The machines of a round live at the same time, on one wire with one node. Rules fire after minutes, which nobody
 //! waits for here: in the store of this run they have no `for` and look back over [`watch::SPAN`].
@@ -17,6 +17,8 @@
 #![allow(dead_code, reason = "parts are shared with the tests")]
 
 mod case;
+#[path = "../it/hosts/chat.rs"]
+mod chat;
 mod down;
 #[path = "../it/harness/mod.rs"]
 mod harness;
@@ -25,9 +27,10 @@ mod site;
 mod watch;
 
 use case::Case;
+use chat::Chat;
 use clap::Parser;
-use harness::{nodes::ending, wait::eventually};
-use site::{PATIENCE, Site};
+use harness::nodes::ending;
+use site::{Site, run};
 use std::{
     collections::BTreeSet,
     fs,
@@ -71,9 +74,10 @@ async fn main() -> ExitCode {
     let rounds: (Vec<_>, Vec<_>) = wanted.iter().partition(|it| !HEAVY.contains(&it.name.as_str()));
     let mut code = ExitCode::SUCCESS;
     for packs in [rounds.0, rounds.1].iter().filter(|packs| !packs.is_empty()) {
-        let site = Site::for_many("127-packs", 1).await;
+        let site = Site::for_many_with_alertmanager("127-packs").await;
+        let chat = Chat::open(&site).await;
         declare(&site).await;
-        if !all(&site, packs) {
+        if !all(&site, &chat, packs) {
             eprintln!("--- end of the log of the node ---\n{}", ending(&site.node.log()));
             code = ExitCode::FAILURE;
         }
@@ -84,24 +88,18 @@ async fn main() -> ExitCode {
 /// What all of them need.
 async fn declare(site: &Site) {
     // Targets are to fall here, whatever was changed before.
-    let settings = "kind: settings\nname: default\nspec: {prometheus: {scrape_interval: 2s, \
-                    scrape_timeout: 2s, evaluation_interval: 2s}, safety: {undo: false}}\n";
+    run(&site.node, &site.programs, "watchkeep settings set safety.undo=false");
     // One for each pack, so that its state and its availability are about that pack alone.
     let project = |pack: &Pack| format!("---\nkind: project\nname: {}\nspec: {{}}\n", pack.name);
     let projects: String = pack::built_in::all().iter().map(|pack| project(pack)).collect();
-    fs::write(site.node.home.join("site.yaml"), format!("{settings}{projects}")).unwrap();
-    eventually("the settings to be taken", PATIENCE, || async {
-        let done = site.node.run(&site.programs, "watchkeep apply -f site.yaml");
-        if done.status.success() { Ok(()) } else { Err(format!("{done:?}")) }
-    })
-    .await;
+    chat::apply(site, &projects).await;
 }
 
 /// Tries them together. Says whether all went well; one that does not keeps no other from being tried.
-fn all(site: &Site, packs: &[&'static Pack]) -> bool {
+fn all(site: &Site, chat: &Chat, packs: &[&'static Pack]) -> bool {
     let mut watches = Vec::new();
     for (n, &pack) in packs.iter().enumerate() {
-        let start = || Watch::start(site, pack, Case::read(&pack.name), n + 10);
+        let start = || Watch::start(site, chat, pack, Case::read(&pack.name), n + 10);
         match catch_unwind(AssertUnwindSafe(start)) {
             Ok(watch) => watches.push(watch),
             Err(_) => println!("{}: FAILED at the start of its server, see above", pack.name),

@@ -2,6 +2,7 @@
 
 use crate::{
     case::{Case, Fault},
+    chat::Chat,
     down::Views,
     harness::{machine::Machine, nodes::ending, wait::eventually},
     site::{PATIENCE, Site, run},
@@ -32,6 +33,7 @@ stop() { kill "$@" && while readlink "/proc/${!#}/exe"; do sleep 0.1; done; }"#;
 
 pub struct Watch<'s> {
     site: &'s Site,
+    chat: &'s Chat,
     machine: Machine,
     address: String,
     pub pack: &'static Pack,
@@ -40,7 +42,13 @@ pub struct Watch<'s> {
 
 impl<'s> Watch<'s> {
     /// A machine with the server on it.
-    pub fn start(site: &'s Site, pack: &'static Pack, case: Case, number: usize) -> Self {
+    pub fn start(
+        site: &'s Site,
+        chat: &'s Chat,
+        pack: &'static Pack,
+        case: Case,
+        number: usize,
+    ) -> Self {
         let address = format!("10.0.0.{number}");
         let machine = site.host(pack.name.as_str(), &address);
         // The machine has what the packages have, where they have it.
@@ -50,7 +58,7 @@ impl<'s> Watch<'s> {
             "mount -t overlay overlay -o 'lowerdir={servers}/usr:/usr' /usr && mount -t tmpfs none /usr/local"
         );
         run(&machine, &site.programs, &there);
-        let watch = Self { site, machine, address, pack, case };
+        let watch = Self { site, chat, machine, address, pack, case };
         watch.script(&format!("set -e\n{}", watch.case.start));
         if let Some(script) = &watch.case.node {
             let home = watch.machine.home.display();
@@ -111,12 +119,49 @@ impl<'s> Watch<'s> {
         }
         let views = Views::once_up(self.site, self.pack).await;
         self.history_has_it_up().await;
-        self.fire(last, views.all_say_down()).await;
+        let alert = &last.fires[0];
+        let n_earlier = self.settled_messages(alert).await;
+        let outage = async {
+            views.all_say_down().await;
+            self.messages_are(alert, n_earlier, &["firing"]).await;
+        };
+        self.fire(last, outage).await;
+        if last.undo.is_some() {
+            self.messages_are(alert, n_earlier, &["firing", "resolved"]).await;
+        }
         if self.pack.dashboard.is_none() {
             let dashboard = self.object("dashboard");
             let empty = empty_panels(self.site, &dashboard["spec"]);
             assert!(empty.is_empty(), "{}: panels without data: {empty:?}", self.pack.name);
         }
+    }
+
+    /// The status in each message about an alert of this pack.
+    fn messages(&self, alert: &str) -> Vec<Value> {
+        let is_it = |it: &Value| {
+            it["labels"]["alertname"] == alert && it["labels"]["project"] == self.pack.name.as_str()
+        };
+        self.chat.alerts().into_iter().filter(is_it).map(|it| it["status"].clone()).collect()
+    }
+
+    /// Their number, once all that earlier faults have fired is resolved.
+    async fn settled_messages(&self, alert: &str) -> usize {
+        eventually("earlier alerts to be resolved", PATIENCE, || async {
+            let all = self.messages(alert);
+            let is_firing = all.last().is_some_and(|it| it == "firing");
+            if is_firing { Err(format!("{alert}: {all:?}")) } else { Ok(all.len()) }
+        })
+        .await
+    }
+
+    async fn messages_are(&self, alert: &str, n_earlier: usize, expected: &[&str]) {
+        let messages = eventually("the messages", PATIENCE, || async {
+            let new = self.messages(alert).split_off(n_earlier);
+            if new.len() >= expected.len() { Ok(new) } else { Err(format!("{alert}: {new:?}")) }
+        })
+        .await;
+        assert_eq!(messages, expected, "{}: {alert}", self.pack.name);
+        println!("{}: messages about {alert}: {expected:?}", self.pack.name);
     }
 
     /// A day's availability samples a count only every 15 seconds, which can miss a short life.

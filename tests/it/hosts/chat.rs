@@ -45,17 +45,23 @@ impl Chat {
         Self { inbox: inbox.unwrap().unwrap(), runtime: Some(runtime) }
     }
 
+    /// The alerts of all messages so far, in their order.
+    pub fn alerts(&self) -> Vec<Value> {
+        let messages = self.inbox.messages(0);
+        let alerts = messages.iter().filter_map(|it| it.body["data"]["alerts"].as_array());
+        alerts.flatten().cloned().collect()
+    }
+
     /// Waits until the messages about alerts whose names begin with `prefix` are these. Panics at any other.
     pub async fn receives(&self, prefix: &str, expected: &[&str]) {
         eventually("the messages", PATIENCE, || async {
-            let messages = self.inbox.messages(0);
-            let alerts =
-                messages.iter().filter_map(|it| it.body["data"]["alerts"].as_array()).flatten();
+            let alerts = self.alerts();
             let line = |it: &Value| {
                 let parts = [&it["labels"]["alertname"], &it["labels"]["instance"], &it["status"]];
                 parts.map(|part| part.as_str().unwrap_or_default()).join(" ")
             };
-            let lines: Vec<String> = alerts.map(line).filter(|it| it.starts_with(prefix)).collect();
+            let lines: Vec<String> =
+                alerts.iter().map(line).filter(|it| it.starts_with(prefix)).collect();
             assert!(expected.get(..lines.len()).is_some_and(|it| lines == it), "{lines:#?}");
             if lines == expected { Ok(()) } else { Err(format!("{lines:?}")) }
         })

@@ -143,6 +143,12 @@ impl Site {
         Self::start(name, n_nodes, strip_program, NO_ALERTMANAGER).await
     }
 
+    /// One such node with its Alertmanager.
+    #[allow(dead_code, reason = "for the tests of packs")]
+    pub async fn for_many_with_alertmanager(name: &str) -> Self {
+        Self::start(name, 1, strip_program, "").await
+    }
+
     async fn start(name: &str, n_nodes: usize, put_program: fn(&Path), settings: &str) -> Self {
         let wire = Wire::lay();
         let dir = tempfile::Builder::new().prefix(name).tempdir().unwrap();

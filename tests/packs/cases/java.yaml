@@ -4,6 +4,7 @@ start: |
   management.endpoints.web.exposure.include=health,prometheus
   spring.datasource.hikari.maximum-pool-size=1
   spring.datasource.hikari.connection-timeout=250
+  server.tomcat.basedir=tomcat
   logging.exception-conversion-word=%nopex
   END
   cat >env <<'END'
