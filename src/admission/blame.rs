@@ -105,7 +105,7 @@ mod tests {
     #[test]
     fn complaints_are_traced_to_what_was_declared() {
         assert_eq!(blamed("rules/web.yml: 9:5: bad"), ["rule-group/web/spec"]);
-        let config = prometheus().files["prometheus.yml"].bytes.clone();
+        let config = prometheus().files["prometheus.yml"].bytes.to_vec();
         let config = String::from_utf8(config).unwrap();
         let line = config.lines().position(|line| line == "- job_name: node").unwrap() + 3;
         let words = format!("yaml: unmarshal errors:\n  line {line}: field x");
@@ -124,7 +124,7 @@ mod tests {
         fixture::put(&mut state, Kind::RemoteStorage, "mimir", storage);
         let rendered = render(&state, NodeId(1), &fixture::facts()).unwrap();
         let prometheus = &rendered.components["prometheus"];
-        let config = String::from_utf8(prometheus.files["prometheus.yml"].bytes.clone()).unwrap();
+        let config = String::from_utf8(prometheus.files["prometheus.yml"].bytes.to_vec()).unwrap();
         let line = config.lines().position(|line| line == "- name: mimir").unwrap() + 2;
         let blamed = |words: &str| errors(prometheus, words).1.remove(0).path;
         assert_eq!(blamed(&format!("line {line}: field x")), "remote-storage/mimir/spec");

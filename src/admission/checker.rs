@@ -21,7 +21,6 @@ pub enum CheckFailure {
     NotRun {
         /// `promtool check config`
         check: String,
-        /// Why.
         reason: String,
     },
 }

@@ -38,9 +38,7 @@ pub enum Action {
 /// What happens to one object.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ObjectPlan {
-    /// Which.
     pub key: Key,
-    /// What.
     pub action: Action,
     /// As it is now.
     pub before: Option<Arc<Resource>>,

@@ -35,7 +35,6 @@ pub struct Put {
 /// One object to remove; one that is not there is no error unless a revision is expected.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Delete {
-    /// Which.
     pub key: Key,
     /// Guard against lost updates.
     pub expect: Expect,

@@ -19,7 +19,6 @@ pub struct Who {
     pub name: Name,
     /// Address of its scrape port.
     pub listen: IpAddr,
-    /// Its port.
     pub port: u16,
     /// The nodes cannot connect to it.
     pub outbound: bool,

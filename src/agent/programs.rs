@@ -17,7 +17,7 @@ use watchkeep_base::private_file;
 use watchkeep_bundle::{self as bundle, Accepted, Installed, Item, Library, Trust};
 use watchkeep_model::{
     process::{ProcessSpec, RunAs},
-    spec::Asked,
+    spec::RemoteTargets,
 };
 use watchkeep_peer::{blob, host::HostClient, local_http::LocalTarget, scrape_port::ScrapeTable};
 use watchkeep_supervise::{Config, SuperviseError, Supervisor};
@@ -311,7 +311,7 @@ pub(super) fn table(plan: &Plan, ports: &BTreeMap<String, u16>) -> ScrapeTable {
         let path = path.map_or("/metrics", |path| path.trim_end_matches('/'));
         exporters.extend(target(name, path).map(|target| (name.clone(), target)));
         let asked = order.asks.as_ref().and_then(|path| target(name, path));
-        exporters.extend(asked.map(|target| (Asked::place(name), target)));
+        exporters.extend(asked.map(|target| (RemoteTargets::place(name), target)));
     }
     ScrapeTable { exporters, ..ScrapeTable::default() }
 }

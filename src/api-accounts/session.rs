@@ -38,7 +38,6 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(crate) struct SignIn {
     /// Name of the account.
     pub(super) user: String,
-    /// Its password.
     pub(super) password: String,
     /// Code of the second factor, where the account has one: asked for by `WK-2026`.
     #[serde(default)]

@@ -32,7 +32,6 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(crate) struct SessionLine {
     /// Names it in requests; not the cookie.
     pub id: String,
-    /// Whose.
     pub user: String,
     /// Since when.
     pub created: String,

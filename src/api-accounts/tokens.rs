@@ -54,7 +54,6 @@ pub(crate) struct NewToken {
 /// A token that was made. It is not shown again.
 #[derive(Serialize, utoipa::ToSchema)]
 pub(crate) struct MadeToken {
-    /// Its name.
     name: String,
     /// The token itself: `Authorization: Bearer …`
     token: String,

@@ -286,7 +286,7 @@ fn wrong(
     match wall::lent(state, spec, &identity.access) {
         Some(projects) if shows(deps, state, page, &projects) => {}
         Some(_) => add("page", "WK-1010", "there is no such dashboard in this scope".to_owned()),
-        // Said above.
+        // The invalid selector is already reported.
         None if spec.scope.iter().any(|text| access::parse(text).is_err()) => {}
         None => {
             let message = "selects no project in which you are at least developer";

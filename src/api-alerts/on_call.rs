@@ -64,7 +64,6 @@ pub(crate) struct OnCallList {
 /// People who take turns.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct OnCallRotation {
-    /// Its name.
     name: String,
     /// For people; its name where it has none.
     title: String,

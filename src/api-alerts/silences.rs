@@ -144,7 +144,6 @@ pub(crate) struct SilenceState {
     starts_at: String,
     /// RFC 3339.
     ends_at: String,
-    /// Why.
     comment: String,
     /// Who changed it last.
     by: String,

@@ -7,7 +7,6 @@ use watchkeep_health::timeline::Entry;
 /// One thing that happened to an alert.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct TimelineEntry {
-    /// When.
     pub at: String,
     /// `pending`, `firing`, `received`, `queued`, `sent`, `delivered`, `failed`, `silenced`,
     /// `resolved`; `inactive` where it was pending and cleared before it fired. What people did:

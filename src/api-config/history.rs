@@ -30,15 +30,12 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(crate) struct HistoryLine {
     /// Revision of the change; several objects may share one.
     pub revision: String,
-    /// When.
     pub at: String,
-    /// Who.
     pub actor: String,
     /// Why; may be empty.
     pub why: String,
     /// Kind of the object.
     pub kind: String,
-    /// Its name.
     pub name: String,
     /// `create`, `update` or `delete`.
     pub action: String,

@@ -106,7 +106,6 @@ pub(crate) struct Imported {
 /// What becomes of one file.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ImportedFile {
-    /// Its name.
     file: String,
     /// `targets`, `rules`, `prometheus`, `alertmanager`, `dashboard`, `resources` or `other`.
     kind: String,
@@ -125,9 +124,7 @@ pub(crate) struct ImportedFile {
 /// What becomes of one object.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ImportedObject {
-    /// Its kind.
     kind: String,
-    /// Its name.
     name: String,
     /// Line that it begins in, where it has one.
     line: Option<u32>,

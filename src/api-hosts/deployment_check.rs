@@ -21,11 +21,9 @@ const PATIENCE: Duration = Duration::from_secs(5);
 /// One host of it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct DeploymentHost {
-    /// Its name.
     pub(super) host: String,
     /// What runs there, as its agent says.
     pub(super) os: String,
-    /// Its architecture.
     pub(super) arch: String,
     /// In which wave it gets it, from 1; none = it is left out.
     pub(super) wave: Option<usize>,

@@ -34,7 +34,6 @@ pub(crate) struct ObservedTarget {
     pub address: String,
     /// Its scrape job.
     pub job: String,
-    /// Its project.
     pub project: String,
     /// The other system that said that it is there; none = somebody declared it.
     pub source: Option<String>,

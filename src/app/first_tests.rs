@@ -162,3 +162,14 @@ async fn what_needs_a_program_is_declared_once_that_is_unpacked() {
     assert!(!dir.path().join(PENDING).exists());
     store.close().await.unwrap();
 }
+
+#[test]
+fn a_new_online_cluster_downloads_the_optional_programs_that_are_not_left_out() {
+    let download = |off: &[&str]| {
+        let off = off.iter().map(|name| (*name).to_owned()).collect();
+        let options = FirstOptions { online_without: Some(&off), ..given(None) };
+        First::read(options).unwrap().puts[0].declared.spec["bundles"]["download"].clone()
+    };
+    assert_eq!(download(&[]).as_array().unwrap().len(), 2);
+    assert_eq!(download(&["grafana"]), json!(["thanos"]));
+}

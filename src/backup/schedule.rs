@@ -38,7 +38,6 @@ pub struct Backup {
     pub name: String,
     /// When it was made.
     pub at: UnixMs,
-    /// Its size.
     pub bytes: u64,
     /// Names of the nodes that have a copy; empty for a bucket.
     pub nodes: Vec<String>,

@@ -135,6 +135,20 @@ mod tests {
     }
 
     #[test]
+    fn embedded_programs_outlast_their_binary_and_their_key_gains_no_right() {
+        let sample = Sample::new();
+        let [binary, full, data] = ["bin", "full", "data"].map(|name| sample.dir.path().join(name));
+        atomic_file::write(&binary, b"\x7fELF", 0o755).unwrap();
+        append(&binary, &sample.signed, &full).unwrap();
+        let open = || crate::Library::open(&data, crate::Trust::default()).unwrap();
+        open().import_bundle(&mut of(&full).unwrap().unwrap(), false).unwrap();
+        fs::remove_file(&full).unwrap();
+        assert!(open().has("hello").unwrap());
+        let refused = open().import(&sample.other_version("2.0.0"), false).unwrap_err();
+        assert!(matches!(refused, crate::BundleError::Untrusted { .. }), "{refused}");
+    }
+
+    #[test]
     fn a_damaged_file_of_the_bundle_inside_is_named() {
         let sample = Sample::new();
         let (binary, full) = (sample.dir.path().join("bin"), sample.dir.path().join("full"));

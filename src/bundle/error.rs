@@ -66,7 +66,6 @@ pub enum BundleError {
     /// An archive that could do harm, or is none.
     #[error("archive {archive} refused: {reason}")]
     Archive {
-        /// Which one.
         archive: String,
         /// What is wrong, with the member's name.
         reason: String,
@@ -114,7 +113,6 @@ pub enum BundleError {
     Tool {
         /// Program name.
         tool: &'static str,
-        /// Its words.
         reason: String,
     },
     /// The catalogue has no sum to rely on, and the release's own list cannot be read.
@@ -132,7 +130,6 @@ pub enum BundleError {
     Fetch {
         /// Without query.
         url: String,
-        /// Why.
         reason: String,
         /// The server answered that there is no such file.
         not_found: bool,

@@ -28,7 +28,6 @@ const BACK_SECONDS: u32 = 2;
 pub struct Call<'a> {
     /// The whole address that it was sent to, as the service knows it.
     pub url: &'a str,
-    /// Its headers.
     pub headers: &'a HeaderMap,
     /// Its body, byte by byte.
     pub body: &'a [u8],
@@ -59,7 +58,6 @@ pub enum CallbackEvent {
 /// Somebody takes an alert.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Acknowledgement {
-    /// Which.
     pub what: AlertRef,
     /// Their id with the service, and what it calls them; `None` = whoever the message went to.
     pub by: Option<(String, String)>,

@@ -52,7 +52,6 @@ struct ProxiedService {
 pub(super) struct Reply {
     pub(super) status: StatusCode,
     pub(super) headers: HeaderMap,
-    /// Its beginning.
     pub(super) body: Vec<u8>,
 }
 

@@ -89,12 +89,7 @@ pub enum ChannelError {
     Missing(String),
     /// Its settings make no sense.
     #[error("channel `{channel}` cannot be used: {reason}")]
-    Unusable {
-        /// Its name.
-        channel: String,
-        /// Why.
-        reason: String,
-    },
+    Unusable { channel: String, reason: String },
 }
 
 /// The channels as declared, built when first used and kept with their connections until their

@@ -22,7 +22,6 @@ pub enum ApiError {
     NoAnswer {
         /// What was asked.
         url: String,
-        /// Why.
         source: reqwest::Error,
     },
     /// A refusal.

@@ -10,20 +10,10 @@ use watchkeep_supervise::SuperviseError;
 pub enum DemoError {
     /// Files.
     #[error("cannot use {path}")]
-    File {
-        /// Which.
-        path: PathBuf,
-        /// Why.
-        source: io::Error,
-    },
+    File { path: PathBuf, source: io::Error },
     /// The inbox or the shop.
     #[error("cannot listen on {address}: is another demo running?")]
-    Listen {
-        /// Where.
-        address: SocketAddr,
-        /// Why.
-        source: io::Error,
-    },
+    Listen { address: SocketAddr, source: io::Error },
     /// The bundle.
     #[error(transparent)]
     Bundle(#[from] BundleError),
@@ -45,7 +35,6 @@ pub enum DemoError {
     /// Something did not happen.
     #[error("waited {seconds} s for {what}; the nodes' logs are in {logs}")]
     Patience {
-        /// For what.
         what: String,
         /// How long.
         seconds: u64,
@@ -55,7 +44,6 @@ pub enum DemoError {
     /// A node ended by itself.
     #[error("{node} does not start: {reason}")]
     Node {
-        /// Which.
         node: String,
         /// Its last words.
         reason: String,

@@ -56,7 +56,6 @@ pub enum Needs {
 /// One stage, as seen from where the cluster is.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Stage {
-    /// Which.
     pub topology: Topology,
     /// What is not there yet.
     pub needs: Vec<Needs>,

@@ -95,7 +95,6 @@ pub struct Downsample {
 pub struct BlockFile {
     /// Its path within the block.
     pub rel_path: String,
-    /// Its size.
     pub size_bytes: u64,
 }
 
@@ -128,7 +127,6 @@ impl Meta {
 /// A block on disk.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Block {
-    /// Its folder.
     pub dir: PathBuf,
     /// Its `meta.json`, with the files that it has now.
     pub meta: Meta,

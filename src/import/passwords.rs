@@ -18,7 +18,6 @@ const FILE: &str = "_file";
 /// The value of a secret that a file declares.
 #[derive(Debug, Clone)]
 pub struct SecretValue {
-    /// Which.
     pub secret: Name,
     /// Where it stands, from 1.
     pub line: Option<u32>,

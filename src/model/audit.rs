@@ -195,7 +195,6 @@ impl Note {
 /// What the store saw of one object.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObjectChange {
-    /// Its kind.
     pub kind: String,
     pub name: String,
     /// Its revision before; none = it was created.
@@ -318,7 +317,6 @@ pub struct AuditFileHead {
     pub cluster: String,
     /// Number of the record before the first one; 0 = there was none.
     pub seq: u64,
-    /// Its hash.
     pub hash: String,
 }
 

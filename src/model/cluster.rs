@@ -106,7 +106,6 @@ pub struct Member {
     pub address: IpAddr,
     /// Address of its own loopback services: `address` itself where that is a loopback address.
     pub loopback: IpAddr,
-    /// Its ports.
     #[serde(flatten, with = "ports_beside")]
     pub ports: Ports,
     /// `https://address:8420` or what `[public]` says.

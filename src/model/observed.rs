@@ -123,7 +123,6 @@ pub struct ConfigStatus {
 /// A build of a component that ended again and again.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailedBuild {
-    /// Its version.
     pub version: String,
     /// Its last words.
     pub reason: String,
@@ -205,7 +204,6 @@ pub struct NodeStatus {
     /// Hashes of its replicated state at recent indexes, the newest last.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub state_hashes: Vec<StateHash>,
-    /// Its components.
     pub components: Vec<ComponentStatus>,
     /// Its configuration state, one per component.
     pub configs: Vec<ConfigStatus>,
@@ -234,7 +232,6 @@ pub struct Downloads {
 pub struct Download {
     /// As in the catalogue.
     pub name: String,
-    /// Its version.
     pub version: String,
     /// `amd64` or `arm64`
     pub arch: String,

@@ -52,7 +52,6 @@ pub enum CallError {
         to: NodeId,
         /// What for.
         method: String,
-        /// Its words.
         message: String,
     },
 }

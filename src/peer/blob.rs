@@ -52,7 +52,6 @@ pub enum BlobError {
         from: NodeId,
         /// What for.
         sha256: String,
-        /// Its answer.
         status: StatusCode,
     },
     /// What came is something else.

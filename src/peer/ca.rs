@@ -43,11 +43,7 @@ pub enum CaError {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Role {
     /// A node, for 8421 and 8422. Client and server.
-    Node {
-        id: NodeId,
-        /// Its addresses.
-        addresses: Vec<IpAddr>,
-    },
+    Node { id: NodeId, addresses: Vec<IpAddr> },
     /// Supervised programs of a node: scraping 8422, gossip. Client and server; 8421 refuses it.
     Component {
         /// The node's addresses.

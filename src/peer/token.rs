@@ -83,7 +83,6 @@ pub enum TokenError {
     /// A token for something else.
     #[error("this token is for role {role}: make one with `watchkeep token new --role {wanted}`")]
     Role {
-        /// For what.
         role: String,
         /// What is needed here.
         wanted: &'static str,

@@ -20,7 +20,6 @@ use watchkeep_model::{UnixMs, process::ProcessSpec};
 pub struct Entry {
     /// What was live.
     pub version: Version,
-    /// Its process.
     pub spec: ProcessSpec,
     /// Store index with which it became live.
     #[serde(default)]

@@ -133,7 +133,7 @@ fn holds(path: &Path, file: &File) -> bool {
             && meta.permissions().mode() & 0o7777 == file.mode
     };
     fs::symlink_metadata(path).is_ok_and(same)
-        && fs::read(path).is_ok_and(|bytes| bytes == file.bytes)
+        && fs::read(path).is_ok_and(|bytes| *bytes == *file.bytes)
 }
 
 /// Makes `config_dir` the generation `hash`, atomically; the older ones beyond the last few go.

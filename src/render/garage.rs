@@ -190,7 +190,7 @@ mod tests {
 
     fn config_of(state: &DeclaredState, facts: &NodeFacts) -> (toml::Table, String) {
         let components = render(state, NodeId(2), facts).unwrap().components;
-        let text = String::from_utf8(components[NAME].files[CONFIG].bytes.clone()).unwrap();
+        let text = String::from_utf8(components[NAME].files[CONFIG].bytes.to_vec()).unwrap();
         (text.parse().unwrap(), text)
     }
 
@@ -218,6 +218,7 @@ mod tests {
         let config: Value = serde_saphyr::from_str(config).unwrap();
         assert_eq!(config["config"]["endpoint"], "127.0.0.1:3900");
         assert_eq!(config["config"]["bucket"], BUCKET);
+        assert_eq!(config["config"]["http_config"]["response_header_timeout"], "30s");
         let key = &store.process.env["AWS_SHARED_CREDENTIALS_FILE"];
         assert!(key.ends_with("components/garage.s3"), "{key}");
         assert!(components[NAME].process.order < store.process.order);

@@ -104,7 +104,7 @@ mod tests {
         };
         let rendered = render(&state, node, &fixture::facts()).unwrap();
         let file = &rendered.components[component].files[file];
-        String::from_utf8(file.bytes.clone()).unwrap()
+        String::from_utf8(file.bytes.to_vec()).unwrap()
     }
 
     #[test]

@@ -121,10 +121,7 @@ pub fn surely_same(old: &DeclaredState, new: &DeclaredState) -> bool {
 pub enum RenderError {
     /// The node is not a member of the cluster.
     #[error("node {node} is not a member of the cluster")]
-    UnknownNode {
-        /// Which.
-        node: NodeId,
-    },
+    UnknownNode { node: NodeId },
     /// A stored object does not have the shape of its kind: written by a newer version.
     #[error("{key} cannot be read; was it written by a newer version?")]
     Spec {
@@ -138,7 +135,6 @@ pub enum RenderError {
     Encode {
         /// Relative path of the file.
         file: String,
-        /// Why.
         reason: String,
     },
 }

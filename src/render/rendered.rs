@@ -4,6 +4,7 @@ use sha2::{Digest, Sha256};
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
+    sync::Arc,
     time::Duration,
 };
 use watchkeep_model::{
@@ -103,8 +104,8 @@ pub struct Around {
 /// Content of one file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct File {
-    /// Whole content.
-    pub bytes: Vec<u8>,
+    /// Shared between renderings, so that a change copies no file that it leaves alone.
+    pub bytes: Arc<[u8]>,
     /// Permission bits.
     pub mode: u32,
     /// The one object it was made from, when there is one: whose author a complaint about this
@@ -119,7 +120,6 @@ pub struct Check {
     pub name: String,
     /// Absolute path of the checker.
     pub exe: PathBuf,
-    /// Its arguments.
     pub arguments: Vec<CheckArgument>,
     /// As in the component's process.
     pub binds: Vec<Bind>,
@@ -164,7 +164,7 @@ impl File {
     /// A file everybody on the machine may read; secrets are referred to by path, never inside.
     #[must_use]
     pub fn new(text: impl Into<Vec<u8>>, declared_by: Option<Key>) -> Self {
-        Self { bytes: text.into(), mode: 0o644, declared_by }
+        Self { bytes: text.into().into(), mode: 0o644, declared_by }
     }
 }
 

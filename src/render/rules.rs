@@ -223,7 +223,7 @@ mod tests {
                            {"alert": "Running", "expr": "up == 0", "disabled": false}]);
         fixture::put(&mut state, Kind::RuleGroup, "web", json!({"project": "web", "rules": rules}));
         let rendered = render(&state, NodeId(1), &fixture::facts()).unwrap();
-        let text = |file: &File| String::from_utf8(file.bytes.clone()).unwrap();
+        let text = |file: &File| String::from_utf8(file.bytes.to_vec()).unwrap();
         let run = text(&rendered.components["prometheus"].files["rules/web.yml"]);
         assert!(
             run.contains("alert: Running") && !run.contains("Resting") && !run.contains("disabled")

@@ -34,7 +34,7 @@ pub fn scrape_pools(
     let mut files = targets::files(&context)?;
     let pool = |config: Map<String, Value>| {
         let name = config.get("job_name").and_then(Value::as_str).unwrap_or_default();
-        let targets = files.remove(&targets::file_name(name)).map(|file| file.bytes);
+        let targets = files.remove(&targets::file_name(name)).map(|file| file.bytes.to_vec());
         let job = job_of_pool(name).to_owned();
         ScrapePool { job, config, targets: targets.unwrap_or_default() }
     };

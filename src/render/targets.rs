@@ -19,7 +19,7 @@ use watchkeep_model::{
     label::Labels,
     monitor,
     shard::Shard,
-    spec::{Asked, Exporter, HOST_EXPORTER, Host},
+    spec::{Exporter, HOST_EXPORTER, Host, RemoteTargets},
 };
 
 #[derive(Serialize)]
@@ -155,7 +155,7 @@ fn asked(
     address: &str,
     labels: Labels,
 ) -> Result<Entry, RenderError> {
-    let mut entry = behind_port(host, &Asked::place(name), &exporter.program, labels)?;
+    let mut entry = behind_port(host, &RemoteTargets::place(name), &exporter.program, labels)?;
     entry.labels.extend(about(name, exporter, address));
     entry.labels.insert("host".to_owned(), host.name.to_string());
     Ok(entry)
@@ -196,7 +196,7 @@ fn central(context: &Context<'_>, projects: &mut Projects<'_>) -> Result<Vec<Ent
         let itself = ["exporter", "instance"].map(|label| (label.to_owned(), name.to_owned()));
         add(name, itself.into());
         for address in exporter.asks.iter().flat_map(|asked| &asked.targets) {
-            add(&Asked::place(name), about(name, &exporter, address));
+            add(&RemoteTargets::place(name), about(name, &exporter, address));
         }
     }
     Ok(entries)

@@ -22,7 +22,6 @@ pub struct DeclaredSilence {
     pub ends: UnixMs,
     /// All must hold.
     pub matchers: Vec<SilenceMatcher>,
-    /// Why.
     pub comment: String,
 }
 

@@ -24,7 +24,6 @@ pub struct RemoteSilence {
     /// Why, with our mark.
     #[serde(default)]
     pub comment: String,
-    /// Who.
     #[serde(default)]
     pub created_by: String,
     /// From.

@@ -249,3 +249,15 @@ fn whatever_happens_one_goes_at_a_time_and_it_ends() {
         prop_assert_eq!(end, Some(Ok(())));
     });
 }
+
+#[test]
+fn a_rehearsal_gives_up_on_a_silent_node_sooner_than_an_upgrade() {
+    let ends = |on, seconds, is_rehearsal| {
+        Wait { node: NodeId(2), on }.expired(Duration::from_secs(seconds), is_rehearsal, "b")
+    };
+    assert_eq!(ends(WaitsOn::Answer, 19, true), None);
+    assert!(ends(WaitsOn::Answer, 20, true).unwrap().starts_with("b has not responded"));
+    assert_eq!(ends(WaitsOn::File, 899, true), None);
+    assert_eq!(ends(WaitsOn::Answer, 899, false), None);
+    assert!(ends(WaitsOn::Answer, 900, false).unwrap().contains("15 minutes"));
+}

@@ -24,7 +24,6 @@ const WORDS_MAX: usize = 400;
 /// What a binary says of itself. Versions read each other's answers: fields are only added.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProbeReport {
-    /// Its version.
     pub version: String,
     /// Highest feature level that it can apply.
     pub level: u32,

@@ -23,7 +23,6 @@ pub struct Build {
     pub sha256: String,
     /// Length of the file in bytes.
     pub size: u64,
-    /// Its version.
     pub version: String,
     /// Highest feature level that it can apply.
     pub level: u32,
@@ -62,7 +61,6 @@ pub struct Plan {
 /// How a plan ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PlanOutcome {
-    /// When.
     pub at: UnixMs,
     /// Whether every node did its part.
     pub done: bool,

@@ -24,7 +24,6 @@ pub(crate) struct NotifiedLine {
 /// A receiver, and when it is notified.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct NotifiedReceiver {
-    /// Its name.
     receiver: String,
     /// For people; its name where it has none.
     title: String,

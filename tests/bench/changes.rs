@@ -23,6 +23,13 @@ pub async fn changes() {
         plan.add_unpacked_programs();
         let node = plan.start();
         let site = Site { token: admin_token(&[&node]).await, node };
+        // Until then the node polls its Prometheus, which is no part of the idle cost.
+        eventually("Prometheus to have caught up", PATIENCE, || async {
+            let log = site.node.log();
+            let mut lines = log.lines().filter(|line| line.contains("process has caught up"));
+            lines.find(|line| line.contains("prometheus")).map(drop).ok_or_else(String::new)
+        })
+        .await;
         for batch in documents(n_projects).chunks(BATCH) {
             site.call("POST", "/api/v1/apply", batch.into()).await;
         }

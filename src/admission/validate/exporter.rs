@@ -6,7 +6,9 @@ use watchkeep_model::{
     cluster::DeclaredState,
     label::is_label_name,
     name::Name,
-    spec::{AGENT_PROGRAMS, Asked, CHECK_PARAMETER, Exporter, ExporterSecret, HOST_EXPORTER},
+    spec::{
+        AGENT_PROGRAMS, CHECK_PARAMETER, Exporter, ExporterSecret, HOST_EXPORTER, RemoteTargets,
+    },
 };
 
 /// The agent says where it listens.
@@ -102,7 +104,7 @@ fn of_agent(it: &Exporter, findings: &mut Findings) {
     }
 }
 
-fn asks(it: &Asked, findings: &mut Findings) {
+fn asks(it: &RemoteTargets, findings: &mut Findings) {
     let is_path = it.path.len() > 1
         && it.path.starts_with('/')
         && !it.path.ends_with('/')

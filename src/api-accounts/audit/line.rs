@@ -14,7 +14,6 @@ use watchkeep_web::history::visible;
 pub(crate) struct AuditLine {
     /// Position in the chain.
     pub seq: u64,
-    /// When.
     pub at: String,
     /// Account, `token/NAME`, `local/UID`, `node/ID`, `system`; empty for nobody known.
     pub actor: String,
@@ -56,9 +55,7 @@ pub(crate) struct AuditLine {
 /// An object that a record is about.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub(crate) struct AuditObject {
-    /// Its kind.
     pub kind: String,
-    /// Its name.
     pub name: String,
     /// Its revision before; none = it was created.
     pub before: Option<String>,

@@ -148,7 +148,6 @@ pub(crate) struct Verified {
     pub first: u64,
     /// Number of the last one that fits.
     pub last: u64,
-    /// Its hash.
     pub head: String,
     /// The first one that does not fit.
     pub broken: Option<u64>,

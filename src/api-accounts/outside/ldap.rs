@@ -30,7 +30,6 @@ pub(crate) enum LdapError {
     /// No connection, no TLS, or no answer in time.
     #[error("the directory {url} does not answer: {why}")]
     Unreachable {
-        /// Where.
         url: String,
         /// In words.
         why: String,

@@ -46,9 +46,7 @@ pub(crate) struct MatcherPart {
 /// The object that declares something.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct From {
-    /// Its kind.
     kind: String,
-    /// Its name.
     name: String,
 }
 

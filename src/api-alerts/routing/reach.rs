@@ -15,7 +15,6 @@ use watchkeep_notify::{people::on_call, sending::destination::Destination};
 /// One channel of a receiver.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ReachedChannel {
-    /// Its name.
     name: String,
     /// `webhook`, `mail`, …
     #[serde(rename = "type")]

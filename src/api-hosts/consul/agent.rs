@@ -50,7 +50,6 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "PascalCase")]
 struct AgentSelf {
-    /// Its settings.
     config: AgentConfig,
 }
 

@@ -44,9 +44,7 @@ struct CatalogService {
     service_name: String,
     /// Where the instance is.
     service_address: String,
-    /// Its port.
     service_port: u16,
-    /// Its tags.
     service_tags: Vec<String>,
     /// Labels of its series.
     service_meta: Labels,
@@ -81,11 +79,9 @@ pub(super) struct AgentService {
     id: String,
     /// Name of the scrape job.
     service: String,
-    /// Its tags.
     tags: Vec<String>,
     /// Labels of its series.
     meta: Labels,
-    /// Its port.
     port: u16,
     /// Where it is.
     address: String,

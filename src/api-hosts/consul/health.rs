@@ -34,7 +34,6 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 #[serde(rename_all = "PascalCase")]
 struct HealthService {
-    /// Its host.
     node: HealthNode,
     /// The instance.
     service: AgentService,
@@ -48,7 +47,6 @@ struct HealthService {
 struct HealthCheck {
     /// The host.
     node: String,
-    /// Its id.
     #[serde(rename = "CheckID")]
     check_id: String,
     /// For people.

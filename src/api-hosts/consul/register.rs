@@ -65,7 +65,6 @@ pub(super) struct Registration {
     /// Where it is; none = where the request comes from.
     #[schema(rename = "Address")]
     address: Option<String>,
-    /// Its port.
     #[schema(rename = "Port")]
     port: Option<u16>,
     /// Labels of its series.

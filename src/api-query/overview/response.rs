@@ -39,7 +39,6 @@ pub(crate) struct Overview {
 /// One project.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ProjectHealth {
-    /// Its name.
     pub(super) project: String,
     /// For people; may be empty.
     pub(super) title: String,

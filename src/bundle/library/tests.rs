@@ -135,6 +135,8 @@ fn rows_under_a_key_that_is_no_longer_trusted_are_not_offered() {
     let doubting = library.with_trust(Trust::default());
     assert!(doubting.items().unwrap().is_empty());
     assert_eq!(doubting.install("hello").unwrap(), None);
+    let obstacle = doubting.obstacle("hello").unwrap().unwrap();
+    assert!(obstacle.contains("installed, but signed by"), "{obstacle}");
     let kept = doubting.kept().unwrap();
     assert!(kept.len() == 2 && !doubting.believes(&kept[0]) && library.believes(&kept[0]));
 }

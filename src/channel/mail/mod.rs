@@ -63,7 +63,6 @@ pub(super) enum MailError {
     From {
         /// What is written there.
         from: String,
-        /// Why.
         source: lettre::address::AddressError,
     },
     /// The TLS client could not be made.

@@ -22,7 +22,6 @@ const LATEST_REPORT_MS: u64 = 72 * 3_600_000;
 pub(super) struct Due {
     /// The day on which it is told.
     pub(super) day: Date,
-    /// When.
     pub(super) at: UnixMs,
     /// The day from whose same time on things count.
     pub(super) day_before: Date,

@@ -16,7 +16,6 @@ use watchkeep_silence::declared::{DeclaredSilence, Phase, all_hold, prepare};
 /// One thing that happened to an alert.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry<'a> {
-    /// When.
     pub at: UnixMs,
     /// `pending`, `firing`, `received`, `queued`, `sent`, `delivered`, `failed`, `silenced`,
     /// `resolved`; `inactive` where it was pending and cleared before it fired. What people did:
@@ -68,7 +67,6 @@ impl Entry<'_> {
 
 /// What is known of an alert.
 pub struct TimelineSources<'a> {
-    /// Its own.
     pub labels: &'a Labels,
     /// What the notifier was told of.
     pub episodes: &'a [Episode],

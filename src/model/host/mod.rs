@@ -69,7 +69,6 @@ pub struct Report {
 /// A port at which a program takes connections.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Listening {
-    /// Its number.
     pub port: u16,
     /// Where the machine itself reaches it.
     pub address: IpAddr,
@@ -96,7 +95,6 @@ pub struct Package {
 pub struct Disk {
     /// Where it is mounted.
     pub mount: String,
-    /// Its size.
     pub size_bytes: u64,
     /// What programs may still write.
     pub free_bytes: u64,

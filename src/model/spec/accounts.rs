@@ -54,7 +54,6 @@ impl RoleRef {
         RoleName::of(self.0.as_str())
     }
 
-    /// Its name.
     #[must_use]
     pub const fn name(&self) -> &Name {
         &self.0

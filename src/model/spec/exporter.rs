@@ -49,7 +49,7 @@ pub struct Exporter {
     /// target of its own, with its address as `instance`, the host that asks as `host` and this object as
     /// `via`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub asks: Option<Asked>,
+    pub asks: Option<RemoteTargets>,
     /// Name of the project that it is about: its series carry that project's labels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
@@ -72,10 +72,11 @@ pub struct ExporterSecret {
     pub variable: Option<String>,
 }
 
-/// Machines that an exporter asks in place of its own.
+/// Machines that an exporter queries in place of its own.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Asked")]
 #[serde(deny_unknown_fields)]
-pub struct Asked {
+pub struct RemoteTargets {
     /// Where it answers for one of them: `/snmp`, `/probe`.
     pub path: String,
     /// Their addresses, each passed as the parameter `target`.
@@ -85,7 +86,7 @@ pub struct Asked {
     pub params: BTreeMap<String, String>,
 }
 
-impl Asked {
+impl RemoteTargets {
     /// What an agent calls the exporter `name` where it answers for others. No object can have this name.
     #[must_use]
     pub fn place(name: &str) -> String {

@@ -31,7 +31,7 @@ pub use backups::BackupSettings;
 pub use channel::{Channel, ChannelKind, MailTls};
 pub use daily_summary::DailySummary;
 pub use dashboard::Dashboard;
-pub use exporter::{AGENT_PROGRAMS, Asked, CHECK_PARAMETER, Exporter, ExporterSecret};
+pub use exporter::{AGENT_PROGRAMS, CHECK_PARAMETER, Exporter, ExporterSecret, RemoteTargets};
 pub use http_check::{HttpCheck, JsonCondition};
 pub use job::{Job, JobPush};
 pub use notification::{Receiver, Secret};

@@ -219,7 +219,6 @@ pub struct Silence {
     /// RFC 3339.
     #[serde(rename = "endsAt")]
     pub ends_at: String,
-    /// Why.
     pub comment: String,
 }
 

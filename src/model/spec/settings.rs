@@ -16,7 +16,7 @@ pub struct Settings {
     /// begin with it; none = with the address of the node that sends.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub public_url: Option<String>,
-    /// What people are spoken to in who have chosen no language: `en` or `zh`; none = what their
+    /// The language of people who have chosen none: `en` or `zh`; none = what their
     /// browser asks for.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub language: Option<Language>,
@@ -39,7 +39,7 @@ pub struct Settings {
     /// An address outside that is called every minute while alerts reach people; none = nobody is.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub heartbeat: Option<HeartbeatSettings>,
-    /// What managers are told once a day; none = nothing.
+    /// The daily summary; none = it is not sent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub daily_summary: Option<DailySummary>,
     /// Reports that are sent every week or month.
@@ -126,7 +126,7 @@ pub struct VirtualIp {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct AlertmanagerSettings {
-    /// Receiver of alerts that no route takes; none = they are shown, nobody is told.
+    /// Receiver of alerts that no route takes; none = they are shown, and nobody is notified.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub default_receiver: Option<String>,
     /// Labels that make a group.

@@ -39,7 +39,6 @@ pub enum StoragePlace {
 pub struct S3Place {
     /// `HOST` or `HOST:PORT` of the service.
     pub endpoint: String,
-    /// Its name.
     pub bucket: String,
     /// Folder in the bucket, for one that is used for other things, too.
     #[serde(default, skip_serializing_if = "String::is_empty")]

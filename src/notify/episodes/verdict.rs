@@ -24,7 +24,6 @@ const BELATED_MS: u64 = 45_000;
 /// It comes from a node that was, or just has been, without quorum.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Doubt {
-    /// Which.
     pub node: NodeId,
     /// For how long its replica is not taken at its word, in milliseconds.
     pub for_ms: u64,

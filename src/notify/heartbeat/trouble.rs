@@ -32,14 +32,12 @@ pub(super) enum Trouble {
     },
     /// Critical alerts wait for a channel that does not take them.
     Late {
-        /// Its name.
         channel: String,
         /// What people call it.
         title: String,
     },
     /// A node reaches too few of the others.
     Nodes {
-        /// Its name.
         from: String,
         /// Names of those that it does not reach.
         to: Vec<String>,

@@ -50,7 +50,6 @@ pub struct Person {
 /// Who has an alert.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Holder {
-    /// Who.
     #[serde(flatten)]
     pub person: Person,
     /// Since when.
@@ -74,11 +73,8 @@ pub enum AlertAction {
 /// One thing that somebody did.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ActionRecord {
-    /// When.
     pub at: UnixMs,
-    /// Who.
     pub by: Person,
-    /// What.
     pub what: AlertAction,
     /// To whom it was given.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -122,11 +118,8 @@ pub enum ActionRequest {
 /// Somebody's wish.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Act {
-    /// Whose.
     pub by: Person,
-    /// When.
     pub at: UnixMs,
-    /// What.
     pub wish: ActionRequest,
     /// A comment; may be empty.
     pub text: String,

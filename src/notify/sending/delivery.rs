@@ -55,7 +55,6 @@ pub struct Delivery {
     /// Whom of the channel's recipients; empty for channels that have none.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub to: String,
-    /// Why.
     pub about: NotificationKind,
     /// Labels of Alertmanager's group.
     #[serde(default)]

@@ -21,7 +21,6 @@ use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels};
 /// An alert that is pending or firing as far as the history goes.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct TrackedAlert {
-    /// Its identity.
     pub labels: Labels,
     /// Rule group of its rule.
     pub group: String,
@@ -40,7 +39,6 @@ pub struct Transition {
     pub fingerprint: Fingerprint,
     /// Rule group of its rule.
     pub group: String,
-    /// Its identity.
     pub labels: Labels,
     /// What it was.
     pub from: State,

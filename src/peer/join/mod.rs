@@ -48,7 +48,6 @@ pub struct JoinRequest {
 pub enum Credential {
     /// A node token.
     Token {
-        /// Its id.
         id: String,
         /// Not checked yet.
         secret: Secret<String>,

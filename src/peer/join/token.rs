@@ -13,7 +13,6 @@ pub struct NodeToken {
     pub ca_hash: String,
     /// Which token.
     pub id: String,
-    /// Its secret.
     pub secret: Secret<String>,
 }
 

@@ -302,7 +302,7 @@ pub(super) const PAGES: &[Page] = &[
     ),
     p(
         "WK-3050",
-        "A region cannot be asked",
+        "A region is not responding",
         "A region, which is another cluster that is watched from here, does not respond to this node. Its last known state is shown, marked as old. Its own monitoring and notifications do not depend on this cluster.",
         "The message says why. If there is no connection, look at the network and at the region's own portal. If it refuses the token, make a new one there with `watchkeep token new --name centre --role viewer` and set it here with `watchkeep secret set`.",
     )

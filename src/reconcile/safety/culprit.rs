@@ -24,7 +24,6 @@ pub const OURSELVES: &str = "watchkeep";
 /// What one revision has to do with a refusal.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Suspect {
-    /// Which.
     pub revision: Revision,
     /// When it was written.
     pub at: UnixMs,

@@ -6,11 +6,9 @@ use watchkeep_store::HistoryEntry;
 /// What one revision did.
 #[derive(Debug, Clone)]
 pub struct Change {
-    /// Its index.
     pub revision: Revision,
     /// When, by the proposer's clock.
     pub at: UnixMs,
-    /// Who.
     pub actor: String,
     /// Its part in each object, newest first.
     pub entries: Vec<HistoryEntry>,

@@ -15,7 +15,7 @@ fn rendered(state: &DeclaredState) -> Component {
 }
 
 fn text(component: &Component, file: &str) -> String {
-    String::from_utf8(component.files[file].bytes.clone()).unwrap()
+    String::from_utf8(component.files[file].bytes.to_vec()).unwrap()
 }
 
 #[test]

@@ -6,7 +6,6 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, path::Path};
 
-/// Its name.
 pub(crate) const FILE: &str = "prometheus.yml";
 
 #[derive(Serialize)]

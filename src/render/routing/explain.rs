@@ -73,7 +73,6 @@ impl MatchedRoute<'_> {
 /// An inhibition that can hold the alert back, while its source fires.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HeldBack {
-    /// Its name.
     pub name: Name,
     /// For people; may be empty.
     pub title: String,

@@ -92,14 +92,12 @@ pub enum Source {
     Default,
     /// A route.
     Route {
-        /// Its name.
         name: Name,
         /// For people; may be empty.
         title: String,
     },
     /// A policy.
     Policy {
-        /// Its name.
         name: Name,
         /// For people; may be empty.
         title: String,
@@ -115,7 +113,6 @@ pub enum Source {
     },
     /// The team that looks after a project.
     Team {
-        /// Its name.
         name: Name,
         /// For people; may be empty.
         title: String,

@@ -52,7 +52,6 @@ pub struct Shift {
 /// A receiver, and when it is notified.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Notified {
-    /// Its name.
     pub receiver: String,
     /// For people; its name where it has none.
     pub title: String,

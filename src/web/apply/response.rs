@@ -38,9 +38,7 @@ pub struct Applied {
 /// What happens to one object.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct ChangeLine {
-    /// Its kind.
     kind: String,
-    /// Its name.
     name: String,
     /// `create`, `update`, `delete` or `unchanged`.
     action: String,
@@ -53,7 +51,6 @@ pub(crate) struct ChangeLine {
 pub(crate) struct AffectedLine {
     /// Id of the node.
     node: String,
-    /// Its name.
     node_name: String,
     /// `prometheus`, `alertmanager`, …
     component: String,

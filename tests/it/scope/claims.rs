@@ -126,7 +126,7 @@ fn rendered(state: &DeclaredState, home: &Path) -> String {
     for (name, file) in &prometheus.live_files {
         std::fs::write(live.join(name), &file.bytes).unwrap();
     }
-    let config = String::from_utf8(prometheus.files["prometheus.yml"].bytes.clone()).unwrap();
+    let config = String::from_utf8(prometheus.files["prometheus.yml"].bytes.to_vec()).unwrap();
     let mut config: Value = serde_saphyr::from_str(&config).unwrap();
     let fields = config.as_object_mut().unwrap();
     fields.remove("rule_files");

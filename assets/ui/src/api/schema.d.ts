@@ -4312,7 +4312,6 @@ export interface components {
             files: components["schemas"]["FileLine"][];
             /** @description Id of the node. */
             node: string;
-            /** @description Its name. */
             node_name: string;
         };
         /** @description Part of `AgentSelf`. */
@@ -4328,7 +4327,6 @@ export interface components {
         };
         /** @description Who answers. */
         AgentSelf: {
-            /** @description Its settings. */
             Config: components["schemas"]["AgentConfig"];
         };
         /** @description An instance of a service. */
@@ -4344,14 +4342,10 @@ export interface components {
              * @description Of its last change.
              */
             ModifyIndex: number;
-            /**
-             * Format: int32
-             * @description Its port.
-             */
+            /** Format: int32 */
             Port: number;
             /** @description Name of the scrape job. */
             Service: string;
-            /** @description Its tags. */
             Tags: string[];
         };
         /** @description One alert. */
@@ -4531,7 +4525,6 @@ export interface components {
             actor: string;
             /** @description What the client said it is. For admins and for the actor. */
             agent?: string | null;
-            /** @description When. */
             at: string;
             /** @description Code of the refusal; its page is `/help/CODE`. */
             code?: string | null;
@@ -4582,9 +4575,7 @@ export interface components {
             after?: string | null;
             /** @description Its revision before; none = it was created. */
             before?: string | null;
-            /** @description Its kind. */
             kind: string;
-            /** @description Its name. */
             name: string;
         };
         /** @description A page of the audit, newest first. */
@@ -4622,10 +4613,7 @@ export interface components {
         BackupLine: {
             /** @description When it was made, RFC 3339. */
             at: string;
-            /**
-             * Format: int64
-             * @description Its size.
-             */
+            /** Format: int64 */
             bytes: number;
             /** @description Of its file. */
             name: string;
@@ -4689,12 +4677,8 @@ export interface components {
             ServiceMeta: components["schemas"]["BTreeMap"];
             /** @description Name of the scrape job. */
             ServiceName: string;
-            /**
-             * Format: int32
-             * @description Its port.
-             */
+            /** Format: int32 */
             ServicePort: number;
-            /** @description Its tags. */
             ServiceTags: string[];
         };
         /** @description What happens to one object. */
@@ -4703,9 +4687,7 @@ export interface components {
             action: string;
             /** @description Unified diff of its YAML. */
             diff: string;
-            /** @description Its kind. */
             kind: string;
-            /** @description Its name. */
             name: string;
         };
         /** @description How a test went. */
@@ -4881,9 +4863,7 @@ export interface components {
         };
         /** @description One host of it. */
         DeploymentHost: {
-            /** @description Its architecture. */
             arch: string;
-            /** @description Its name. */
             host: string;
             /** @description What keeps it from running there. */
             obstacles: components["schemas"]["DeploymentObstacle"][];
@@ -4927,7 +4907,6 @@ export interface components {
              */
             wave?: number;
         };
-        /** @description Which one. */
         Dismissed: {
             /** @description What the fault is about: `scrape-job/web`. */
             object: string;
@@ -4950,7 +4929,6 @@ export interface components {
              * @description None while it is not known.
              */
             total_bytes?: number | null;
-            /** @description Its version. */
             version: string;
         };
         /** @description What was typed. */
@@ -5069,9 +5047,7 @@ export interface components {
         };
         /** @description The object that declares something. */
         From: {
-            /** @description Its kind. */
             kind: string;
-            /** @description Its name. */
             name: string;
         };
         /** @description Which component is to run in another version. */
@@ -5085,7 +5061,6 @@ export interface components {
         };
         /** @description A check of a service. */
         HealthCheck: {
-            /** @description Its id. */
             CheckID: string;
             /** @description For people. */
             Name: string;
@@ -5113,7 +5088,6 @@ export interface components {
         HealthService: {
             /** @description Its TTL checks, or else the result of its scrape. */
             Checks: components["schemas"]["HealthCheck"][];
-            /** @description Its host. */
             Node: components["schemas"]["HealthNode"];
             /** @description The instance. */
             Service: components["schemas"]["AgentService"];
@@ -5138,15 +5112,12 @@ export interface components {
         HistoryLine: {
             /** @description `create`, `update` or `delete`. */
             action: string;
-            /** @description Who. */
             actor: string;
-            /** @description When. */
             at: string;
             /** @description Unified diff of the object as YAML. */
             diff: string;
             /** @description Kind of the object. */
             kind: string;
-            /** @description Its name. */
             name: string;
             /** @description Revision of the change; several objects may share one. */
             revision: string;
@@ -5217,7 +5188,6 @@ export interface components {
         ImportedFile: {
             /** @description How its text is written: `UTF-8`, `GB18030`, … */
             encoding: string;
-            /** @description Its name. */
             file: string;
             /** @description `targets`, `rules`, `prometheus`, `alertmanager`, `dashboard`, `resources` or `other`. */
             kind: string;
@@ -5236,7 +5206,6 @@ export interface components {
             action: string;
             /** @description Unified diff of its YAML; none where nothing was planned. */
             diff?: string;
-            /** @description Its kind. */
             kind: string;
             /** @description Its labels, if it has any. */
             labels?: components["schemas"]["BTreeMap"];
@@ -5245,7 +5214,6 @@ export interface components {
              * @description Line that it begins in, where it has one.
              */
             line?: number | null;
-            /** @description Its name. */
             name: string;
             /** @description Of a dashboard: what becomes of each panel but rows. */
             panels?: components["schemas"]["ImportedPanel"][];
@@ -5363,14 +5331,12 @@ export interface components {
         };
         /** @description A node that a step waits for. */
         LevelBehind: {
-            /** @description Its id. */
             id: string;
             /**
              * Format: int32
              * @description Highest feature level that its binary knows; none = it does not answer.
              */
             level?: number | null;
-            /** @description Its name. */
             name: string;
         };
         /** @description The step that is meant. */
@@ -5494,7 +5460,6 @@ export interface components {
         };
         /** @description A token that was made. It is not shown again. */
         MadeToken: {
-            /** @description Its name. */
             name: string;
             /** @description The token itself: `Authorization: Bearer …` */
             token: string;
@@ -5584,7 +5549,6 @@ export interface components {
             fault?: string | null;
             /** @description Left out of placement. */
             gone: boolean;
-            /** @description Its id. */
             id: string;
             /**
              * Format: int64
@@ -5883,7 +5847,6 @@ export interface components {
             address: string;
             /** @description Commit of its binary, 7 hex digits; absent before 0.3.0 and for builds outside a checkout. */
             commit?: string | null;
-            /** @description Its id. */
             id: string;
             /**
              * Format: int64
@@ -5934,7 +5897,6 @@ export interface components {
             channels: string[];
             /** @description Names of the time intervals within which it is not. */
             except: string[];
-            /** @description Its name. */
             receiver: string;
             /** @description Who is notified after it while nobody takes the alert. */
             steps: components["schemas"]["NotifiedStep"][];
@@ -6062,7 +6024,6 @@ export interface components {
             days: components["schemas"]["OnCallDay"][];
             /** @description Times in the next four weeks in which nobody is on call, or only a contact who is away. */
             gaps: components["schemas"]["TimeWindow"][];
-            /** @description Its name. */
             name: string;
             next?: components["schemas"]["OnCallTurn"] | null;
             /** @description Who is on call. */
@@ -6419,7 +6380,6 @@ export interface components {
                 monitor: string;
                 /** @description Name of the declared target. */
                 name: string;
-                /** @description Its project. */
                 project: string;
                 /**
                  * Format: double
@@ -6456,7 +6416,6 @@ export interface components {
                 /** @description Of the time from `notified_since` on. */
                 notifications: components["schemas"]["NotificationCounts"];
                 owner?: components["schemas"]["Named"] | null;
-                /** @description Its name. */
                 project: string;
                 rules: components["schemas"]["RuleCounts"];
                 silences: components["schemas"]["SilenceCounts"];
@@ -6682,7 +6641,6 @@ export interface components {
         };
         /** @description One channel of a receiver. */
         ReachedChannel: {
-            /** @description Its name. */
             name: string;
             /** @description For people; may be empty. */
             title: string;
@@ -6836,7 +6794,6 @@ export interface components {
             cluster: string;
             /** @description What somebody there should look at. */
             n_faults: number;
-            /** @description Its nodes. */
             nodes: components["schemas"]["RegionNode"][];
             /** @description Whether it can be changed. */
             quorum: boolean;
@@ -6905,7 +6862,6 @@ export interface components {
             Name: string;
             /**
              * Format: int32
-             * @description Its port.
              * @default null
              */
             Port: number | null;
@@ -6999,7 +6955,6 @@ export interface components {
         Removal: {
             /** @description Who is removed. */
             id: string;
-            /** @description Its name. */
             name: string;
             /** @description `leaving` */
             state: string;
@@ -7269,7 +7224,6 @@ export interface components {
             last: string;
             /** @description Address it was last used from. */
             last_from?: string | null;
-            /** @description Whose. */
             user: string;
         };
         /** @description Sessions, newest use first. */
@@ -7322,7 +7276,6 @@ export interface components {
         };
         /** @description A metric of a shard. */
         ShardMetric: {
-            /** @description Its name. */
             name: string;
             /**
              * Format: double
@@ -7359,7 +7312,6 @@ export interface components {
         };
         /** @description What signing in takes. */
         SignIn: {
-            /** @description Its password. */
             password: string;
             /** @description Code of the second factor, where the account has one: asked for by `WK-2026`. */
             totp?: string | null;
@@ -7392,7 +7344,6 @@ export interface components {
         SilenceState: {
             /** @description Who changed it last. */
             by: string;
-            /** @description Why. */
             comment: string;
             /** @description RFC 3339. */
             ends_at: string;
@@ -7503,7 +7454,6 @@ export interface components {
              * @description Bytes that its disk has left; none = it does not say.
              */
             free?: number | null;
-            /** @description Its name. */
             node: string;
             /**
              * Format: int64
@@ -7724,7 +7674,6 @@ export interface components {
         };
         /** @description One thing that happened to an alert. */
         TimelineEntry: {
-            /** @description When. */
             at: string;
             /**
              * Format: int32
@@ -7902,7 +7851,6 @@ export interface components {
             level: number;
             /** @description Sum of the file. */
             sha256: string;
-            /** @description Its version. */
             version: string;
         };
         /** @description What a file held. */
@@ -7914,9 +7862,7 @@ export interface components {
         };
         /** @description How far a node is. */
         UpgradeNode: {
-            /** @description Its id. */
             id: string;
-            /** @description Its name. */
             name: string;
             /**
              * @description `preparing`, `ready`, `exchanging`, `done`, `refused` (it cannot run the binary) or `returned` (it
@@ -7988,7 +7934,6 @@ export interface components {
              * @description The first one that is kept.
              */
             first: number;
-            /** @description Its hash. */
             head: string;
             /**
              * Format: int64
@@ -9259,7 +9204,7 @@ export interface components {
             /** @description The variable that holds the value: `MYSQLD_EXPORTER_PASSWORD`. */
             variable?: string | null;
         };
-        /** @description Machines that an exporter asks in place of its own. */
+        /** @description Machines that an exporter queries in place of its own. */
         Asked: {
             /** @description Where it answers for one of them: `/snmp`, `/probe`. */
             path: string;
@@ -11054,7 +10999,6 @@ export interface components {
             startsAt: string;
             /** @description RFC 3339. */
             endsAt: string;
-            /** @description Why. */
             comment: string;
         };
         /** @description One matcher of a silence. */
@@ -11137,7 +11081,7 @@ export interface components {
              */
             public_url?: string | null;
             /**
-             * @description What people are spoken to in who have chosen no language: `en` or `zh`; none = what their
+             * @description The language of people who have chosen none: `en` or `zh`; none = what their
              *     browser asks for.
              */
             language?: components["schemas"]["Language"] | null;
@@ -11181,7 +11125,7 @@ export interface components {
             alertmanager: components["schemas"]["AlertmanagerSettings"];
             /** @description An address outside that is called every minute while alerts reach people; none = nobody is. */
             heartbeat?: components["schemas"]["HeartbeatSettings"] | null;
-            /** @description What managers are told once a day; none = nothing. */
+            /** @description The daily summary; none = it is not sent. */
             daily_summary?: components["schemas"]["DailySummary"] | null;
             /** @description Reports that are sent every week or month. */
             reports?: components["schemas"]["ScheduledReport"][];
@@ -11293,7 +11237,6 @@ export interface components {
             type: "s3";
             /** @description `HOST` or `HOST:PORT` of the service. */
             endpoint: string;
-            /** @description Its name. */
             bucket: string;
             /** @description Folder in the bucket, for one that is used for other things, too. */
             prefix?: string;
@@ -11350,7 +11293,7 @@ export interface components {
         };
         /** @description Part of [`Settings`]: timings of the root route. */
         AlertmanagerSettings: {
-            /** @description Receiver of alerts that no route takes; none = they are shown, nobody is told. */
+            /** @description Receiver of alerts that no route takes; none = they are shown, and nobody is notified. */
             default_receiver?: string | null;
             /**
              * @description Labels that make a group.
@@ -11489,7 +11432,6 @@ export interface components {
         S3Place: {
             /** @description `HOST` or `HOST:PORT` of the service. */
             endpoint: string;
-            /** @description Its name. */
             bucket: string;
             /** @description Folder in the bucket, for one that is used for other things, too. */
             prefix?: string;
@@ -11774,7 +11716,6 @@ export interface components {
             mount: string;
             /**
              * Format: uint64
-             * @description Its size.
              * @default 0
              */
             size_bytes: number;

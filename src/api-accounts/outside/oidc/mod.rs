@@ -71,7 +71,6 @@ pub(crate) enum OidcError {
     /// No group is mapped.
     #[error("no group of {name} is mapped to a role (groups: {groups})")]
     Unmapped {
-        /// Who.
         name: String,
         /// What the provider says they are in.
         groups: String,

@@ -65,7 +65,6 @@ pub enum SyslogFacility {
 }
 
 impl SyslogFacility {
-    /// Its number.
     #[must_use]
     pub const fn code(self) -> u8 {
         match self {

@@ -156,3 +156,23 @@ proptest! {
         prop_assert_eq!(more.judge().well, well);
     }
 }
+
+#[test]
+fn thanos_rule_is_missed_only_when_both_replicas_are_silent() {
+    let rule = watchkeep_render::thanos::RULE;
+    let stopped_after = |seconds: [u64; 2]| {
+        let [first, second] = [1, 2].map(|node| format!("{node}/{rule}"));
+        let beats = [
+            ("1/prometheus", 5),
+            ("1/prometheus_1", 5),
+            (&first, seconds[0]),
+            (&second, seconds[1]),
+        ];
+        let mut pipeline = way(vec![report(Some(5), &beats)], true);
+        pipeline.expected.insert(rule.to_owned(), vec!["vm1".to_owned(), "vm2".to_owned()]);
+        pipeline.known.insert(rule.to_owned());
+        stopped(&pipeline)
+    };
+    assert_eq!(stopped_after([90, 5]), [""; 0]);
+    assert_eq!(stopped_after([90, 90]), [rule]);
+}

@@ -11,7 +11,6 @@ use watchkeep_store::StoreError;
 pub struct Firing {
     /// Which alert.
     pub fingerprint: Fingerprint,
-    /// Its identity.
     pub labels: Labels,
     /// When it began; where the history no longer has that, the instant that was asked about.
     pub from: UnixMs,
