@@ -37,6 +37,10 @@ impl Exposition {
         for (at, line) in text.trim_start_matches('\u{feff}').lines().map(str::trim).enumerate() {
             let wrong = |reason: &str| ParseError { line: at + 1, reason: reason.to_owned() };
             if let Some(comment) = line.strip_prefix('#') {
+                // Otherwise a file whose lines end with CR alone would be one comment.
+                if comment.contains('\r') && !text.contains('\n') {
+                    return Err(wrong("lines must end with LF or CRLF, not with CR alone"));
+                }
                 let mut words = comment.split_whitespace();
                 if let (Some("TYPE"), Some(name), Some(kind)) =
                     (words.next(), words.next(), words.next())
@@ -150,6 +154,11 @@ mod tests {
         let text = "\u{feff}# HELP a x\r\n# TYPE a counter\r\n\r\na 1e3\r\n b { x = \"C:\\d}\" , } +Inf\nc{}\t-2\n";
         let written = "# TYPE a counter\na{} 1000\nb{x=\"C:\\\\d}\",} inf\nc{} -2\n";
         assert_eq!(read(text).unwrap().to_string(), written);
+    }
+
+    #[test]
+    fn lines_that_end_with_cr_are_not_taken_for_one_comment() {
+        assert!(read("# TYPE a gauge\ra 1\r").unwrap_err().reason.contains("CR alone"));
     }
 
     #[test]
