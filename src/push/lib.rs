@@ -35,6 +35,9 @@ pub enum PushError {
     /// Nothing was lost, if the client repeats the request.
     #[error("{0}")]
     Unavailable(String),
+    /// The cluster cannot store a group now. The client may repeat the request.
+    #[error("{0}")]
+    NotStored(String),
 }
 
 impl From<watchkeep_store::StoreError> for PushError {

@@ -130,8 +130,7 @@ pub enum WriteError {
         /// Level of the cluster.
         level: u32,
     },
-    /// Stopped, or storage failed.
-    #[error("the store is closed")]
+    #[error("this node is stopping, or cannot write to its disk; its log says which")]
     Closed,
 }
 

@@ -229,9 +229,8 @@ impl From<WriteError> for Problem {
                 Self::new(StatusCode::CONFLICT, "WK-2012", too_new.to_string())
             }
             WriteError::Refused(why) => Self::new(StatusCode::PAYLOAD_TOO_LARGE, "WK-2004", why),
-            WriteError::Closed => {
-                Self::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2030", "this node is stopping")
-                    .retry(2)
+            closed @ WriteError::Closed => {
+                Self::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2030", closed.to_string()).retry(2)
             }
         }
     }

@@ -159,5 +159,8 @@ fn problem(error: PushError) -> Problem {
             Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "WK-2003", reason)
         }
         PushError::Unavailable(reason) => Problem::no_replica(reason),
+        PushError::NotStored(reason) => {
+            Problem::new(StatusCode::SERVICE_UNAVAILABLE, "WK-2030", reason).retry(2)
+        }
     }
 }

@@ -81,7 +81,7 @@ pub(crate) async fn apply(
     let hash = Sha256::digest(serde_json::to_vec(&grouping).unwrap_or_default());
     let key = row_key(sender.name.as_str(), &format!("group/{}", HEXLOWER.encode(&hash[..16])));
     let pushed = request.metrics(&grouping, sender)?;
-    let unavailable = |error: &dyn std::fmt::Display| PushError::Unavailable(error.to_string());
+    let not_stored = |error: WriteError| PushError::NotStored(error.to_string());
     let until = Instant::now() + DEADLINE;
     loop {
         let command = command(store, sender, key.clone().into(), request.method, &pushed)?;
@@ -90,9 +90,9 @@ pub(crate) async fn apply(
             Ok(_) => return Ok(()),
             // Another push to these groups came first.
             Err(WriteError::Precondition(_)) if !left.is_zero() => {
-                store.barrier(left).await.map_err(|error| unavailable(&error))?;
+                store.barrier(left).await.map_err(not_stored)?;
             }
-            Err(error) => return Err(unavailable(&error)),
+            Err(error) => return Err(not_stored(error)),
         }
     }
 }
