@@ -25,7 +25,7 @@ pub async fn changes() {
         let site = Site { token: admin_token(&[&node]).await, node };
         // Until then the node polls its Prometheus, which is no part of the idle cost.
         eventually("Prometheus to have caught up", PATIENCE, || async {
-            let log = site.node.log();
+            let log = site.node.plan.log();
             let mut lines = log.lines().filter(|line| line.contains("process has caught up"));
             lines.find(|line| line.contains("prometheus")).map(drop).ok_or_else(String::new)
         })
