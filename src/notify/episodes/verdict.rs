@@ -79,9 +79,21 @@ pub fn judge(
                 Some(_) => Verdict::Believe,
             }
         }
+        // Its firing may be waiting. If the episode were closed now, another replica's firing would count as late.
+        (Status::Resolved, Some(_)) if merged.meaning == Meaning::Unheard => match sight {
+            None => Verdict::Look,
+            Some(sight)
+                if merged.span.ends_at.is_some_and(|end| sight.goes_on(fingerprint, end)) =>
+            {
+                Verdict::Wait
+            }
+            Some(_) => Verdict::Believe,
+        },
         (Status::Firing, Some(doubt)) if is_news && is_ours(alert) => match sight {
             None => Verdict::Look,
             Some(sight) if sight.replicas.is_empty() => Verdict::Believe,
+            // Its episode is over, so what a replica fires now is a later one and confirms nothing.
+            Some(_) if merged.meaning == Meaning::Late => Verdict::Record,
             Some(sight) if sight.confirmed(fingerprint, doubt.node) => Verdict::Believe,
             Some(_) if doubt.for_ms > 0 => Verdict::Wait,
             Some(sight) if sight.fires(fingerprint) => Verdict::Believe,
@@ -216,6 +228,23 @@ mod tests {
         assert_eq!(new(Some(&unsettled), 9, url), Verdict::Wait);
         // Nobody can say that it is not so.
         assert_eq!(new(Some(&sight(&[])), 9, url), Verdict::Believe);
+    }
+
+    #[test]
+    fn a_real_outage_right_after_a_false_alert_is_not_notified_as_resolved() {
+        let url = "http://10.0.0.3:8420/prometheus/graph?g0.expr=up";
+        let doubt = Some(Doubt { node: CUT, for_ms: 9, gap_ms: 0 });
+        let verdict = |status, merged: &Merged, since| {
+            let outage = sight(&[(A, Some(since)), (CUT, None)]);
+            judge(&alert(status, url), merged, true, doubt, true, Some(&outage))
+        };
+        let end = Assertion::Resolved { starts_at: UnixMs(10_000), ends_at: UnixMs(60_000) };
+        let unheard = merge(None, end, UnixMs(61_000), LIMITS);
+        assert_eq!(verdict(Status::Resolved, &unheard, 59_000), Verdict::Wait);
+        assert_eq!(verdict(Status::Resolved, &unheard, 60_500), Verdict::Believe);
+        let firing = Assertion::Firing { starts_at: UnixMs(10_000) };
+        let late = merge(Some(&unheard.span), firing, UnixMs(66_000), LIMITS);
+        assert_eq!(verdict(Status::Firing, &late, 60_500), Verdict::Record);
     }
 
     #[test]
