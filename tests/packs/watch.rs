@@ -119,20 +119,26 @@ impl<'s> Watch<'s> {
         }
         let views = Views::once_up(self.site, self.pack).await;
         self.history_has_it_up().await;
-        let alert = &last.fires[0];
-        let n_earlier = self.settled_messages(alert).await;
-        let outage = async {
-            views.all_say_down().await;
-            self.messages_are(alert, n_earlier, &["firing"]).await;
-        };
-        self.fire(last, outage).await;
-        if last.undo.is_some() {
-            self.messages_are(alert, n_earlier, &["firing", "resolved"]).await;
+        match last.fires.first() {
+            Some(alert) => self.outage_is_notified(last, alert, &views).await,
+            None => self.fire(last, views.all_say_down()).await,
         }
         if self.pack.dashboard.is_none() {
             let dashboard = self.object("dashboard");
             let empty = empty_panels(self.site, &dashboard["spec"]);
             assert!(empty.is_empty(), "{}: panels without data: {empty:?}", self.pack.name);
+        }
+    }
+
+    async fn outage_is_notified(&self, fault: &Fault, alert: &str, views: &Views<'_>) {
+        let n_earlier = self.settled_messages(alert).await;
+        let outage = async {
+            views.all_say_down().await;
+            self.messages_are(alert, n_earlier, &["firing"]).await;
+        };
+        self.fire(fault, outage).await;
+        if fault.undo.is_some() {
+            self.messages_are(alert, n_earlier, &["firing", "resolved"]).await;
         }
     }
 
@@ -257,7 +263,10 @@ impl<'s> Watch<'s> {
         let targets = self.objects("target");
         let n_services = self.objects("exporter").len() + targets.len();
         let job = self.pack.program().or_else(|| targets.first()?["spec"]["job"].as_str());
-        let Some(job) = job else { return };
+        let Some(job) = job else {
+            Views::once_up(self.site, self.pack).await;
+            return;
+        };
         let up = format!("up{{job=\"{job}\"}} == 1");
         eventually("it to be scraped", PATIENCE, || async {
             match self.asks(&up).await?.len() {

@@ -85,3 +85,4 @@ faults:
   - fires: [DeviceDown]
     reason: or the community or encryption password is wrong
     do: stop "$(cat pid)"
+    undo: rm pid; . ./device.sh snmp-canary-1
