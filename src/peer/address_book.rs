@@ -26,6 +26,8 @@ pub struct UnreachablePeer {
     pub since: Instant,
     /// Why not, in words.
     pub reason: String,
+    /// When the current round through the listed addresses began.
+    round: Instant,
 }
 
 #[derive(Default)]
@@ -41,12 +43,16 @@ impl Pages {
         self.said.get(&node).or_else(|| self.rows.get(&node)).copied()
     }
 
-    /// Where to try it `after` so long without success.
-    fn turn(&self, known: SocketAddr, after: Duration) -> SocketAddr {
-        let others = self.listed.iter().filter(|address| **address != known);
-        let places: Vec<_> = [known].iter().chain(others).copied().collect();
-        let turns = usize::try_from(after.as_secs() / TURN.as_secs()).unwrap_or_default();
-        places[turns % places.len()]
+    /// Where to try it so long after its round began; `None` = the round is over. Followers rarely call each other,
+    /// so an old failure says nothing: only a new one at the known address starts another round.
+    fn turn(&self, known: SocketAddr, after: Duration) -> Option<SocketAddr> {
+        let is_taken = |address: SocketAddr| {
+            let mut reachable = self.rows.keys().filter(|node| !self.unreached.contains_key(node));
+            reachable.any(|node| self.known(*node) == Some(address))
+        };
+        let others = self.listed.iter().copied().filter(|it| *it != known && !is_taken(*it));
+        let turns = usize::try_from(after.as_secs() / TURN.as_secs()).ok()?;
+        [known].into_iter().chain(others).nth(turns)
     }
 }
 
@@ -80,12 +86,17 @@ impl AddressBook {
         true
     }
 
+    /// Where this node is. Its old address is then free for others.
+    pub(super) fn set_own(&self, me: NodeId, address: SocketAddr) {
+        self.write().said.insert(me, address);
+    }
+
     /// Where to call it now.
     pub(super) fn of(&self, node: NodeId) -> Option<SocketAddr> {
         let pages = self.read();
         let known = pages.known(node)?;
         let unreached = pages.unreached.get(&node);
-        Some(unreached.map_or(known, |it| pages.turn(known, it.since.elapsed())))
+        Some(unreached.and_then(|it| pages.turn(known, it.round.elapsed())).unwrap_or(known))
     }
 
     /// It answered at this address.
@@ -103,12 +114,17 @@ impl AddressBook {
     pub(super) fn not_reached(&self, node: NodeId, address: SocketAddr, reason: &str) {
         let mut pages = self.write();
         let Some(known) = pages.known(node) else { return };
+        let round = pages.unreached.get(&node).map(|it| it.round);
+        let round =
+            round.filter(|it| address != known || pages.turn(known, it.elapsed()).is_some());
         let entry = pages.unreached.entry(node).or_insert_with(|| UnreachablePeer {
             node,
             address: known,
             since: Instant::now(),
             reason: reason.to_owned(),
+            round: Instant::now(),
         });
+        entry.round = round.unwrap_or_else(Instant::now);
         if address == known && entry.reason != reason {
             reason.clone_into(&mut entry.reason);
         }
@@ -159,16 +175,34 @@ mod tests {
     fn a_member_that_is_not_where_it_was_is_looked_for_at_every_listed_place() {
         let (book, node, row) = (book(), NodeId(1), at("10.0.0.1:8421"));
         book.list(vec![at("10.1.0.1:8421"), row, at("10.1.0.2:8421")]);
-        let turns = |pages: &Pages| {
-            let after = |n| pages.turn(row, TURN * n).to_string();
-            [0, 1, 2, 3].map(after)
-        };
-        let wanted = ["10.0.0.1:8421", "10.1.0.1:8421", "10.1.0.2:8421", "10.0.0.1:8421"];
+        let turns = |pages: &Pages| [0, 1, 2, 3].map(|n| pages.turn(row, TURN * n));
+        let wanted = [Some(row), Some(at("10.1.0.1:8421")), Some(at("10.1.0.2:8421")), None];
         assert_eq!(turns(&book.read()), wanted);
         book.not_reached(node, row, "refused");
         assert_eq!(book.unreached()[0].reason, "refused");
         book.reached(node, at("10.1.0.2:8421"));
         assert_eq!(book.of(node), Some(at("10.1.0.2:8421")));
         assert!(book.unreached().is_empty());
+    }
+
+    #[test]
+    fn a_member_that_was_down_is_not_called_at_the_address_of_another() {
+        let rows = ["10.0.0.1:8421", "10.0.0.2:8421", "10.0.0.3:8421"].map(at);
+        let (book, node) = (AddressBook::default(), NodeId(1));
+        book.set(&(1..).zip(rows).map(|(id, row)| (NodeId(id), member(id, row))).collect());
+        book.list(rows.into());
+        let after = |n_turns| {
+            let round = Instant::now().checked_sub(TURN * n_turns).unwrap();
+            book.write().unreached.get_mut(&node).unwrap().round = round;
+            book.of(node).unwrap()
+        };
+        book.not_reached(node, rows[0], "refused");
+        assert_eq!([1, 2].map(after), [rows[0]; 2]);
+
+        // It may have moved to where this node was.
+        book.set_own(NodeId(3), at("10.1.0.3:8421"));
+        assert_eq!([1, 2, 3].map(after), [rows[2], rows[0], rows[0]]);
+        book.not_reached(node, rows[0], "refused");
+        assert!(book.unreached()[0].round.elapsed() < TURN * 3, "a new round");
     }
 }

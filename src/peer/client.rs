@@ -78,6 +78,7 @@ impl PeerClient {
 
     /// Says with every call from now on where this node is reached.
     pub fn set_own_address(&self, address: SocketAddr) {
+        self.inner.book.set_own(self.inner.me, address);
         let at = HeaderValue::from_str(&address.to_string()).ok();
         *self.inner.at.write().unwrap_or_else(PoisonError::into_inner) = at;
     }
