@@ -50,7 +50,7 @@ pub(super) fn obstacle(key_file: &Path, data_dir: &Path) -> Option<String> {
              If the data is lost:\n  \
              - join again, with --cluster and a token of `watchkeep token new --role node`\n  \
              - or restore a backup: `watchkeep snapshot restore`\n  \
-             - or remove {} to start a new cluster",
+             - or remove {} and start again, to form a new cluster",
             data_dir.display(),
             path.display()
         )

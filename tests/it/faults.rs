@@ -236,6 +236,18 @@ async fn a_data_directory_of_another_cluster_is_named_and_never_mixed_in() {
     assert!(said.contains("member of cluster elsewhere") && said.contains("ignored"), "{said}");
     let plan = three.stop();
     fs::rename(plan.data(), dir.path().join("old-data")).unwrap();
+    // This looks like a disk that is not mounted, so every node names the file to remove.
+    let three = plan.start();
+    let marker = three.plan.home.join("secret.key.member");
+    for node in [&one, &two, &three] {
+        eventually("the marker of the former member to be named", PATIENCE, || async {
+            let text = waits_for(node).await?;
+            if text.contains(marker.to_str().unwrap()) { Ok(()) } else { Err(text) }
+        })
+        .await;
+    }
+    let plan = three.stop();
+    fs::remove_file(marker).unwrap();
     let three = plan.start();
     for node in [&one, &two, &three] {
         eventually("the cluster", PATIENCE, || is_ready(node)).await;

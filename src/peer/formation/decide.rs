@@ -138,6 +138,9 @@ fn problems(situation: &Situation<'_>) -> Vec<(String, String)> {
 
 /// Everybody is there and we hold nothing.
 fn blank(situation: &Situation<'_>) -> Decision {
+    if let Some(obstacle) = &situation.own.founding_obstacle {
+        return Decision::Blocked(obstacle.clone());
+    }
     let mut all: BTreeMap<&String, NodeId> =
         hellos(situation).map(|(entry, hello)| (entry, hello.member.id)).collect();
     all.insert(&situation.own.entry, situation.own.member.id);
@@ -147,6 +150,10 @@ fn blank(situation: &Situation<'_>) -> Decision {
             .iter()
             .filter(|(other, _)| **other != entry)
             .all(|(other, id)| hello.sees.get(*other) == Some(id));
+        if let Some(obstacle) = &hello.founding_obstacle {
+            waiting.push((entry.clone(), obstacle.clone()));
+            continue;
+        }
         match &hello.phase {
             HelloPhase::Prepared { proposer, .. } => {
                 waiting.push((entry.clone(), format!("it holds a proposal of node {proposer}")));

@@ -44,13 +44,7 @@ pub(super) async fn to_commit(
         }
         let decision = {
             let (own, phase) = (negotiation.hello(), negotiation.phase());
-            let decision = decide(&Situation { own: &own, phase: &phase, views: &views });
-            let is_founding = match &decision {
-                Decision::Wait(problems) => problems.is_empty(),
-                other => matches!(other, Decision::Propose(..)),
-            };
-            let obstacle = negotiation.plan.founding_obstacle.clone().filter(|_| is_founding);
-            obstacle.map_or(decision, Decision::Blocked)
+            decide(&Situation { own: &own, phase: &phase, views: &views })
         };
         let text = describe(&decision, &mut waiting);
         if told.is_news(&text) {

@@ -27,6 +27,9 @@ pub(super) struct Hello {
     /// Highest feature level that its binary can apply.
     #[serde(default = "first_release")]
     pub(super) level: u32,
+    /// Why no new cluster may be founded with it. Any node may be the proposer, so all must know.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) founding_obstacle: Option<String>,
 }
 
 /// The first release did not say its level.

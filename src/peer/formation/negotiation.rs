@@ -138,6 +138,7 @@ impl Negotiation {
             phase,
             sees: lock(&self.seen).clone(),
             level: FEATURE_LEVEL,
+            founding_obstacle: self.plan.founding_obstacle.clone(),
         }
     }
 

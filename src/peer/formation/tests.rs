@@ -396,12 +396,16 @@ async fn a_man_in_the_middle_gains_nothing_by_passing_proofs_on() {
 }
 
 #[tokio::test]
-async fn former_members_that_all_lack_their_data_found_no_new_cluster() {
+async fn one_former_member_without_its_data_stops_the_founding_whoever_would_propose() {
+    // One of the three has the lowest id.
     let mut machines = machines(3).await;
-    let mut processes = Vec::new();
-    for machine in &mut machines {
-        machine.founding_obstacle = Some("is its disk mounted?".to_owned());
-        processes.push(machine.start().await);
+    for former in 0..machines.len() {
+        let mut processes = Vec::new();
+        for (position, machine) in machines.iter_mut().enumerate() {
+            machine.founding_obstacle = (position == former).then(|| "is it mounted?".to_owned());
+            processes.push(machine.start().await);
+        }
+        join_all(processes.iter().map(|it| it.status(|status| status.text.contains("mounted"))))
+            .await;
     }
-    join_all(processes.iter().map(|it| it.status(|status| status.text.contains("mounted")))).await;
 }
