@@ -20,11 +20,12 @@ use redb::{Database, ReadableDatabase, ReadableTable, ReadableTableMetadata, Tab
 use serde::{Deserialize, Serialize};
 use std::{
     fmt::Display,
+    io,
     path::Path,
     sync::{Arc, Mutex, PoisonError},
 };
 use tokio::sync::mpsc;
-use watchkeep_base::atomic_file;
+use watchkeep_base::{atomic_file, disk};
 use watchkeep_model::{Revision, UnixMs};
 use watchkeep_store::{
     StoreError,
@@ -65,30 +66,49 @@ fn storage(error: impl Display) -> StoreError {
     StoreError::Storage(format!("spool: {error}"))
 }
 
+fn open_database(path: &Path) -> Result<Database, redb::Error> {
+    // redb makes its file in several steps: killed amid them it leaves one that never opens.
+    let make = |new: &Path| Database::create(new).map(drop).map_err(|error| into_io(error.into()));
+    atomic_file::make_whole(path, 0o600, make)?;
+    let database = Database::builder().set_cache_size(CACHE_BYTES).create(path)?;
+    let transaction = database.begin_write()?;
+    transaction.open_table(ROWS)?;
+    transaction.open_table(ENTRIES)?;
+    transaction.open_table(COUNTERS)?;
+    transaction.commit()?;
+    Ok(database)
+}
+
+fn into_io(error: redb::Error) -> io::Error {
+    match error {
+        redb::Error::Io(error) => error,
+        other => io::Error::other(other),
+    }
+}
+
+/// On a full disk the file is intact, and moving it away would lose accepted alerts.
+fn open_failure(error: io::Error) -> String {
+    if disk::is_full(&error) {
+        return disk::advised(error).to_string();
+    }
+    format!(
+        "{error}; if the file is damaged, move it away: it contains only alerts that arrived while \
+         there was no quorum"
+    )
+}
+
 impl Spool {
     /// Opens or creates the file. Blocking.
     ///
     /// # Errors
     /// The file cannot be opened or is damaged; the text says what to do.
     pub fn open(path: &Path) -> Result<Arc<Self>, StoreError> {
-        let failed = |error: &dyn Display| StoreError::Open {
+        let database = open_database(path).map_err(|error| StoreError::Open {
             path: path.to_owned(),
-            reason: format!(
-                "{error}; if the file is damaged, move it away: it contains only alerts that \
-                 arrived while there was no quorum"
-            ),
-        };
-        // redb makes its file in several steps: killed amid them it leaves one that never opens.
-        let make = |new: &Path| Database::create(new).map(drop).map_err(std::io::Error::other);
-        atomic_file::make_whole(path, 0o600, make).map_err(|error| failed(&error))?;
-        let database = Database::builder()
-            .set_cache_size(CACHE_BYTES)
-            .create(path)
-            .map_err(|error| failed(&error))?;
-        let spool =
-            Self { database, deciding: tokio::sync::Mutex::default(), watchers: Mutex::default() };
-        spool.write(&[], vec![], None).map_err(|error| failed(&error))?.map_err(|e| failed(&e))?;
-        Ok(Arc::new(spool))
+            reason: open_failure(into_io(error)),
+        })?;
+        let (deciding, watchers) = Default::default();
+        Ok(Arc::new(Self { database, deciding, watchers }))
     }
 
     /// Keeps one part of a webhook and queues what is to be told of it. Synced once it returns. While
@@ -351,5 +371,13 @@ mod tests {
         assert_eq!(put(b"2", None).await.unwrap().unwrap_err().found, Some(first));
         assert_eq!(spool.row(space, b"k").unwrap().unwrap().1, Bytes::from_static(b"1"));
         assert!(put(b"2", Some(first)).await.unwrap().unwrap() > first);
+    }
+
+    #[test]
+    fn a_full_disk_is_not_taken_for_a_damaged_file() {
+        let full = open_failure(into_io(redb::Error::Io(io::Error::from_raw_os_error(28))));
+        assert!(full.contains("make room") && !full.contains("move"), "{full}");
+        let damaged = open_failure(into_io(redb::Error::Corrupted("a page".to_owned())));
+        assert!(damaged.contains("a page") && damaged.contains("move it away"), "{damaged}");
     }
 }
