@@ -44,10 +44,11 @@ async fn a_founder_that_lost_its_disk_comes_back_with_the_formation_token() {
 /// Whoever leads dies with `kill -9` again and again while a machine joins.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leaders_killed_while_a_machine_joins_change_nothing_about_its_end() {
-    let (story, mut nodes) = founded("127.0.55").await;
-    story.put(&nodes[0], "before").await;
-    let token = story.node_token(&nodes[0], "four.token", &[]);
-    let four = story.joiner(4, "n4", &[1, 2, 3], &token).start();
+    let (story, [one, two, three]) = founded("127.0.55").await;
+    story.put(&one, "before").await;
+    let token = story.node_token(&one, "four.token", &[]);
+    // Once it votes, the new node may be the leader, too.
+    let mut nodes = [one, two, three, story.joiner(4, "n4", &[1, 2, 3], &token).start()];
     for pause in [100, 900, 1700, 2500] {
         let leader = story.leader(&nodes.each_ref()).await;
         tokio::time::sleep(Duration::from_millis(pause)).await;
@@ -58,8 +59,8 @@ async fn leaders_killed_while_a_machine_joins_change_nothing_about_its_end() {
         nodes[leader] = plan.start();
     }
     story.voters(&nodes[0], &[1, 2, 3, 4]).await;
-    story.put(&four, "after").await;
-    for node in nodes.iter().chain([&four]) {
+    story.put(&nodes[3], "after").await;
+    for node in &nodes {
         story.has(node, "before").await;
         story.has(node, "after").await;
     }
