@@ -31,8 +31,20 @@ struct Cache {
 /// # Errors
 /// 500: building the catalog panicked.
 pub async fn observe(front: &AppState, deps: &Deps) -> Result<Observation, Problem> {
+    let state = deps.whole();
+    observe_within(front, deps, Staleness::bounded(FRESH + longer(&state), &state)).await
+}
+
+/// The same, with scrapes and current signals no older than `fresh` allows.
+///
+/// # Errors
+/// 500: building the catalog panicked.
+pub async fn observe_within(
+    front: &AppState,
+    deps: &Deps,
+    fresh: Staleness,
+) -> Result<Observation, Problem> {
     let (cache, state) = (front.cache::<Cache>(), deps.whole());
-    let fresh = Staleness::bounded(FRESH + longer(&state), &state);
     let sources = || (deps.replicas(), Arc::clone(&state));
     let (Ok(scrapes), Ok(signals), Ok(past_signals), catalog) = tokio::join!(
         cache.scrapes.get(fresh, {

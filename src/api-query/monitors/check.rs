@@ -19,8 +19,10 @@ use watchkeep_web::{
     error::Problem,
     extract::{Path, ScopedDeps},
     language,
+    observation::observe_within,
     router::GuardedRouter,
     routes,
+    single_flight::Staleness,
 };
 
 /// Longer than the default interval and time-out of a scrape together.
@@ -55,7 +57,11 @@ async fn check_monitor(
     let (requested, deadline) = (now(), Instant::now() + TIMEOUT);
     let mut fresh = false;
     loop {
-        let observation = observe(&front, &deps).await?;
+        let observation = match fresh {
+            // Cached metrics may be older than the scrape that was just seen.
+            true => observe_within(&front, &deps, Staleness::None).await?,
+            false => observe(&front, &deps).await?,
+        };
         let status = find(&deps, observation.statuses(Some(&[]), now()), &id)?;
         if fresh || observation.scrapes.as_of.is_none() || Instant::now() >= deadline {
             return Ok(Json(MonitorCheckResult {
