@@ -241,12 +241,9 @@ impl Promises {
         let faults = eventually("the refusal to be shown as a fault", PATIENCE, || async {
             let status = self.demo.get(2, "/api/v1/status").await?;
             let faults: Vec<Value> = status["faults"].as_array().ok_or("no faults")?.clone();
-            let refused = |fault: &&Value| fault["code"] == "WK-3012";
-            if faults.iter().filter(refused).count() >= 2 {
-                Ok(faults)
-            } else {
-                Err(format!("{faults:?}"))
-            }
+            let refused = faults.iter().filter(|fault| fault["code"] == "WK-3012");
+            let refused: Vec<Value> = refused.cloned().collect();
+            if refused.len() >= 2 { Ok(refused) } else { Err(format!("{faults:?}")) }
         })
         .await;
         let message = faults[0]["message"].as_str().unwrap();

@@ -40,7 +40,13 @@ async fn a_full_disk_stops_one_node_with_a_clear_word_and_it_catches_up_once_the
     let (one, two, three) = (one.start(), two.start(), three.start());
     let token = {
         let at_three = three.plan.data().join("initial-admin-password");
-        eventually("the cluster to be formed", PATIENCE, || is_ready(&one)).await;
+        // Whichever node has proposed the cluster writes it.
+        eventually("the first password", PATIENCE, || async {
+            let others = [&one, &two].map(|it| it.plan.data().join("initial-admin-password"));
+            let is_written = others.iter().chain([&first_password]).any(|it| it.exists());
+            if is_written { Ok(()) } else { Err("none".to_owned()) }
+        })
+        .await;
         if first_password.exists() {
             // For the others to see: this process is outside of the small disk's namespace.
             fs::copy(&first_password, at_three).unwrap();

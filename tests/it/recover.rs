@@ -59,6 +59,8 @@ async fn what_is_left_of_a_cluster_goes_on_as_a_new_one_with_all_that_was_acknow
     });
     let [one, two, three] = plans.map(Plan::start);
     let admin = admin_token(&[&one, &two, &three]).await;
+    // It is queried with this token when it wakes up without a quorum.
+    eventually("the second node to know the token", PATIENCE, || names(&two, &admin)).await;
     for n in 0..20 {
         let name = format!("d{n}");
         eventually(&name, PATIENCE, || put(&three, &admin, &name)).await;

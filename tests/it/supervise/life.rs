@@ -130,9 +130,12 @@ async fn one_that_never_gets_ready_is_stopped_and_tried_again() {
         ..idle("a")
     };
     supervisor.apply(vec![spec]).unwrap();
-    let again = status(&supervisor, "a", |status| status.restarts >= 1 && status.error.is_some());
+    // A try that ends before its first probe does cannot name the address.
+    let again = status(&supervisor, "a", |status| {
+        status.restarts >= 1 && status.error.as_ref().is_some_and(|it| it.contains("127.0.0.1:1"))
+    });
     let error = again.await.error.unwrap();
-    assert!(error.contains("not ready within") && error.contains("127.0.0.1:1"), "{error}");
+    assert!(error.contains("not ready within"), "{error}");
     supervisor.stop_all().await.unwrap();
 }
 
@@ -267,10 +270,19 @@ async fn a_long_log_is_rotated_while_its_writer_goes_on() {
         ..place.config()
     };
     let supervisor = Supervisor::open(config).await.unwrap();
-    let text = "n=0; while [ $n -lt 20000 ]; do echo line $n; n=$((n+1)); done; exec sleep 1000";
-    supervisor.apply(vec![script("a", text)]).unwrap();
     let log = supervisor.log_path("a");
-    eventually("the last line", || super::text(&log).ends_with("line 19999\n")).await;
+    // Half way, the writer waits for a rotation: it could be done before the first one.
+    let text = format!(
+        "n=0; while [ $n -lt 20000 ]; do echo line $n; n=$((n+1))
+         while [ $n = 10000 ] && [ $(wc -c <{}) -gt 40000 ]; do :; done; done; exec sleep 1000",
+        log.display()
+    );
+    supervisor.apply(vec![script("a", &text)]).unwrap();
+    eventually("the last line and the last rotation", || {
+        let text = super::text(&log);
+        text.ends_with("line 19999\n") && text.len() <= 40_000
+    })
+    .await;
     supervisor.stop_all().await.unwrap();
     let mut parts = vec![super::text(&log)];
     while let Ok(part) = std::fs::read_to_string(format!("{}.{}", log.display(), parts.len())) {
@@ -357,7 +369,7 @@ async fn a_restart_is_never_counted_while_the_process_still_backs_off() {
             if status.state == ProcessState::BackOff {
                 assert_eq!(n_exits, status.restarts + 1);
             }
-            if n_exits == 5 {
+            if n_exits >= 5 {
                 return;
             }
         }
