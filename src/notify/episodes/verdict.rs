@@ -72,9 +72,12 @@ pub fn judge(
         }
         (Status::Resolved, _) if merged.meaning == Meaning::Closed => {
             let end = merged.span.ends_at.unwrap_or(UnixMs(u64::MAX));
+            // If it has waited for a replica, there is one, even if no heartbeat of it is recorded yet.
+            let is_blind =
+                |sight: &ReplicaAlerts| sight.is_blind || has_waited && sight.replicas.is_empty();
             match sight {
                 None => Verdict::Look,
-                Some(sight) if sight.is_blind && is_ours(alert) => Verdict::Wait,
+                Some(sight) if is_blind(sight) && is_ours(alert) => Verdict::Wait,
                 Some(sight) if sight.goes_on(fingerprint, end) => Verdict::Wait,
                 Some(_) => Verdict::Believe,
             }
@@ -170,6 +173,10 @@ mod tests {
     }
 
     fn over(sight: Option<&ReplicaAlerts>) -> Verdict {
+        over_after(false, sight)
+    }
+
+    fn over_after(has_waited: bool, sight: Option<&ReplicaAlerts>) -> Verdict {
         let at = |ms| UnixMs(ms);
         let open = merge(None, Assertion::Firing { starts_at: at(10_000) }, at(11_000), LIMITS);
         let end = Assertion::Resolved { starts_at: at(10_000), ends_at: at(60_000) };
@@ -179,7 +186,7 @@ mod tests {
             &closed,
             false,
             None,
-            false,
+            has_waited,
             sight,
         )
     }
@@ -207,6 +214,13 @@ mod tests {
         assert_eq!(over(Some(&blind(&[(A, None)]))), Verdict::Wait);
         // It fires again, and what it was doing while nobody looked is not known.
         assert_eq!(over(Some(&blind(&[(A, Some(61_000))]))), Verdict::Wait);
+    }
+
+    #[test]
+    fn an_end_that_waits_outlasts_a_power_cut_before_the_first_heartbeat() {
+        assert_eq!(over_after(true, Some(&sight(&[]))), Verdict::Wait);
+        assert_eq!(over_after(true, Some(&sight(&[(A, None)]))), Verdict::Believe);
+        assert_eq!(over_after(false, Some(&sight(&[]))), Verdict::Believe, "none has ever run");
     }
 
     #[test]
