@@ -46,6 +46,28 @@ async fn without_quorum_alerts_are_told_from_the_spool_and_merged_when_it_is_bac
     assert_eq!(names(&inbox.messages(1)[0].body), ["X resolved"]);
 }
 
+#[tokio::test(start_paused = true)]
+async fn a_large_webhook_is_not_spooled_while_its_parts_are_committed() {
+    let shared = Shared::new(declared(&[]));
+    let node = impatient(&shared, 1, 1).await;
+    // Each part takes 0.6 s, and all three longer than the hold.
+    let mut last = tokio::time::Instant::now();
+    *shared.before_write.lock().unwrap() = Some(Box::new(move |why| {
+        if why == "alerts received" {
+            if last.elapsed() < Duration::from_millis(600) {
+                return Err(WriteError::NoQuorum("test".into()));
+            }
+            last = tokio::time::Instant::now();
+        }
+        Ok(())
+    }));
+    let names: Vec<_> =
+        (0..=2 * watchkeep_channel::message::MAX_ITEMS).map(|n| format!("X{n}")).collect();
+    let alerts: Vec<_> = names.iter().map(|name| (name.as_str(), "firing", 1_000)).collect();
+    assert_eq!(node.post(&alerts, "").await, 200);
+    assert_eq!(shared.count(Space::Episode), names.len());
+}
+
 /// There is a quorum again as soon as it was asked twice whether it is there.
 struct Asked {
     service: Arc<dyn Service>,

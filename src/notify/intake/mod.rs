@@ -99,8 +99,8 @@ impl Intake {
         }
     }
 
-    /// Takes one webhook for `receiver` (last part of the path). Returns within seconds. Dropping
-    /// it leaves open whether the alerts were taken; they are never taken in half.
+    /// Takes one webhook for `receiver` (last part of the path). Each part takes seconds at most.
+    /// Dropping it leaves open whether the alerts were taken; they are never taken in half.
     pub async fn accept(&self, receiver: &str, body: &[u8]) -> IntakeResponse {
         let (answered, text) = self.take(receiver, body).await;
         self.metrics.answered(answered);
@@ -128,11 +128,12 @@ impl Intake {
         thresholds::apply(&mut webhook.alerts, &self.cluster.state());
         let flagged = webhook.alerts.iter().filter(|alert| !alert.flags.is_empty()).count();
         self.metrics.flagged(flagged);
-        let until = Instant::now() + self.hold;
+        let mut until = Instant::now() + self.hold;
         let mut answered = IntakeResult::Committed;
         for part in split(receiver, webhook, received) {
             match self.keep(part, until).await {
-                Ok(IntakeResult::Committed) => {}
+                // A cluster that commits has a quorum, however long a large webhook takes.
+                Ok(IntakeResult::Committed) => until = Instant::now() + self.hold,
                 Ok(other) => answered = other,
                 Err(error) => return (IntakeResult::Unavailable, error.to_string()),
             }
