@@ -131,7 +131,8 @@ impl Gap {
                 continue;
             };
             let is_over = |last| seen.is_over(fingerprint, last);
-            for life in self.lives(said, home.interval_ms, is_over) {
+            let active_at = seen.alerts.get(fingerprint).map(|alert| alert.active_at);
+            for life in self.lives(said, home.interval_ms, active_at, is_over) {
                 found.extend(life.into_iter().map(|(at, from, to)| Transition {
                     at,
                     fingerprint: *fingerprint,
@@ -149,11 +150,13 @@ impl Gap {
     }
 
     /// Each life that began and ended in the gap, as its changes of state. `is_over` says it of one
-    /// whose last evaluation is too young to tell.
+    /// whose last evaluation is too young to tell. Nothing has ended since `active_at`, the start of the alert that is
+    /// active now: an evaluation that fails writes no sample, and changes no state.
     fn lives(
         self,
         said: &[(UnixMs, State)],
         interval_ms: u64,
+        active_at: Option<UnixMs>,
         is_over: impl Fn(UnixMs) -> bool,
     ) -> Vec<Vec<Change>> {
         let patience = 2 * interval_ms + LATE_MS;
@@ -181,7 +184,8 @@ impl Gap {
         {
             lives.push(ended(life, UnixMs(last.0 + interval_ms), was));
         }
-        lives.retain(|life| life.first().is_some_and(|(began, ..)| *began > self.from));
+        let is_missed = |began| began > self.from && active_at.is_none_or(|at| began < at);
+        lives.retain(|life| life.first().is_some_and(|(began, ..)| is_missed(*began)));
         lives
     }
 }
@@ -275,10 +279,15 @@ mod tests {
 
     /// `.` = nothing, `P` = pending, `F` = firing; one evaluation each, from `watched` on.
     fn told(evaluations: &str, now: u64) -> Vec<String> {
-        told_of(evaluations, now, |_| false)
+        told_of(evaluations, now, None, |_| false)
     }
 
-    fn told_of(evaluations: &str, now: u64, is_over: impl Fn(UnixMs) -> bool) -> Vec<String> {
+    fn told_of(
+        evaluations: &str,
+        now: u64,
+        active_at: Option<u64>,
+        is_over: impl Fn(UnixMs) -> bool,
+    ) -> Vec<String> {
         let gap = Gap { from: UnixMs(0), now: UnixMs(now * INTERVAL) };
         let said: Vec<_> = evaluations
             .chars()
@@ -292,7 +301,7 @@ mod tests {
                 Some((UnixMs(n as u64 * INTERVAL), state))
             })
             .collect();
-        let lives = gap.lives(&said, INTERVAL, is_over);
+        let lives = gap.lives(&said, INTERVAL, active_at.map(|n| UnixMs(n * INTERVAL)), is_over);
         let word = |(at, _, to): &Change| format!("{} {}", at.0 / INTERVAL, to.as_str());
         lives.iter().flatten().map(word).collect()
     }
@@ -314,7 +323,7 @@ mod tests {
 
     #[test]
     fn what_just_ended_is_told_since_no_look_will() {
-        assert_eq!(told_of(".PFF", 4, |_| true), ["1 pending", "2 firing", "4 resolved"]);
+        assert_eq!(told_of(".PFF", 4, None, |_| true), ["1 pending", "2 firing", "4 resolved"]);
         let alerts = BTreeMap::from([(Fingerprint::of(&Labels::new()), seen_alert())]);
         let nobody = BTreeMap::new();
         let other = Fingerprint::of(&Labels::from([("alertname".to_owned(), "Other".to_owned())]));
@@ -349,6 +358,12 @@ mod tests {
         assert_eq!(told(".F.F", 30), ["1 firing", "4 resolved"]);
         let two = ["1 firing", "2 resolved", "5 firing", "6 resolved"];
         assert_eq!(told(".F...F", 30), two);
+    }
+
+    #[test]
+    fn failed_evaluations_do_not_end_an_alert_that_is_still_active() {
+        assert_eq!(told_of(".PFF......F", 11, Some(1), |_| false), [""; 0]);
+        assert_eq!(told_of(".F...PF", 30, Some(5), |_| false), ["1 firing", "2 resolved"]);
     }
 
     #[test]
