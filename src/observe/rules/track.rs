@@ -177,7 +177,10 @@ fn active(
     let mut life = Life { fingerprint, alert, home, now: look.now, found: Vec::new() };
     let mut standing =
         known.map_or((State::Inactive, UnixMs(0)), |known| (known.state, known.since));
-    if let Some(was) = known.filter(|known| look.renewed(known, alert)) {
+    // An end takes an evaluation of its own. A start within one interval is the same start, as the other replica saw it.
+    let can_have_ended =
+        |known: &TrackedAlert| alert.active_at.since(known.since) > home.interval_ms;
+    if let Some(was) = known.filter(|known| look.renewed(known, alert) && can_have_ended(known)) {
         if !look.settled(home.interval_ms) {
             return life.found;
         }

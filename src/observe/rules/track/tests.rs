@@ -147,6 +147,14 @@ fn the_other_replica_that_saw_it_later_is_no_new_firing() {
 }
 
 #[test]
+fn a_replica_that_starts_and_ends_later_between_two_looks_adds_no_firing() {
+    let mut rule = Watched::new(0);
+    rule.look(101, None).look(112, Some((FIRING, 110))).look(122, Some((FIRING, 115)));
+    rule.look(132, None);
+    assert_eq!(rule.log, ["110 inactive>firing", "130 firing>resolved"]);
+}
+
+#[test]
 fn a_firing_is_not_from_before_its_condition_held() {
     let mut rule = Watched::new(0);
     rule.look(1001, None).look(1030, None).look(1035, Some((FIRING, 1035)));
