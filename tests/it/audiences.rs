@@ -81,8 +81,9 @@ fn brief(audiences: &Value) -> Value {
 
 impl Site {
     async fn declare(&self, server: SocketAddr) {
+        // Firings and availability are compared exactly, so a busy machine must not fail a scrape.
         let settings = json!({
-            "prometheus": {"scrape_interval": "1s", "scrape_timeout": "1s", "evaluation_interval": "1s"},
+            "prometheus": {"scrape_interval": "4s", "scrape_timeout": "4s", "evaluation_interval": "1s"},
             "alertmanager": {"group_wait": "0s", "default_receiver": null}, "outgoing": {"allow": [server]}});
         let machine = |project: &str, host: &str| json!({"job": "node", "project": project, "targets": [server], "labels": {"host": host}});
         let rule =

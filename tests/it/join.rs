@@ -240,12 +240,11 @@ async fn a_planned_stop_of_the_leader_leaves_no_gap(story: &Story, nodes: [Node;
     let leading = nodes.remove(leader);
     let mut n_written = 0;
     let stopping = leading.pid();
-    let mut stopped = false;
     let begun = Instant::now();
-    while begun.elapsed() < Duration::from_secs(6) {
-        if !stopped && begun.elapsed() > Duration::from_secs(1) {
+    while n_written < 4 || begun.elapsed() < Duration::from_secs(5) {
+        // Once each of the others has forwarded a write to it.
+        if n_written == 2 {
             kill_process(stopping, Signal::TERM).unwrap();
-            stopped = true;
         }
         let name = format!("during-{n_written}");
         let spec = json!({"kind": "department", "name": name, "spec": {"title": name}});

@@ -110,9 +110,10 @@ impl Site {
         let redis = json!({"program": "redis_exporter", "central": true, "project": "till",
             "environment": {"REDIS_ADDR": format!("redis://{SERVERS}:6379")}});
         for (name, spec) in [
+            // The prober takes half a second off the time-out, and a late probe would count as an outage.
             (
                 "settings/default",
-                json!({"prometheus": {"scrape_interval": "1s", "scrape_timeout": "1s"}}),
+                json!({"prometheus": {"scrape_interval": "2s", "scrape_timeout": "2s"}}),
             ),
             ("projects/shop", json!({})),
             ("projects/till", json!({})),
