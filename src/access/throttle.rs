@@ -165,7 +165,8 @@ fn next(store: &Store, key: &Bytes, at: UnixMs) -> Result<(Option<Revision>, Cou
     let row = store.row(Space::Login, key)?;
     let before = row.as_ref().map(|(revision, _)| *revision);
     let count = row.and_then(|(_, bytes)| serde_json::from_slice::<Count>(&bytes).ok());
-    match count.filter(|count| at.since(count.from) < window_ms && count.from <= at) {
+    // A window may begin after `at`: a concurrent request opened it, or a node whose clock is ahead.
+    match count.filter(|count| at.0.abs_diff(count.from.0) < window_ms) {
         None => Ok((before, Count { n: 1, from: at })),
         Some(count) if count.n >= LIMIT => {
             let seconds = (window_ms - at.since(count.from)).div_ceil(1000);
@@ -207,6 +208,19 @@ mod tests {
         let later = Counted { window: UnixMs(own.window.0 + 1), ..own };
         later.give_back(store).await;
         assert_eq!(n(later.source), Some(4));
+    }
+
+    #[tokio::test]
+    async fn a_node_whose_clock_is_behind_does_not_reset_the_count() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = &testing::single(dir.path()).await;
+        let (account, from) = (key('u', "ann"), now());
+        let full = put(&account, Count { n: LIMIT, from });
+        write(store, "system", "sign-in tried", Vec::new(), vec![full]).await.unwrap();
+        let behind = |ms| next(store, &account, UnixMs(from.0 - ms));
+        assert!(matches!(behind(500), Err(AccessError::TooManyTries { seconds: 60 })));
+        // A clock that was set back must not lock the account until it has caught up.
+        assert_eq!(behind(WINDOW_MS).unwrap().1.n, 1);
     }
 
     #[test]
