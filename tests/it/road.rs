@@ -1,6 +1,6 @@
 //! The whole road on one installation, with real Thanos: from one machine to three, to shards, another site
 //! and series in a store, and back. A counter that is scraped every second has no hole at the entry after
-//! any step, and an alert that fires all along is told once. A quarter of an hour, for `scripts/test --long`;
+//! any step, and an alert that fires all along is told once. Twenty minutes, for `scripts/test --long`;
 //! `join`, `shards`, `regions` and `storage` are the short forms of its steps.
 
 use crate::harness::{
@@ -177,7 +177,9 @@ impl Road {
 
     /// Each target is on one of them alone.
     async fn has_shards(&self, wanted: u16) {
-        eventually("the number of shards to count", STEP, || async {
+        // Each replica runs for ten scrapes of 15 s after its restart; only then does the overlap begin.
+        let restarts = Duration::from_secs(2 * 150);
+        eventually("the number of shards to count", restarts + STEP, || async {
             let shards = self.asks(0, "/api/v1/shards").await?;
             let is_settled = shards["before"].is_null() && shards["wanted"] == wanted;
             if is_settled { Ok(()) } else { Err(shards.to_string()) }

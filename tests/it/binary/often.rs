@@ -67,6 +67,7 @@ async fn ten_exchanges_lose_no_sample_no_alert_and_no_write() {
         has_every_sample(node, from, until).await.unwrap();
     }
     assert!(waits.iter().all(|wait| *wait <= WAIT), "{waits:?}");
+    story.one_that_hangs_or_dies_is_taken_back(BAD).await;
 }
 
 fn has_prometheus(node: &Node) -> bool {
@@ -136,7 +137,6 @@ async fn whoever_dies_at_whatever_step_the_upgrade_comes_to_its_end() {
         story.goes_back_although_one_dies(is_it).await;
         story.all_run(sum);
     }
-    story.one_that_hangs_or_dies_is_taken_back(BAD).await;
 }
 
 /// Its place among the nodes.

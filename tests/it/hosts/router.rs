@@ -1,7 +1,7 @@
 //! A router with ten machines behind it, with real programs and real timers: maintenance keeps the chat quiet, and
 //! an outage of the router is one message, also when Alertmanager restarts meanwhile.
 
-use super::site::{NOTIFIED, PATIENCE, Site, run};
+use super::site::{NOTIFIED, Site, run};
 use crate::harness::machine::runtime_on;
 use crate::harness::{
     bundle,
@@ -64,9 +64,9 @@ fn on_node(site: &Site, script: &str) -> String {
     run(&site.node, &site.programs, script)
 }
 
-/// Waits until `count` alerts are in this state.
+/// Waits until `count` alerts are in this state. `PingFails` alone takes three minutes to fire.
 async fn alerts_are(site: &Site, state: &str, count: usize) {
-    eventually(state, PATIENCE, || async {
+    eventually(state, NOTIFIED, || async {
         let output = site.node.run(&site.programs, "watchkeep alert list --output json");
         let list: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
         let found =
