@@ -17,6 +17,8 @@ export default defineConfig({
   workers: Number(process.env.WATCHKEEP_UI_WORKERS ?? 1),
   fullyParallel: false,
   retries: 0,
+  // A measurement of dashboards that are not in this tree.
+  testIgnore: process.env.WATCHKEEP_DASHBOARDS ? [] : "published.spec.ts",
   grepInvert: WATCHKEEP_TEST_LONG ? [] : /@long/,
   forbidOnly: process.env.CI !== undefined,
   timeout: 300_000,

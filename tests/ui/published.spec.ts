@@ -16,7 +16,6 @@ import { exposition, worldOf } from "./syntheticSeries";
 import { expect, LONG, picture, test } from "./portal";
 
 const folder = process.env.WATCHKEEP_DASHBOARDS ?? "";
-test.skip(folder === "", "wants a folder of dashboards");
 test.use({ storageState: { cookies: [], origins: [] } });
 
 /** Of all panels. */
