@@ -108,9 +108,12 @@ fn component(
     component.checks.extend([check(frame), web_config::check(frame)]);
     web_config::guard(context, frame, &mut component)?;
     component.reload = Some(Reload::at(&listen, "prometheus"));
-    component.state = Some(ProgramState::Prometheus {
-        url: format!("http://{listen}"),
-        min_uptime: min_uptime(context),
+    let url = format!("http://{listen}");
+    component.state = Some(if which.0.scrapes(context.state) {
+        ProgramState::Prometheus { url, min_uptime: min_uptime(context) }
+    } else {
+        // It has no scrape pool, so a wait for its targets would never end.
+        ProgramState::Rules { url }
     });
     // Else alerts with a `for` below ten minutes are pending once more after a restart, for all of
     // that time, and count as resolved meanwhile.

@@ -80,7 +80,7 @@ pub enum ProgramState {
         /// It does not stand in for its partner any sooner after a start.
         min_uptime: std::time::Duration,
     },
-    /// Thanos Rule: its alerts.
+    /// Thanos Rule, or the Prometheus of a shard that no longer scrapes: its alerts.
     Rules {
         /// `http://address:port`
         url: String,

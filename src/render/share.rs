@@ -194,6 +194,18 @@ mod tests {
     }
 
     #[test]
+    fn a_restart_of_a_shard_that_no_longer_scrapes_waits_for_no_targets() {
+        let mut state = two_shards();
+        shards(&mut state, 1, 1, 2);
+        let replicas = Placement::of(&state).prometheus.into_iter().map(|((shard, _), node)| {
+            let rendered = render(&state, node, &with_thanos()).unwrap().components;
+            let awaited = &rendered[shard.prometheus()].state;
+            (shard.number(), matches!(awaited, Some(crate::ProgramState::Prometheus { .. })))
+        });
+        assert_eq!(replicas.collect::<BTreeSet<_>>(), [(0, true), (1, false)].into());
+    }
+
+    #[test]
     fn while_their_number_changes_each_target_is_scraped_by_its_old_and_its_new_shard() {
         for (before, wanted) in [(1, 2), (2, 3), (3, 2), (2, 1), (1, 3)] {
             let mut state = two_shards();
