@@ -5,12 +5,13 @@ use super::{
     query::ConsulQuery,
     services::{Instance, instances},
 };
-use axum::response::Response;
+use axum::{extract::State, response::Response};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::Policy;
 use watchkeep_model::{label::Labels, spec::RoleName};
 use watchkeep_web::{
+    AppState,
     auth::stream_auth::StreamAuth,
     error::Problem,
     extract::{Path, ScopedDeps},
@@ -24,7 +25,7 @@ pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
         .add(viewer, routes!(catalog_services))
         .add(viewer, routes!(catalog_service))
         .add(viewer, routes!(catalog_nodes))
-        .add(viewer, routes!(catalog_datacenters))
+        .add(Policy::Open, routes!(catalog_datacenters))
 }
 
 /// An instance as the catalogue has it.
@@ -180,11 +181,12 @@ async fn catalog_nodes(
 }
 
 /// The cluster is the only datacenter.
+// Open, as in Consul: py-consul has no way to send a token here.
 #[utoipa::path(get, path = "/v1/catalog/datacenters", tag = "consul",
     responses((status = 200, description = "Its name", body = Vec<String>)))]
 async fn catalog_datacenters(
-    ScopedDeps(deps): ScopedDeps,
+    State(front): State<AppState>,
     _: ConsulQuery,
-) -> axum::Json<Vec<String>> {
-    axum::Json(vec![deps.whole().meta.name.clone()])
+) -> Result<axum::Json<Vec<String>>, Problem> {
+    Ok(axum::Json(vec![front.deps()?.whole().meta.name.clone()]))
 }

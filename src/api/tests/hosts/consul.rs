@@ -347,7 +347,7 @@ async fn leader_nodes_and_datacenters_show_only_what_the_client_may_see() {
     let body = json!({"Name": "web", "Address": "10.0.0.5", "Port": 80});
     write(&site, &token, REGISTER, body).await;
     let name = site.store.state().meta.name.clone();
-    assert_eq!(read(&site, &token, "/v1/catalog/datacenters").await, json!([name]));
+    assert_eq!(get(&site.router, "/v1/catalog/datacenters").await.json(), json!([name]));
     let nodes = json!([{"Node": "10.0.0.5", "Address": "10.0.0.5", "Datacenter": name}]);
     assert_eq!(read(&site, &token, "/v1/catalog/nodes").await, nodes);
 
