@@ -227,15 +227,12 @@ pub async fn own_member_row(store: &Store, me: &Member, shutdown: &Shutdown) {
     loop {
         let known = store.state().members.get(&me.id).cloned();
         // Not there = removed from the cluster: nothing to bring back.
-        let Some(known) = known.filter(|known| known != me) else { return };
-        let (Ok(value), Ok(request)) =
-            (serde_json::to_vec(&Member { gone: known.gone, ..me.clone() }), random_u128())
-        else {
-            return;
-        };
-        if (Member { gone: known.gone, ..me.clone() }) == known {
+        let Some(known) = known else { return };
+        let row = Member { gone: known.gone, join_order: known.join_order, ..me.clone() };
+        if row == known {
             return;
         }
+        let (Ok(value), Ok(request)) = (serde_json::to_vec(&row), random_u128()) else { return };
         let key = Bytes::from(me.id.to_string());
         let command = Command {
             request,

@@ -345,6 +345,7 @@ impl Ground<'_> {
             ports: self.ports,
             url: format!("{scheme}://{public}{}", self.options.public.base_path.without_end()),
             gone: false,
+            join_order: None,
         }
     }
 }

@@ -189,6 +189,7 @@ fn placeholder(id: NodeId) -> Member {
         ports: Ports::default(),
         url: String::new(),
         gone: false,
+        join_order: None,
     }
 }
 

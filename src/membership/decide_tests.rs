@@ -26,6 +26,7 @@ fn member(id: NodeId) -> Member {
         ports: Ports::default(),
         url: String::new(),
         gone: false,
+        join_order: None,
     }
 }
 

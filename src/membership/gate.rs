@@ -16,7 +16,7 @@ use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{
     NodeId, UnixMs,
     audit::{Note, Verb},
-    cluster::{DeclaredState, Member},
+    cluster::{DeclaredState, JOIN_ORDER_LEVEL, Member},
     standing::{FORMATION_TOKEN_ID, JoinToken, Standing},
 };
 use watchkeep_peer::{
@@ -103,7 +103,7 @@ impl Gate {
             };
             let actor = format!("node/{}", ask.member.id);
             let mut conditions = vec![same, unchanged];
-            let mut changes = joining(ask, (shown.0, after), *replaces)?;
+            let mut changes = joining(&state, ask, (shown.0, after), *replaces)?;
             if let Some(old) = drops {
                 conditions.push(rows::standing_unchanged(&self.store, *old)?);
                 changes.push(leaving(*old, &actor)?);
@@ -152,15 +152,18 @@ fn short(text: &str) -> String {
 
 /// The rows of a machine that is let in with a token, which is `after` afterwards.
 fn joining(
+    state: &DeclaredState,
     ask: &JoinRequest,
     (token, after): (&str, &JoinToken),
     replaces: Option<NodeId>,
 ) -> serde_json::Result<Vec<Change>> {
     let since = UnixMs(now_unix_ms());
     let joining = Standing::Joining { since, token: token.to_owned(), replaces };
+    let last = state.members.values().filter_map(|member| member.join_order).max().unwrap_or(0);
+    let join_order = (state.meta.feature_level >= JOIN_ORDER_LEVEL).then_some(last + 1);
     Ok(vec![
         rows::put_token(token, after)?,
-        rows::put_member(&ask.member)?,
+        rows::put_member(&Member { join_order, ..ask.member.clone() })?,
         rows::put_standing(ask.member.id, Some(&joining))?,
     ])
 }

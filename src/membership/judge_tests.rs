@@ -13,6 +13,7 @@ fn member(id: u64, last: u8) -> Member {
         ports: Ports::default(),
         url: String::new(),
         gone: false,
+        join_order: None,
     }
 }
 

@@ -113,7 +113,14 @@ pub struct Member {
     /// Counts as gone for placement (15 minutes of silence, or removed).
     #[serde(default)]
     pub gone: bool,
+    /// Higher than that of every member that was there when it joined. None for founders, and for members that
+    /// joined below [`JOIN_ORDER_LEVEL`]. Level 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub join_order: Option<u32>,
 }
+
+/// Feature level from which [`Member::join_order`] is written: older releases would place programs without it.
+pub const JOIN_ORDER_LEVEL: u32 = 5;
 
 /// The ports of a member, as other nodes read them. The first release takes a member with any port
 /// that it does not know for unreadable, and passes over it; so later ones are written beside `ports`.

@@ -38,6 +38,7 @@ pub fn member(id: u64, name: &str, address: IpAddr) -> Member {
         ports: Ports::default(),
         url: format!("https://{address}:8420"),
         gone: false,
+        join_order: None,
     }
 }
 

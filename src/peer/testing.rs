@@ -72,6 +72,7 @@ pub fn member(id: u64, peer: SocketAddr) -> Member {
         ports: Ports { peer: peer.port(), ..Ports::default() },
         url: String::new(),
         gone: false,
+        join_order: None,
     }
 }
 

@@ -2,8 +2,9 @@
 //! node comes to the same answer without asking.
 //!
 //! Each replica of each shard has a *home*: of the members that have the fewest replicas yet the one
-//! with the highest hash of (shard, replica, node id), over all members, gone ones too. Only while its
-//! home is gone is a replica placed elsewhere, by the same rule over those who are left; so the loss of
+//! that joined first, and among founders the one with the highest hash of (shard, replica, node id), over all
+//! members, gone ones too. A replica that moves leaves its series behind, so a new member must not attract
+//! one by its hash. Only while its home is gone is a replica placed elsewhere, by the same rule over those who are left; so the loss of
 //! one node never moves or renames another replica, and the return of a node brings back exactly what
 //! it had. Shards are placed one after the other: another one more moves none of those before it.
 
@@ -89,7 +90,8 @@ fn pairs(state: &DeclaredState, nodes: &[NodeId], mut placed: Placed) -> Placed 
         let has_twin =
             |node: NodeId| placed.iter().any(|((of, _), at)| *of == which.0 && *at == node);
         let free = nodes.iter().copied().filter(|node| !has_twin(*node));
-        let best = free.max_by_key(|node| (Reverse(n_here(*node)), weight(which, *node), *node));
+        let rank = |node: NodeId| Reverse((n_here(node), state.members[&node].join_order));
+        let best = free.max_by_key(|node| (rank(*node), weight(which, *node), *node));
         if let Some(best) = best {
             placed.insert(which, best);
         }
@@ -158,6 +160,32 @@ mod tests {
     }
 
     proptest! {
+        /// With one shard nothing moves at all. Further shards move to even out the load.
+        #[test]
+        fn a_join_leaves_the_series_of_the_first_shard_in_place(
+            ids in proptest::collection::btree_set(any::<u64>(), 2..8)
+                .prop_map(Vec::from_iter).prop_shuffle(),
+            n_founders in 1_usize..4,
+            n_shards in 1_u16..9,
+        ) {
+            let placed = |n_members: usize| {
+                let mut state = sharded(&ids[..n_members], &[], n_shards);
+                for (order, id) in (1..).zip(ids[..n_members].iter().skip(n_founders)) {
+                    state.members.get_mut(&NodeId(*id)).unwrap().join_order = Some(order);
+                }
+                Placement::of(&state)
+            };
+            for n_members in n_founders..ids.len() {
+                let (before, after) = (placed(n_members), placed(n_members + 1));
+                let stays = |((shard, _), node): (&(Shard, Replica), &NodeId)| after.has(*node, *shard).then_some(*shard);
+                let kept: Vec<Shard> = before.prometheus.iter().filter_map(stays).collect();
+                prop_assert!(kept.contains(&Shard::FIRST));
+                if n_shards == 1 {
+                    prop_assert_eq!(kept.len(), before.prometheus.len());
+                }
+            }
+        }
+
         #[test]
         fn loss_of_one_node_never_moves_another_replica(
             ids in proptest::collection::btree_set(any::<u64>(), 3..8),

@@ -180,6 +180,11 @@ async fn one_node_grows_to_three_survives_deaths_while_it_does_and_lets_one_go()
     let two = plan.start();
     let three = story.joiner(3, "n3", &[1, 2], &token).start();
     story.voters(&one, &[1, 2, 3]).await;
+    // Prometheus stays where its series are.
+    let (_, shards) = one.call(&story.admin, "GET", "/api/v1/shards", Value::Null).await.unwrap();
+    let members = story.members(&one).await.unwrap();
+    let founder = members.iter().find(|it| it["address"] == story.address(1)).unwrap();
+    assert_eq!(shards["items"][0]["nodes"][0], founder["name"], "{shards}");
     story.put(&three, "three").await;
     for node in [&one, &two, &three] {
         story.has(node, "alone").await;

@@ -123,6 +123,7 @@ impl Machine {
                 ports,
                 url: String::new(),
                 gone: false,
+                join_order: None,
             },
             cluster_name: "test".to_owned(),
             own: self.entries.iter().position(|entry| *entry == own).unwrap(),

@@ -53,6 +53,7 @@ fn declared(address: &str) -> DeclaredState {
         ports: Ports::default(),
         url: "http://127.0.0.1:8420".into(),
         gone: false,
+        join_order: None,
     };
     let members = BTreeMap::from([(member.id, member)]);
     let (resources, derived) = Default::default();
