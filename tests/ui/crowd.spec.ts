@@ -70,32 +70,29 @@ const round = (values: number[]) => Math.round(median(values));
 
 test("the first page: bytes and first paint", LONG, async ({ browser, place, signedIn }) => {
   const paints: number[] = [];
-  let [bytes, allBytes] = [0, 0];
+  let bytes = 0;
   for (let run = 0; run < RUNS; run += 1) {
     // A context of its own: nothing is cached.
     const context = await browser.newContext({ baseURL: place.url, storageState: signedIn });
     const page = await context.newPage();
     await page.goto("/");
     await expect(page.getByRole("heading", { name: "Needs attention" })).toBeVisible();
-    const seen = await page.evaluate((ahead) => {
-      const all = performance.getEntriesByType("resource") as PerformanceResourceTiming[];
-      const assets = (before: number) => all.filter((it) => it.name.includes("/assets/") && it.startTime < before);
-      const sum = (some: typeof all) => some.reduce((total, it) => total + it.encodedBodySize, 0);
-      // The page shows its state once it has the monitors. It does not wait for the font or the graphs.
-      const shown = all.find((it) => new URL(it.name).pathname === "/api/v1/monitors")?.responseEnd ?? 0;
-      return {
-        paint: performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? 0,
-        bytes: sum(assets(shown).filter((it) => !it.name.endsWith(".woff2"))),
-        allBytes: sum(assets(ahead)),
-      };
-    }, await atRest(page));
+    const seen = await page.evaluate(
+      (ahead) => ({
+      paint: performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? 0,
+      bytes: performance
+        .getEntriesByType("resource")
+        .filter(({ name, startTime }) => new URL(name).pathname.includes("/assets/") && startTime < ahead)
+        .reduce((sum, entry) => sum + (entry as PerformanceResourceTiming).encodedBodySize, 0),
+    }), await atRest(page));
     if (seen.paint > 0) paints.push(seen.paint);
-    ({ bytes, allBytes } = seen);
+    bytes = seen.bytes;
     await context.close();
   }
-  console.log(JSON.stringify({ figure: "portal_first_page", runs: paints.length, first_contentful_paint_ms: round(paints), bytes, with_font_and_graphs: allBytes }));
+  console.log(JSON.stringify({ figure: "portal_first_page", runs: paints.length, first_contentful_paint_ms: round(paints), bytes }));
   expect(bytes).toBeGreaterThan(100_000);
-  expect(bytes).toBeLessThan(266_240);
+  // With the font, the toasts and the graphs. assets/ui/scripts/budget.mjs limits what the page waits for.
+  expect(bytes).toBeLessThan(450_000);
 });
 
 test("ten thousand firing alerts: the first rows, the server's part, a key in the filter", LONG, async ({ page }) => {
