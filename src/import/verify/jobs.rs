@@ -149,6 +149,9 @@ impl JobBaseline {
             let count = usize::from(!is_sample);
             section.total += count * scrapes.len();
             let mut unmatched = Vec::new();
+            // One without a project matches any project, so those that name theirs choose first.
+            let mut scrapes = Vec::from_iter(scrapes);
+            scrapes.sort_by_key(|labels| std::cmp::Reverse(labels.len()));
             for old in scrapes {
                 let same = candidates.iter().find(|new| added.changes(&old, new).is_empty());
                 match same.cloned() {
