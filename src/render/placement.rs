@@ -4,7 +4,9 @@
 //! Each replica of each shard has a *home*: of the members that have the fewest replicas yet the one
 //! that joined first, and among founders the one with the highest hash of (shard, replica, node id), over all
 //! members, gone ones too. A replica that moves leaves its series behind, so a new member must not attract
-//! one by its hash. Only while its home is gone is a replica placed elsewhere, by the same rule over those who are left; so the loss of
+//! one by its hash.
+//!
+//! Only while its home is gone is a replica placed elsewhere, by the same rule over those who are left; so the loss of
 //! one node never moves or renames another replica, and the return of a node brings back exactly what
 //! it had. Shards are placed one after the other: another one more moves none of those before it.
 
