@@ -36,6 +36,9 @@ async fn tokens_hosts_and_secrets_outlast_a_replacement_of_the_keys() {
     site.has("sum(up{instance=~\"m8|m9\"})", "2").await;
     drop(agent);
     let before = one.json(&site.programs, "keys").unwrap();
+    for node in &site.nodes {
+        site.run(node, &format!("cp {KEY_FILE} old.key"));
+    }
     let began = watchkeep_base::clock::now();
 
     running[2].kill();
@@ -67,10 +70,11 @@ async fn tokens_hosts_and_secrets_outlast_a_replacement_of_the_keys() {
         "curl --fail --silent --show-error --cacert ca.pem https://10.0.0.3:8420/-/healthy",
     );
 
-    // Nothing needs the old key any more: the passphrase of backups is a secret.
+    // Nothing needs the old key any more: the passphrase of backups is a secret. The file may have several new keys,
+    // since a leader saves one before each attempt to begin.
     running.iter_mut().for_each(Running::kill);
     for node in &site.nodes {
-        site.run(node, &format!("test $(wc -l < {KEY_FILE}) = 2; sed -i 1d {KEY_FILE}"));
+        site.run(node, &format!("grep -vxFf old.key {KEY_FILE} > new.key; cp new.key {KEY_FILE}"));
     }
     running = [0, 1, 2].map(|n| site.start(n));
     site.succeeds("watchkeep snapshot now").await;
