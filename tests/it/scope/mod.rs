@@ -23,7 +23,7 @@ use watchkeep_base::clock::now_unix_ms;
 use watchkeep_scope::{Projects, promql::confine};
 use wire::Series;
 
-/// Random expressions in a run; the next run has others.
+/// Random expressions in a run.
 const EXPRESSIONS: usize = 1_500;
 /// Asked at the same time.
 const AT_ONCE: usize = 6;
@@ -100,9 +100,11 @@ impl Servers {
             }
             let ordered = path == "/api/v1/query" && expression.starts_with("sort");
             if let Some(difference) = difference(&expected, &found, ordered) {
+                let confined_form = form.clone();
                 form.last_mut().unwrap().1 = expression.to_owned();
                 if language::is_unreliable(expression)
                     || contradicts_itself(scoped, path, &form, &expected, ordered).await
+                    || contradicts_itself(&self.whole, path, &confined_form, &found, ordered).await
                 {
                     said.undecided += 1;
                     continue;
@@ -121,8 +123,8 @@ struct Said {
     series: usize,
     errors: usize,
     too_slow: usize,
-    /// No fair comparison ([`language::is_unreliable`]), or Prometheus contradicts itself: it takes series in any order, and so adds numbers in any, and
-    /// takes any of those that are equal for the largest.
+    /// No fair comparison ([`language::is_unreliable`]), or Prometheus contradicts itself. It takes series in any
+    /// order, which changes sums and ties, and under load 3.5 can return a native histogram with wrong buckets.
     undecided: usize,
 }
 
@@ -190,12 +192,7 @@ async fn a_confined_query_says_what_the_query_says_of_the_scope_alone() {
         let said = servers.compare(&expression, scope, &mut rng).await;
         said.map_err(|why| format!("{expression}\n    {why}"))
     };
-    let mut answers: Vec<_> = stream::iter(0..n_random).map(ask).buffered(AT_ONCE).collect().await;
-    // Among other queries, Prometheus 3.5 now and then gives a native histogram whose buckets do not add up to
-    // its count. What we have rewritten wrongly differs every time.
-    for (n, said) in answers.iter_mut().enumerate().filter(|(_, said)| said.is_err()) {
-        *said = ask(n).await;
-    }
+    let answers: Vec<_> = stream::iter(0..n_random).map(ask).buffered(AT_ONCE).collect().await;
     let failed: Vec<_> = answers.iter().filter_map(|said| said.as_ref().err()).collect();
     let shown: Vec<_> = failed.iter().take(10).map(|failed| failed.as_str()).collect();
     assert!(failed.is_empty(), "{} of {n_random} differ:\n{}", failed.len(), shown.join("\n"));
