@@ -66,6 +66,7 @@ report() {
   if [ -n "${CI:-}" ]; then failed=$((failed + skipped)) skipped=0; fi
   for line in "${STAGES[@]}"; do echo "$line"; done
   printf '%-10s %3d min %02d s; each test: %s\n' total $((SECONDS / 60)) $((SECONDS % 60)) "$WATCHKEEP_TEST_REPORTS/times.txt"
+  echo "WATCHKEEP_TEST_SEED=$WATCHKEEP_TEST_SEED"
   for line in "${LEFT_OUT[@]}"; do echo "left out: $line"; done
   for line in "${BROKEN[@]}"; do echo "FAILED: the stage $line"; done
   echo "$passed passed, $failed failed, $skipped skipped"
