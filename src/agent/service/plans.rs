@@ -13,6 +13,7 @@ use axum::{
 use serde::Deserialize;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::{sync::watch, time::Instant};
+use watchkeep_base::timings::Timings;
 use watchkeep_bundle::{Arch, Item};
 use watchkeep_model::HostId;
 use watchkeep_peer::{
@@ -23,6 +24,8 @@ use watchkeep_store::Store;
 
 /// How long a question for a plan that is the same is held back.
 const HOLD: Duration = Duration::from_secs(60);
+// A host learns of a new CA from a response, so a replacement of the keys must wait longer for it.
+const _: () = assert!(HOLD.as_secs() < Timings::REAL.hosts_renew.as_secs());
 /// For being sure that a host is gone.
 const SURE: Duration = Duration::from_secs(5);
 /// Many times what an honest report has, and less than the store takes.

@@ -2,10 +2,22 @@
 
 use super::*;
 use crate::harness::demo::kill;
-use std::sync::{
-    Arc, Mutex,
-    atomic::{AtomicBool, AtomicU64, Ordering},
+use std::{
+    fs,
+    sync::{
+        Arc, Mutex,
+        atomic::{AtomicBool, AtomicU64, Ordering},
+    },
 };
+
+const MANUAL_EDIT: &str = "\n# edited on the machine\n";
+const RECORD: &str = "declared:while_down";
+
+fn config_file(pid: u32) -> String {
+    let line = fs::read_to_string(format!("/proc/{pid}/cmdline")).unwrap();
+    let file = line.split('\0').find_map(|word| word.strip_prefix("--config.file="));
+    file.unwrap_or_else(|| panic!("no configuration in {line:?}")).to_owned()
+}
 
 impl Promises {
     pub(super) async fn a_killed_control_plane_leaves_its_programs_and_finds_them_again(&self) {
@@ -13,7 +25,26 @@ impl Promises {
         let before = self.demo.processes(n, "prometheus");
         let alertmanagers = self.demo.processes(n, "alertmanager");
         assert!(!before.is_empty() && !alertmanagers.is_empty());
-        self.kill_and_await_return(n).await;
+        let config = config_file(before[0]);
+        fs::write(&config, fs::read_to_string(&config).unwrap() + MANUAL_EDIT).unwrap();
+        tokio::join!(self.kill_and_await_return(n), self.declare_rule((n + 1) % 3));
+        eventually(
+            "the rule that was declared meanwhile, and no manual edit",
+            PATIENCE,
+            || async {
+                let url = format!("http://127.0.0.{}:9090/api/v1/rules?type=record", n + 1);
+                let response =
+                    self.demo.ask(n + 1, &url).send().await.map_err(|e| e.to_string())?;
+                let rules = response.text().await.map_err(|e| e.to_string())?;
+                let is_edited = fs::read_to_string(&config).unwrap().contains(MANUAL_EDIT);
+                if rules.contains(RECORD) && !is_edited {
+                    Ok(())
+                } else {
+                    Err(format!("{is_edited} {rules}"))
+                }
+            },
+        )
+        .await;
         eventually("the same processes to be supervised again", PATIENCE, || async {
             let other = (n + 1) % 3;
             let status = self.demo.get(other, "/api/v1/status").await?;
@@ -26,6 +57,17 @@ impl Promises {
         .await;
         assert_eq!(self.demo.processes(n, "prometheus"), before);
         assert_eq!(self.demo.processes(n, "alertmanager"), alertmanagers);
+    }
+
+    async fn declare_rule(&self, n: usize) {
+        let spec =
+            json!({"project": "web-shop", "rules": [{"record": RECORD, "expr": "vector(1)"}]});
+        eventually("the rule to be accepted", PATIENCE, || async {
+            let (status, body) =
+                self.demo.put(n, "rule-groups", "meanwhile", "rule-group", spec.clone()).await?;
+            if status < 300 { Ok(()) } else { Err(body.to_string()) }
+        })
+        .await;
     }
 
     async fn prometheus_node(&self) -> usize {
