@@ -14,6 +14,14 @@ pub fn escape(text: &str) -> String {
     out
 }
 
+/// Escapes the text of an element, as [`push_text`] does.
+#[must_use]
+pub fn escape_text(text: &str) -> String {
+    let mut out = String::with_capacity(text.len());
+    text.chars().for_each(|c| push_text(c, &mut out));
+    out
+}
+
 /// Appends a character of an element's text. Quotes stay as they are: Slack decodes only these three entities.
 pub fn push_text(c: char, out: &mut String) {
     match c {
@@ -29,5 +37,6 @@ mod tests {
     #[test]
     fn text_cannot_leave_its_element_or_attribute() {
         assert_eq!(super::escape("<a b='&'>\"é"), "&lt;a b=&#39;&amp;&#39;&gt;&quot;é");
+        assert_eq!(super::escape_text("<a b='&'>"), "&lt;a b='&amp;'&gt;");
     }
 }

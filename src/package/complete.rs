@@ -1,8 +1,5 @@
 //! What may come next on a command line, for the shells. They ask the program itself, so no list of
 //! commands is ever behind it.
-//!
-//! clap_complete is not used. Its stable part writes the commands into the scripts, hidden ones included, and
-//! `watchkeep upgrade` replaces only the binary, so they would go stale. Its part that calls the program is unstable.
 
 use clap::{Arg, Command};
 

@@ -1,7 +1,4 @@
 //! Rewrites a request of remote write 1.0. Pure.
-//!
-//! It walks the fields instead of decoding them into types: samples are copied as they are, and a message of millions of
-//! empty fields takes no memory.
 
 use crate::{
     PushError, Sender,

@@ -45,7 +45,7 @@ const MARKUP: Markup = Markup {
     script: SCRIPT,
     strong: str::to_owned,
     quote: "",
-    link: |label, url| format!("<{}|{label}>", url.replace('&', "&amp;")),
+    link: |label, url| format!("<{}|{label}>", html::escape_text(url)),
     between: " · ",
 };
 

@@ -42,7 +42,7 @@ const ROW: usize = 3;
 
 const HTML: Markup = Markup {
     strong: |text| format!("<b>{text}</b>"),
-    link: |label, url| format!("<a href=\"{}\">{label}</a>", url.replace('&', "&amp;")),
+    link: |label, url| format!("<a href=\"{}\">{label}</a>", html::escape(url)),
     between: " · ",
     ..Markup::none(Script { put: escaped, size: utf16 })
 };

@@ -10,15 +10,12 @@
 
 use super::snappy;
 use bytes::{Buf as _, Bytes};
+use crc32c::crc32c;
 use prost::Message;
 use std::collections::BTreeMap;
 
 /// All answers of one question together, unpacked.
 pub(super) const MOST: usize = 64 << 20;
-
-/// The polynomial of CRC-32C, its lowest bit first. `crc32fast` has only the IEEE one,
-/// and `snap` does not export its own.
-const CASTAGNOLI: u32 = 0x82f6_3b78;
 
 /// How an answer is written: a Prometheus says which it takes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -144,28 +141,6 @@ fn put_frame(to: &mut Vec<u8>, series: &[u8]) {
     to.extend_from_slice(&crc32c(&message).to_be_bytes());
     to.extend_from_slice(&message);
 }
-
-fn crc32c(bytes: &[u8]) -> u32 {
-    let next = |sum: u32, byte: &u8| SUMS[usize::from(sum.to_le_bytes()[0] ^ byte)] ^ (sum >> 8);
-    !bytes.iter().fold(!0, next)
-}
-
-/// Of each byte alone.
-static SUMS: [u32; 256] = {
-    let mut sums = [0; 256];
-    let (mut place, mut byte) = (0, 0_u32);
-    while place < sums.len() {
-        let (mut sum, mut bit) = (byte, 0);
-        while bit < 8 {
-            sum = if sum & 1 == 1 { (sum >> 1) ^ CASTAGNOLI } else { sum >> 1 };
-            bit += 1;
-        }
-        sums[place] = sum;
-        place += 1;
-        byte += 1;
-    }
-    sums
-};
 
 #[cfg(test)]
 #[path = "joined_tests.rs"]
