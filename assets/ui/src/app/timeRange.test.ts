@@ -12,6 +12,8 @@ describe("a span of time in the address", () => {
 
   it("is relative or fixed, also as Grafana writes it", () => {
     expect(intervalOf({ from: "now-7d" }, now).from).toBe(now - 604_800);
+    expect(intervalOf({ from: "now-1h30m" }, now).from).toBe(now - 5_400);
+    expect(intervalOf({ from: "now-1y" }, now).from).toBe(now - 365 * 86_400);
     expect(usualOf(timeSearch({ from: "now-7d" }))).toBe("7d");
     const instants = { from: "2023-11-14T20:13:20+00:00", to: "1700000000000" };
     expect(timeSearch(instants)).toEqual(instants);
@@ -20,7 +22,7 @@ describe("a span of time in the address", () => {
   });
 
   it("is dropped where it cannot be", () => {
-    for (const from of ["yesterday", "now-1y", "now", "now+1h", "-1h", "<b>", "now-999999w"]) {
+    for (const from of ["yesterday", "now-6y", "now-1h30", "now", "now+1h", "-1h", "<b>", "now-999999w"]) {
       expect(timeSearch({ from })).toEqual({});
     }
     expect(timeSearch({ from: "2023-11-14T22:13:20Z", to: "2023-11-14T20:13:20Z" })).toEqual({});

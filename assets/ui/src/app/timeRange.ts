@@ -19,16 +19,16 @@ export interface Interval {
 export const usualRanges = ["1h", "15m", "6h", "1d", "7d", "30d"] as const;
 export type UsualRange = (typeof usualRanges)[number];
 
-const sizes: Record<string, number> = { s: 1, m: 60, h: 3_600, d: 86_400, w: 604_800 };
+const sizes: Record<string, number> = { s: 1, m: 60, h: 3_600, d: 86_400, w: 604_800, y: 31_536_000 };
 /** Shorter ones have no two points, longer ones nobody keeps. */
 const SHORTEST_S = 30;
 const LONGEST_S = 5 * 366 * 86_400;
 
-/** Seconds of `15m`. */
+/** Seconds of `15m` or `1d12h`. */
 export function secondsOf(length: string): number | undefined {
-  const [, count, unit = ""] = /^(\d{1,6})([smhdw])$/.exec(length) ?? [];
-  const size = sizes[unit];
-  return count === undefined || size === undefined ? undefined : Number(count) * size;
+  if (!/^(\d{1,6}[smhdwy])+$/.test(length)) return undefined;
+  const parts = length.match(/\d+\D/g) ?? [];
+  return parts.reduce((sum, part) => sum + Number(part.slice(0, -1)) * (sizes[part.slice(-1)] ?? 0), 0);
 }
 
 /** An instant in seconds; `undefined` for what is none. */

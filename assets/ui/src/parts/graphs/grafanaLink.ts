@@ -7,9 +7,9 @@ const datasource = { type: "prometheus", uid: "prometheus" };
 /** Path of the portal that leads there. `now` in seconds. */
 export function grafanaLink(exprs: readonly string[], time: TimeSearch, now: number): string {
   const span = intervalOf(time, now);
-  // What moves on here moves on there; instants it has in milliseconds.
+  // What moves on here moves on there; instants, and `now-1h30m`, it takes in milliseconds.
   const moment = (text: string, seconds: number) =>
-    text.startsWith("now") ? text : String(Math.round(seconds * 1000));
+    /^now(-\d+\D)?$/.test(text) ? text : String(Math.round(seconds * 1000));
   const range = {
     from: moment(time.from ?? `now-${usualRanges[0]}`, span.from),
     to: moment(time.to ?? "now", span.to),

@@ -26,20 +26,11 @@ export function ofPrometheus(raw: Raw): ExploreSearch {
 }
 
 function spanOf(range: string, end: string | undefined): TimeSearch {
-  const length = lengthOf(range);
+  const length = secondsOf(range);
   if (length === undefined) return {};
   // `2026-11-22 13:00:00`, in UTC.
   const to = Date.parse(`${end?.replace(" ", "T")}Z`) / 1000;
   if (!Number.isNaN(to)) return timeSearch({ from: written(to - length), to: written(to) });
   const usual = usualRanges.find((each) => secondsOf(each) === length);
   return timeSearch({ from: `now-${usual ?? `${length}s`}` });
-}
-
-const units: Record<string, number> = { y: 31_536_000, w: 604_800, d: 86_400, h: 3_600, m: 60, s: 1 };
-
-/** Seconds of `1d12h`. */
-function lengthOf(range: string): number | undefined {
-  if (!/^(\d{1,6}[ywdhms])+$/.test(range)) return undefined;
-  const parts = range.match(/\d+[ywdhms]/g) ?? [];
-  return parts.reduce((sum, part) => sum + Number(part.slice(0, -1)) * (units[part.slice(-1)] ?? 0), 0);
 }
