@@ -60,7 +60,7 @@ pub struct Person {
 
 /// What a provider says of somebody.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Vouched {
+pub struct ExternalIdentity {
     pub provider: Provider,
     pub source: String,
     pub subject: String,
@@ -72,8 +72,8 @@ pub struct Vouched {
 
 impl Person {
     /// `None` when no group of theirs is mapped to a role.
-    pub fn of(settings: &SignInSettings, vouched: Vouched) -> Option<Self> {
-        let Vouched { provider, source, subject, name, title, groups, sign_out } = vouched;
+    pub fn of(settings: &SignInSettings, vouched: ExternalIdentity) -> Option<Self> {
+        let ExternalIdentity { provider, source, subject, name, title, groups, sign_out } = vouched;
         let mut groups: Vec<String> = mapping(settings, provider, &source)
             .iter()
             .filter(|grant| groups.iter().any(|group| provider.is_same(group, &grant.group)))

@@ -2,7 +2,7 @@
 //! data key, with the last step that was used. Every use is a write guarded by the row's revision,
 //! so that one code opens one session, whichever nodes it is sent to.
 
-use super::{AccessError, totp::Shared};
+use super::{AccessError, totp::TotpSecret};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::error::Error;
@@ -19,7 +19,7 @@ pub struct SecondFactor {
     key: Bytes,
     revision: Revision,
     row: Row,
-    shared: Shared,
+    shared: TotpSecret,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -79,7 +79,7 @@ impl SecondFactor {
             return Ok(None);
         }
         let plain = data_key.unseal_stored(&purpose(user, row.made), &row.sealed);
-        let shared = Shared::from_bytes(plain.map_err(|error| unusable(user, error))?);
+        let shared = TotpSecret::from_bytes(plain.map_err(|error| unusable(user, error))?);
         Ok(Some(Self { key: key(user), revision, row, shared }))
     }
 
@@ -120,7 +120,7 @@ impl SecondFactor {
         data_key: &DataKey,
         user: &str,
         made: UnixMs,
-        shared: &Shared,
+        shared: &TotpSecret,
         last: u64,
     ) -> Result<(Precondition, Change), AccessError> {
         let before = store.row(Space::Credential, &key(user))?.map(|(revision, _)| revision);

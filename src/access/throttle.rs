@@ -43,14 +43,14 @@ impl CountedCode {
 
 /// A try that has been counted.
 #[derive(Debug)]
-pub struct Counted {
+pub struct SignInAttempt {
     account: Bytes,
     source: Bytes,
     /// Begin of the source's window that it was counted in.
     window: UnixMs,
 }
 
-impl Counted {
+impl SignInAttempt {
     /// The change that lets the account, or its browser, begin anew after the right password.
     pub fn forgive(&self) -> Change {
         Change::DeleteRow(Space::Login, self.account.clone())
@@ -109,7 +109,7 @@ pub async fn count(
     user: &str,
     from: IpAddr,
     known: Option<KnownDevice>,
-) -> Result<Counted, AccessError> {
+) -> Result<SignInAttempt, AccessError> {
     let source = key('s', &source_text(from));
     let account = match known {
         None => key('u', user),
@@ -125,7 +125,7 @@ pub async fn count(
         ];
         let changes = vec![put(&account, account_count), put(&source, source_count)];
         match write(store, "system", "sign-in tried", preconditions, changes).await {
-            Ok(_) => return Ok(Counted { account, source, window: source_count.from }),
+            Ok(_) => return Ok(SignInAttempt { account, source, window: source_count.from }),
             // Somebody else tried at the same moment: count on top of theirs.
             Err(WriteError::Precondition(_)) => {}
             Err(error) => return Err(error.into()),
@@ -205,7 +205,7 @@ mod tests {
         write(store, "ann", "signed in", Vec::new(), vec![own.forgive()]).await.unwrap();
         assert_eq!((n(own.account.clone()), n(key('u', "bob"))), (None, Some(1)));
         // Of a window that has passed nothing is given back.
-        let later = Counted { window: UnixMs(own.window.0 + 1), ..own };
+        let later = SignInAttempt { window: UnixMs(own.window.0 + 1), ..own };
         later.give_back(store).await;
         assert_eq!(n(later.source), Some(4));
     }

@@ -18,9 +18,9 @@ const SECRET: usize = 20;
 
 /// A secret that an app shares with us.
 #[derive(Debug, Clone)]
-pub struct Shared(Secret<Vec<u8>>);
+pub struct TotpSecret(Secret<Vec<u8>>);
 
-impl Shared {
+impl TotpSecret {
     pub fn generate() -> Self {
         Self(Secret::new(unguessable::bytes::<SECRET>().to_vec()))
     }
@@ -77,8 +77,8 @@ impl Shared {
 mod tests {
     use super::*;
 
-    fn shared() -> Shared {
-        Shared::from_bytes(Secret::new(b"12345678901234567890".to_vec()))
+    fn shared() -> TotpSecret {
+        TotpSecret::from_bytes(Secret::new(b"12345678901234567890".to_vec()))
     }
 
     #[test]

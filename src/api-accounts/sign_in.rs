@@ -100,7 +100,7 @@ async fn by_directory(
     deps: &Deps,
     user: &str,
     password: &Secret<String>,
-    counted: &throttle::Counted,
+    counted: &throttle::SignInAttempt,
     origin: &Origin,
 ) -> Result<(Identity, String), Problem> {
     let person = match ldap::ask(deps, user, password).await {
@@ -145,7 +145,7 @@ async fn second_factor(
     deps: &Deps,
     user: &str,
     code: Option<String>,
-    counted: &throttle::Counted,
+    counted: &throttle::SignInAttempt,
 ) -> Result<(Vec<Precondition>, Vec<Change>), Problem> {
     let Some(second) = SecondFactor::of(&deps.store, &deps.data_key, &deps.whole(), user)? else {
         return Ok(Default::default());

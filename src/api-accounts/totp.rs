@@ -7,7 +7,7 @@ use axum::{
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use watchkeep_access::{
-    Identity, Policy, Via, account_data::Owner, second_factor, throttle, totp::Shared,
+    Identity, Policy, Via, account_data::Owner, second_factor, throttle, totp::TotpSecret,
 };
 use watchkeep_base::clock::now;
 use watchkeep_model::{
@@ -114,7 +114,7 @@ async fn begin_second_factor(
     if second_factor::SecondFactor::of(&deps.store, &deps.data_key, &state, user)?.is_some() {
         return Err(exists());
     }
-    let shared = Shared::generate();
+    let shared = TotpSecret::generate();
     let sealed = deps.data_key.seal(&purpose(user), shared.bytes());
     let sealed = sealed.map_err(|error| Problem::internal(error.to_string()))?;
     let waits = owner.put(PLACE, sealed, Some(WAITS_MS));
@@ -147,7 +147,8 @@ async fn confirm_second_factor(
     let waiting = waiting.ok_or_else(|| Problem::missing("pending second factor; start again"))?;
     let key = deps.data_key.clone();
     let plain = key.unseal(&purpose(user), &waiting.value);
-    let shared = Shared::from_bytes(plain.map_err(|error| Problem::internal(error.to_string()))?);
+    let shared =
+        TotpSecret::from_bytes(plain.map_err(|error| Problem::internal(error.to_string()))?);
     let Some(last) = shared.step_of(&form.code, now(), None) else { return Err(wrong()) };
     let made = state.get(Kind::User, user).map(|user| user.created);
     let made = made.ok_or_else(|| Problem::missing(format!("user {user}")))?;

@@ -22,7 +22,7 @@ use watchkeep_model::{
     spec,
     standing::FORMATION_TOKEN_ID,
 };
-use watchkeep_peer::formation::{Formed, Origin};
+use watchkeep_peer::formation::{FormedNode, Origin};
 use watchkeep_store::{
     Store, WriteError,
     command::{Change, Command, Precondition, Space},
@@ -57,7 +57,7 @@ pub enum BootError {
 /// [`BootError`]; the rows are then left to another node.
 pub async fn first_rows(
     store: &Store,
-    formed: &Formed,
+    formed: &FormedNode,
     given: FirstOptions<'_>,
     data_dir: &Path,
     shutdown: &Shutdown,
@@ -122,7 +122,7 @@ fn is_new(store: &Store) -> bool {
     !matches!(store.row(Space::Cluster, b"meta"), Ok(Some(_)))
 }
 
-fn command(formed: &Formed, name: Name, password_hash: &str) -> Result<Command, BootError> {
+fn command(formed: &FormedNode, name: Name, password_hash: &str) -> Result<Command, BootError> {
     let user = spec::User {
         title: "First administrator".into(),
         role: spec::RoleName::Admin.into(),

@@ -41,7 +41,7 @@ pub fn trust(conf: &BundleConf) -> Result<Trust, ComponentsError> {
 }
 
 /// What bundles brought to this machine.
-pub struct Unpacked {
+pub struct LocalPrograms {
     /// All of it.
     pub library: Library,
     /// Where it came from.
@@ -59,15 +59,15 @@ pub fn open(
     data_dir: &Path,
     conf: &BundleConf,
     notes: &Notes,
-) -> Result<Unpacked, ComponentsError> {
+) -> Result<LocalPrograms, ComponentsError> {
     let mut sources = Sources::new(data_dir, conf)?;
     let library = Library::open(data_dir, sources.trust(&[]))?;
     sources.look(&library, &[], notes)?;
     let builds = builds(&library);
-    Ok(Unpacked { library, sources, builds })
+    Ok(LocalPrograms { library, sources, builds })
 }
 
-impl Unpacked {
+impl LocalPrograms {
     /// The same as the cluster wants it: its keys are trusted as well, and the versions with the sums
     /// in `left` do not run. Blocking.
     #[must_use]

@@ -35,7 +35,7 @@ use watchkeep_upgrade::{files::Files, host::Follower};
 const PATIENCE: Duration = Duration::from_secs(60);
 
 /// What an agent was told, before anything is touched.
-pub(super) struct Settled {
+pub(super) struct AgentSettings {
     token_file: Option<PathBuf>,
     proxy_login_file: Option<PathBuf>,
     data_dir: PathBuf,
@@ -43,7 +43,7 @@ pub(super) struct Settled {
     who: Who,
 }
 
-impl Settled {
+impl AgentSettings {
     /// `servers` and `data_dir` are flags of every command.
     pub(super) fn new(
         args: HostArgs,
@@ -327,7 +327,7 @@ mod tests {
             proxy_login_file: None,
         };
         let servers = ["mon1".to_owned(), "10.0.0.2:9421".to_owned()];
-        let settled = Settled::new(args, &servers, Some("/srv/agent".into())).ok().unwrap();
+        let settled = AgentSettings::new(args, &servers, Some("/srv/agent".into())).ok().unwrap();
         assert_eq!(
             settled.line(),
             "env WATCHKEEP_SERVER=mon1:8421,10.0.0.2:9421 WATCHKEEP_NAME=db-1 \

@@ -17,7 +17,7 @@ use watchkeep_base::{atomic_file, error_chain::ErrorChain, redact::Secret, text_
 use watchkeep_model::{cluster::Member, process::RunAs};
 use watchkeep_peer::{
     ca::Authority,
-    ca::{Issued, Role},
+    ca::{KeyedCertificate, Role},
     cert,
     host::HostCertificates,
     identity::{IdentityError, ensure_certificate},
@@ -37,18 +37,10 @@ pub enum ListenerError {
     Tls(#[from] TlsError),
     /// `[public]` cert or key.
     #[error("cannot use {path} of [public]: {reason}")]
-    Public {
-        /// Which file.
-        path: PathBuf,
-        reason: String,
-    },
+    Public { path: PathBuf, reason: String },
     /// The CA file for components.
     #[error("cannot write {path}")]
-    Write {
-        /// Which file.
-        path: PathBuf,
-        source: std::io::Error,
-    },
+    Write { path: PathBuf, source: std::io::Error },
 }
 
 /// The certificate of role `component` in files that the components' user can read.
@@ -195,7 +187,10 @@ impl PublicListener {
     }
 }
 
-fn server_config(issued: &Issued, authority: Option<&Authority>) -> Result<PortTls, ListenerError> {
+fn server_config(
+    issued: &KeyedCertificate,
+    authority: Option<&Authority>,
+) -> Result<PortTls, ListenerError> {
     let mut chain =
         vec![watchkeep_peer::ca::parse_certificate(&issued.cert_pem).map_err(IdentityError::from)?];
     if let Some(authority) = authority {

@@ -14,7 +14,7 @@
 //! and says so.
 
 use super::{
-    components::{self, ComponentsError, Unpacked},
+    components::{self, ComponentsError, LocalPrograms},
     first::First,
     leftovers,
     listeners::PublicListener,
@@ -47,7 +47,7 @@ use watchkeep_model::{
 use watchkeep_peer::{
     client::PeerClient,
     data_key::KeyFile,
-    formation::{self, Formation, Formed, Plan},
+    formation::{self, Formation, FormedNode, Plan},
     identity::NodeDir,
     place::{self, Before, Place, PlaceOptions},
     resolve::Endpoint,
@@ -201,9 +201,9 @@ struct Ground<'a> {
 }
 
 /// A formed node whose store is open.
-pub(super) struct Started {
+pub(super) struct OpenNode {
     pub(super) me: Member,
-    pub(super) formed: Formed,
+    pub(super) formed: FormedNode,
     /// Lets machines in that show the formation token.
     pub(super) formation: Formation,
     pub(super) client: PeerClient,
@@ -218,7 +218,7 @@ impl Ground<'_> {
         &self,
         peer: &PeerServer,
         say: &watch::Sender<String>,
-    ) -> anyhow::Result<Started> {
+    ) -> anyhow::Result<OpenNode> {
         let (data_dir, bundle) = (self.data.path.clone(), self.options.bundle.clone());
         let notes = Notes::default();
         let said = notes.clone();
@@ -245,14 +245,14 @@ impl Ground<'_> {
         if !known.members.is_empty() {
             client.set_book(&known.members);
         }
-        Ok(Started { me, formed, formation, client, store, notes, unpacking })
+        Ok(OpenNode { me, formed, formation, client, store, notes, unpacking })
     }
 
     async fn form(
         &self,
         peer: &PeerServer,
         say: &watch::Sender<String>,
-    ) -> anyhow::Result<(Member, Formed, Formation)> {
+    ) -> anyhow::Result<(Member, FormedNode, Formation)> {
         let options = self.options;
         let dir = NodeDir::open(&self.data.path)?;
         let keys = KeyFile::new(&options.key_file);
@@ -351,4 +351,4 @@ impl Ground<'_> {
 }
 
 /// Known once all bundles are looked at.
-pub(super) type Unpacking = JoinHandle<Result<Unpacked, ComponentsError>>;
+pub(super) type Unpacking = JoinHandle<Result<LocalPrograms, ComponentsError>>;

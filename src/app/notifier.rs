@@ -26,7 +26,7 @@ use watchkeep_notify::{
 };
 use watchkeep_peer::{
     data_key::DataKey,
-    formation::Formed,
+    formation::FormedNode,
     local_port::{Incoming, NotifyHandler},
     resolve::{self, ResolveError},
 };
@@ -74,7 +74,7 @@ async fn ran(run: RunOnce) -> ProgramOutput {
 
 /// Keeps secrets under the cluster's data key.
 #[must_use]
-pub fn seal(formed: &Formed) -> Arc<dyn Seal> {
+pub fn seal(formed: &FormedNode) -> Arc<dyn Seal> {
     Arc::new(Sealing(formed.data_key.clone()))
 }
 

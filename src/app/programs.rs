@@ -76,7 +76,7 @@ pub fn agent(args: AgentArgs, servers: &[String], data_dir: Option<PathBuf>) -> 
     match args.command {
         None => {
             logs::start(&args.log, false);
-            let settled = host::Settled::new(args.host, servers, data_dir)?;
+            let settled = host::AgentSettings::new(args.host, servers, data_dir)?;
             run(|asked| {
                 tokio::spawn(stay_small());
                 settled.run(asked)
@@ -84,7 +84,7 @@ pub fn agent(args: AgentArgs, servers: &[String], data_dir: Option<PathBuf>) -> 
         }
         Some(AgentCommand::Install(args)) => {
             logs::start("warn", false);
-            let settled = host::Settled::new(args.host, servers, data_dir)?;
+            let settled = host::AgentSettings::new(args.host, servers, data_dir)?;
             run(|_| settled.install())
         }
         Some(AgentCommand::Uninstall(_)) => {

@@ -21,7 +21,7 @@ use super::{
     listeners::PublicListener,
     login::Login,
     machine::{self, DataDir},
-    node::{Signals, Started, Unpacking},
+    node::{OpenNode, Signals, Unpacking},
     notes::Notes,
     notifier, observer,
     options::NodeOptions,
@@ -50,7 +50,7 @@ use watchkeep_observe::metadata::Metadata;
 use watchkeep_peer::{
     cert,
     client::PeerClient,
-    formation::{Current, Formation, Formed},
+    formation::{Current, Formation, FormedNode},
     forward::{Forwarder, Passing},
     renewal::CertificateUsers,
     server::PeerServer,
@@ -78,7 +78,7 @@ pub(super) struct Node {
     shutdown: Shutdown,
     me: Member,
     /// As of the start.
-    formed: Formed,
+    formed: FormedNode,
     current: watch::Sender<Arc<Current>>,
     /// The step of a replacement of the keys whose certificates are in use.
     shown_step: watch::Sender<u64>,
@@ -119,10 +119,10 @@ impl Node {
         data: DataDir,
         public: PublicListener,
         (front, say): (AppState, watch::Sender<String>),
-        started: Started,
+        started: OpenNode,
         signals: Signals,
     ) -> anyhow::Result<(Self, Unpacking)> {
-        let Started { me, formed, formation, client, store, notes, unpacking } = started;
+        let OpenNode { me, formed, formation, client, store, notes, unpacking } = started;
         let shutdown = signals.work.clone();
         let (trust, binaries) =
             (components::trust(&options.bundle)?, Files::new(&data.path, me.id));

@@ -60,7 +60,7 @@ pub fn is_seeded() -> bool {
 /// As long as this lives, its thread draws from the seed.
 #[cfg(any(test, feature = "test-util"))]
 #[derive(Debug)]
-pub struct Seeded {
+pub struct SeedGuard {
     before: Option<u64>,
     /// Bound to its thread.
     _not_send: PhantomData<*const ()>,
@@ -70,12 +70,12 @@ pub struct Seeded {
 /// simulations.
 #[cfg(any(test, feature = "test-util"))]
 #[must_use]
-pub fn seeded(seed: u64) -> Seeded {
-    Seeded { before: STATE.replace(Some(mix(seed))), _not_send: PhantomData }
+pub fn seeded(seed: u64) -> SeedGuard {
+    SeedGuard { before: STATE.replace(Some(mix(seed))), _not_send: PhantomData }
 }
 
 #[cfg(any(test, feature = "test-util"))]
-impl Drop for Seeded {
+impl Drop for SeedGuard {
     fn drop(&mut self) {
         STATE.set(self.before);
     }

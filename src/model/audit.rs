@@ -251,7 +251,7 @@ pub fn parse_hex(text: &str) -> Option<Hash> {
 /// Where the chain is broken.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("record {seq}: {reason}")]
-pub struct Broken {
+pub struct ChainError {
     /// The first record that does not fit.
     pub seq: u64,
     pub reason: String,
@@ -286,14 +286,14 @@ impl Walk {
     /// Takes the next record.
     ///
     /// # Errors
-    /// [`Broken`]; the walk stays before it.
-    pub fn step(&mut self, hash: &Hash, text: &str) -> Result<(), Broken> {
+    /// [`ChainError`]; the walk stays before it.
+    pub fn step(&mut self, hash: &Hash, text: &str) -> Result<(), ChainError> {
         #[derive(Deserialize)]
         struct Seq {
             seq: u64,
         }
         let wanted = self.at.seq + 1;
-        let broken = |reason: String| Err(Broken { seq: wanted, reason });
+        let broken = |reason: String| Err(ChainError { seq: wanted, reason });
         match serde_json::from_str::<Seq>(text) {
             Ok(Seq { seq }) if seq == wanted => {}
             Ok(Seq { seq }) => return broken(format!("is missing: {seq} stands in its place")),

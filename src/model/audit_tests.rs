@@ -12,7 +12,7 @@ fn chain(n: u64) -> Vec<(Hash, String)> {
     made
 }
 
-fn walk(records: &[(Hash, String)]) -> Result<ChainEnd, Broken> {
+fn walk(records: &[(Hash, String)]) -> Result<ChainEnd, ChainError> {
     let mut walk = Walk::from(ChainEnd { seq: 0, hash: GENESIS });
     records.iter().try_for_each(|(hash, text)| walk.step(hash, text))?;
     Ok(walk.end())

@@ -2,7 +2,7 @@
 
 use super::{
     Kind, Name, NodeId, Resource, Revision, UnixMs,
-    derived::Derived,
+    derived::StateCache,
     label::Labels,
     resource::{Declared, Key},
 };
@@ -204,7 +204,7 @@ pub struct DeclaredState {
     /// what changed, so a write costs the same however many objects there are.
     pub resources: BTreeMap<Kind, OrdMap<Name, Arc<Resource>>>,
     /// Caches of views over `resources`.
-    pub derived: Derived,
+    pub derived: StateCache,
 }
 
 impl DeclaredState {

@@ -15,7 +15,7 @@ type Objects = OrdMap<Name, Arc<Resource>>;
 
 /// The cache of one state, with one entry for each type. A copy of the state starts with the same contents.
 #[derive(Default)]
-pub struct Derived(Mutex<HashMap<TypeId, Entry>>);
+pub struct StateCache(Mutex<HashMap<TypeId, Entry>>);
 
 #[derive(Clone)]
 struct Entry {
@@ -23,27 +23,27 @@ struct Entry {
     value: Arc<dyn Any + Send + Sync>,
 }
 
-impl Derived {
+impl StateCache {
     fn lock(&self) -> MutexGuard<'_, HashMap<TypeId, Entry>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Clone for Derived {
+impl Clone for StateCache {
     fn clone(&self) -> Self {
         Self(Mutex::new(self.lock().clone()))
     }
 }
 
-impl PartialEq for Derived {
+impl PartialEq for StateCache {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl fmt::Debug for Derived {
+impl fmt::Debug for StateCache {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("Derived")
+        formatter.write_str("StateCache")
     }
 }
 

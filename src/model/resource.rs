@@ -37,7 +37,6 @@ impl<'de> Deserialize<'de> for Revision {
 /// Which object: unique over the cluster.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key {
-    /// What it is.
     pub kind: Kind,
     /// Its name within that kind.
     pub name: Name,
@@ -52,7 +51,6 @@ impl fmt::Display for Key {
 /// One declared object with what the server knows of it. The same shape in JSON and YAML.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Resource {
-    /// What it is.
     pub kind: Kind,
     /// Unique in its kind.
     pub name: Name,
@@ -93,7 +91,6 @@ impl Resource {
 /// input, so that an export can be applied again).
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Declared {
-    /// What it is.
     pub kind: Kind,
     /// Unique in its kind.
     pub name: Name,

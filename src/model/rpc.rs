@@ -34,7 +34,6 @@ pub enum CallError {
     Timeout {
         /// Who was called.
         to: NodeId,
-        /// What for.
         method: String,
         /// The limit.
         millis: u128,
@@ -50,7 +49,6 @@ pub enum CallError {
     Refused {
         /// Who was called.
         to: NodeId,
-        /// What for.
         method: String,
         message: String,
     },

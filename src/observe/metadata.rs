@@ -52,7 +52,7 @@ impl Metadata {
     }
 
     /// Asks both replicas; nothing changes when none answers.
-    pub async fn refresh(&self, prometheus: &dyn Prometheus) -> Refreshed {
+    pub async fn refresh(&self, prometheus: &dyn Prometheus) -> RefreshOutcome {
         let described = QueryRequest::get("/api/v1/metadata?limit_per_metric=1");
         let named = QueryRequest::get("/api/v1/label/__name__/values");
         let (described, named) = tokio::join!(
@@ -63,13 +63,13 @@ impl Metadata {
             described.into_iter().filter_map(|(_, answer)| answer.ok()).collect();
         let named: Vec<_> = named.into_iter().filter_map(|(_, answer)| answer.ok()).collect();
         if described.is_empty() && named.is_empty() {
-            return Refreshed::Unanswered;
+            return RefreshOutcome::Unanswered;
         }
         let metrics = union(described, named);
         let known = self.all();
         let grew = metrics.keys().any(|name| !known.contains_key(name));
         self.put(metrics);
-        if grew { Refreshed::Grew } else { Refreshed::Same }
+        if grew { RefreshOutcome::Grew } else { RefreshOutcome::Same }
     }
 
     /// Refreshes until the end: every minute, and sooner while metrics are still appearing.
@@ -77,8 +77,8 @@ impl Metadata {
         let mut wait = SOON;
         loop {
             wait = match self.refresh(&*prometheus).await {
-                Refreshed::Same => EVERY.min(wait * 2),
-                Refreshed::Grew | Refreshed::Unanswered => SOON,
+                RefreshOutcome::Same => EVERY.min(wait * 2),
+                RefreshOutcome::Grew | RefreshOutcome::Unanswered => SOON,
             };
             tokio::select! {
                 () = tokio::time::sleep(wait) => {}
@@ -110,7 +110,7 @@ pub fn union(
 
 /// What a refresh brought.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Refreshed {
+pub enum RefreshOutcome {
     /// No Prometheus answered.
     Unanswered,
     /// No metric that was not known before.
@@ -174,8 +174,8 @@ mod tests {
             Ok((200, format!(r#"{{"status":"success","data":{data}}}"#)))
         });
         let metadata = Metadata::default();
-        assert_eq!(metadata.refresh(&prometheus).await, Refreshed::Grew);
-        assert_eq!(metadata.refresh(&prometheus).await, Refreshed::Same);
+        assert_eq!(metadata.refresh(&prometheus).await, RefreshOutcome::Grew);
+        assert_eq!(metadata.refresh(&prometheus).await, RefreshOutcome::Same);
         assert!(metadata.ready() && !Metadata::default().ready());
         assert_eq!(metadata.kind("up_s"), Some(MetricKind::Gauge));
         assert_eq!(metadata.kind("h"), Some(MetricKind::Histogram));
@@ -183,7 +183,7 @@ mod tests {
         assert_eq!(metadata.kind("recorded:x"), Some(MetricKind::Unknown));
         assert_eq!(metadata.kind("nothing"), None);
         down.store(true, std::sync::atomic::Ordering::SeqCst);
-        assert_eq!(metadata.refresh(&prometheus).await, Refreshed::Unanswered);
+        assert_eq!(metadata.refresh(&prometheus).await, RefreshOutcome::Unanswered);
         assert_eq!(metadata.kind("up_s"), Some(MetricKind::Gauge));
     }
 }

@@ -50,7 +50,6 @@ pub enum BlobError {
     Refused {
         /// Whom we asked.
         from: NodeId,
-        /// What for.
         sha256: String,
         status: StatusCode,
     },
@@ -59,24 +58,18 @@ pub enum BlobError {
     Damaged {
         /// Whom we asked.
         from: NodeId,
-        /// What for.
         sha256: String,
     },
     /// More came than was announced.
     #[error("blob {sha256} is longer than the {max_bytes} bytes announced")]
     TooLong {
-        /// What for.
         sha256: String,
         /// The limit.
         max_bytes: u64,
     },
     /// Reading or writing failed.
     #[error("cannot store blob {sha256}")]
-    Io {
-        /// What for.
-        sha256: String,
-        source: io::Error,
-    },
+    Io { sha256: String, source: io::Error },
 }
 
 /// The route for the cluster port.

@@ -66,7 +66,7 @@ pub enum Role {
 
 /// A new certificate and its key, both PEM.
 #[derive(Debug, Clone)]
-pub struct Issued {
+pub struct KeyedCertificate {
     /// The certificate alone; the CA's is not in it.
     pub cert_pem: String,
     /// PKCS#8.
@@ -221,7 +221,7 @@ impl Authority {
     ///
     /// # Errors
     /// [`CaError::Make`], for instance for a name that is no DNS name.
-    pub fn issue(&self, role: &Role) -> Result<Issued, CaError> {
+    pub fn issue(&self, role: &Role) -> Result<KeyedCertificate, CaError> {
         self.issue_at(role, Duration::from_millis(clock::now_unix_ms()))
     }
 
@@ -229,10 +229,10 @@ impl Authority {
     ///
     /// # Errors
     /// As [`Self::issue`].
-    pub fn issue_at(&self, role: &Role, now: Duration) -> Result<Issued, CaError> {
+    pub fn issue_at(&self, role: &Role, now: Duration) -> Result<KeyedCertificate, CaError> {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
         let cert_pem = self.certify(role, &key, now)?;
-        Ok(Issued { cert_pem, key_pem: Secret::new(key.serialize_pem()) })
+        Ok(KeyedCertificate { cert_pem, key_pem: Secret::new(key.serialize_pem()) })
     }
 
     /// A certificate (PEM) for the holder of a key that stays where it is; `key` is its
@@ -312,7 +312,7 @@ pub fn is_due(until: i64) -> bool {
 ///
 /// # Errors
 /// [`CaError::Make`].
-pub fn self_signed(common_name: &str, names: &[String]) -> Result<Issued, CaError> {
+pub fn self_signed(common_name: &str, names: &[String]) -> Result<KeyedCertificate, CaError> {
     let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
     let now = Duration::from_millis(clock::now_unix_ms());
     let mut params = params(common_name, LEAF_LIFE, now);
@@ -323,7 +323,7 @@ pub fn self_signed(common_name: &str, names: &[String]) -> Result<Issued, CaErro
         });
     }
     let certificate = params.self_signed(&key)?;
-    Ok(Issued { cert_pem: certificate.pem(), key_pem: Secret::new(key.serialize_pem()) })
+    Ok(KeyedCertificate { cert_pem: certificate.pem(), key_pem: Secret::new(key.serialize_pem()) })
 }
 
 /// The one certificate of a PEM text.

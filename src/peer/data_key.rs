@@ -65,21 +65,13 @@ impl Key {
 pub enum KeyError {
     /// The key file cannot be read or written.
     #[error("cannot use the key file {path}")]
-    File {
-        /// Which file.
-        path: PathBuf,
-        source: io::Error,
-    },
+    File { path: PathBuf, source: io::Error },
     /// Others may read the key file.
     #[error("the key file {path} is readable by others: chmod 600 it")]
-    Open {
-        /// Which file.
-        path: PathBuf,
-    },
+    Open { path: PathBuf },
     /// A line is damaged.
     #[error("line {line} of the key file {path} is not a `CLUSTER_ID BASE64` pair")]
     Line {
-        /// Which file.
         path: PathBuf,
         /// From 1.
         line: usize,
@@ -89,23 +81,13 @@ pub enum KeyError {
         "the key file {path} contains a different key for cluster {cluster_id}: restore the right \
          one"
     )]
-    Conflict {
-        /// Which file.
-        path: PathBuf,
-        /// Which cluster.
-        cluster_id: String,
-    },
+    Conflict { path: PathBuf, cluster_id: String },
     /// No key for this cluster.
     #[error(
         "the key file {path} contains no key for cluster {cluster_id}: copy the file from another \
          node"
     )]
-    Missing {
-        /// Which file.
-        path: PathBuf,
-        /// Which cluster.
-        cluster_id: String,
-    },
+    Missing { path: PathBuf, cluster_id: String },
     /// Not sealed with this key for this purpose, or damaged.
     #[error("a sealed value ({purpose}) does not open: wrong key file, or damaged")]
     Sealed {

@@ -9,7 +9,7 @@
 //! The node id is never reused: a wiped machine comes back as a new node.
 
 use super::{
-    ca::{self, Authority, CaError, Issued, Role},
+    ca::{self, Authority, CaError, KeyedCertificate, Role},
     cert,
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -26,18 +26,10 @@ use watchkeep_model::{NodeId, process::RunAs};
 pub enum IdentityError {
     /// Reading or writing failed.
     #[error("cannot use {path}")]
-    File {
-        /// Which file.
-        path: PathBuf,
-        source: io::Error,
-    },
+    File { path: PathBuf, source: io::Error },
     /// A file is damaged.
     #[error("{path} is damaged: restore it from a backup, or start with an empty data directory")]
-    Damaged {
-        /// Which file.
-        path: PathBuf,
-        source: serde_json::Error,
-    },
+    Damaged { path: PathBuf, source: serde_json::Error },
     /// node.json is gone although the directory was in use.
     #[error(
         "{dir} holds data but no node.json: restore it, or start with an empty data directory \
@@ -196,7 +188,7 @@ impl NodeDir {
         name: &str,
         role: &Role,
         authority: &Authority,
-    ) -> Result<Issued, IdentityError> {
+    ) -> Result<KeyedCertificate, IdentityError> {
         let dir = self.dir.join("tls");
         let failed = |source| IdentityError::File { path: dir.clone(), source };
         fs::DirBuilder::new().recursive(true).mode(0o700).create(&dir).map_err(failed)?;
@@ -215,7 +207,7 @@ pub fn ensure_certificate(
     role: &Role,
     authority: &Authority,
     reader: Option<RunAs>,
-) -> Result<Issued, IdentityError> {
+) -> Result<KeyedCertificate, IdentityError> {
     let failed = |source| IdentityError::File { path: path.to_owned(), source };
     if let Some(issued) = read_pem(path).map_err(failed)?
         && still_good(&issued, role, authority)
@@ -243,7 +235,7 @@ pub fn write_for(path: &Path, bytes: &[u8], reader: Option<RunAs>) -> io::Result
     atomic_file::sync_dir(path.parent().unwrap_or(Path::new(".")))
 }
 
-fn read_pem(path: &Path) -> io::Result<Option<Issued>> {
+fn read_pem(path: &Path) -> io::Result<Option<KeyedCertificate>> {
     let text = match fs::read_to_string(path) {
         Ok(text) => Secret::new(text),
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
@@ -253,10 +245,10 @@ fn read_pem(path: &Path) -> io::Result<Option<Issued>> {
     let Some(at) = text.expose().find("-----BEGIN PRIVATE KEY") else { return Ok(None) };
     let (cert_pem, key_pem) = text.expose().split_at(at);
     let key_pem = Secret::new(key_pem.to_owned());
-    Ok(Some(Issued { cert_pem: cert_pem.to_owned(), key_pem }))
+    Ok(Some(KeyedCertificate { cert_pem: cert_pem.to_owned(), key_pem }))
 }
 
-fn still_good(issued: &Issued, role: &Role, authority: &Authority) -> bool {
+fn still_good(issued: &KeyedCertificate, role: &Role, authority: &Authority) -> bool {
     let Ok(der) = ca::parse_certificate(&issued.cert_pem) else { return false };
     let Some((_, until)) = cert::validity(&der) else { return false };
     !ca::is_due(until)

@@ -36,23 +36,13 @@ pub enum ResolveError {
     },
     /// The same entry twice.
     #[error("{entry} is listed twice in --cluster")]
-    Twice {
-        /// Which entry.
-        entry: String,
-    },
+    Twice { entry: String },
     /// Nobody could be asked, or who was asked does not know.
     #[error("cannot resolve {host}: {reason}")]
-    Lookup {
-        /// Which name.
-        host: String,
-        reason: String,
-    },
+    Lookup { host: String, reason: String },
     /// Whoever was asked says that there is no such name.
     #[error("cannot resolve {host}: there is no such name")]
-    Unknown {
-        /// Which name.
-        host: String,
-    },
+    Unknown { host: String },
     /// No entry is this machine.
     #[error(
         "no entry of --cluster ({entries}) is this machine: add it to the list on all machines, or \

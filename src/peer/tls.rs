@@ -2,7 +2,7 @@
 //! (so that every connection proves its holder anew). The ring provider is passed explicitly.
 
 use super::{
-    ca::{self, Authority, Issued},
+    ca::{self, Authority, KeyedCertificate},
     cert::{self, Holder},
 };
 use rustls::{
@@ -117,7 +117,7 @@ impl Identity {
         node: NodeId,
         cluster_id: &str,
         ca_pem: &str,
-        own: &Issued,
+        own: &KeyedCertificate,
     ) -> Result<Self, TlsError> {
         let sent = vec![ca::parse_certificate(ca_pem)?];
         let trusted = CertificateDer::pem_slice_iter(ca_pem.as_bytes()).flatten().collect();
@@ -139,7 +139,7 @@ impl Identity {
         node: NodeId,
         cluster_id: &str,
         authority: &Authority,
-        own: &Issued,
+        own: &KeyedCertificate,
     ) -> Result<Self, TlsError> {
         let mut identity =
             Self::new(node, cluster_id, &authority.trusted().collect::<String>(), own)?;
@@ -255,7 +255,7 @@ impl Identity {
 ///
 /// # Errors
 /// [`TlsError::Key`].
-pub fn private_key(own: &Issued) -> Result<PrivateKeyDer<'static>, TlsError> {
+pub fn private_key(own: &KeyedCertificate) -> Result<PrivateKeyDer<'static>, TlsError> {
     PrivateKeyDer::from_pem_slice(own.key_pem.expose().as_bytes()).map_err(|_| TlsError::Key)
 }
 

@@ -89,17 +89,10 @@ pub enum TokenError {
     },
     /// The file cannot be read.
     #[error("cannot read the token file {path}")]
-    Read {
-        /// Which file.
-        path: String,
-        source: io::Error,
-    },
+    Read { path: String, source: io::Error },
     /// Others may read the file.
     #[error("the token file {path} is readable by everybody: chmod 600 it")]
-    Open {
-        /// Which file.
-        path: String,
-    },
+    Open { path: String },
     /// The system gave no randomness.
     #[error("the system returned no random bytes")]
     Random(#[source] getrandom::Error),

@@ -28,7 +28,7 @@ const REQUESTS_KEPT: u64 = 10_000;
 const STAGE_EXPIRES_MS: u64 = 10 * 60 * 1000;
 
 /// What an entry did, for those who watch.
-pub(super) struct Applied {
+pub(super) struct EntryEffect {
     pub(super) outcome: Outcome,
     pub(super) keys: Vec<Key>,
     pub(super) rows: Vec<(Space, Bytes)>,
@@ -36,7 +36,7 @@ pub(super) struct Applied {
     pub(super) declared: bool,
 }
 
-impl From<Outcome> for Applied {
+impl From<Outcome> for EntryEffect {
     fn from(outcome: Outcome) -> Self {
         Self { outcome, keys: Vec::new(), rows: Vec::new(), declared: false }
     }
@@ -48,7 +48,7 @@ pub(super) fn apply(
     state: &mut DeclaredState,
     index: u64,
     op: &Op,
-) -> io::Result<Applied> {
+) -> io::Result<EntryEffect> {
     match (op.kind, op.v) {
         (Op::COMMAND, 1 | 2) => {
             let command = decode_command(&op.body)?;
@@ -78,7 +78,7 @@ fn apply_once(
     index: u64,
     request: u128,
     command: impl FnOnce(&Tables<'_>) -> io::Result<Option<Command>>,
-) -> io::Result<Applied> {
+) -> io::Result<EntryEffect> {
     let request = request.to_be_bytes();
     if let Some(outcome) = tables.requests.get(request.as_slice()).map_err(io_error)? {
         return Ok(decode_outcome(outcome.value())?.into());

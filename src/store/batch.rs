@@ -33,7 +33,7 @@ pub(super) type ProposalResult<T> = Result<T, Option<u64>>;
 /// Raft has stopped on this node.
 #[derive(Debug, thiserror::Error)]
 #[error("the store of this node has stopped")]
-pub(super) struct Stopped;
+pub(super) struct StoppedError;
 
 /// What became of one write with one leader.
 pub(super) enum WriteResponse {

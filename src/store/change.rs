@@ -3,7 +3,7 @@
 
 use super::{
     HistoryEntry,
-    apply::Applied,
+    apply::EntryEffect,
     audit::{self, Notes},
     command::{Change, Command, Space, Written},
     database::io_error,
@@ -41,7 +41,7 @@ pub(super) fn change(
     state: &mut DeclaredState,
     index: u64,
     command: Command,
-) -> io::Result<Applied> {
+) -> io::Result<EntryEffect> {
     let Command { at, actor, why, changes, .. } = command;
     let author = Author { revision: Revision(index), at, actor, why, position: 0 };
     let mut changing = Changing {
@@ -70,7 +70,7 @@ pub(super) fn change(
     keys.dedup();
     let declared = declared || !keys.is_empty();
     let outcome = Outcome::Written(Written { index, changed: keys.clone() });
-    Ok(Applied { outcome, keys, rows, declared })
+    Ok(EntryEffect { outcome, keys, rows, declared })
 }
 
 /// A command half done.

@@ -69,7 +69,6 @@ pub enum Precondition {
 pub enum Change {
     /// Creates or replaces an object. An equal one is left as it is (no new revision).
     Put {
-        /// What it is.
         kind: Kind,
         name: Name,
         /// Its own labels.

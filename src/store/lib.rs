@@ -87,7 +87,6 @@ pub enum StoreError {
     /// Opening failed; says which file and what to do.
     #[error("cannot open {path}: {reason}")]
     Open {
-        /// Which file.
         path: PathBuf,
         /// Why, and what to do.
         reason: String,

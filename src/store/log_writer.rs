@@ -56,7 +56,7 @@ struct Worker {
 }
 
 /// A batch that only needs its commit.
-struct Staged {
+struct PendingBatch {
     txn: WriteTransaction,
     /// What the file will then say is committed.
     committed: Option<LogId>,
@@ -133,7 +133,7 @@ impl Worker {
     }
 
     /// All of `batch` in one transaction, which is durable once committed.
-    fn stage(&self, batch: &[Job]) -> io::Result<Staged> {
+    fn stage(&self, batch: &[Job]) -> io::Result<PendingBatch> {
         let txn = self.file.write(true)?;
         let committed = {
             let mut log = txn.open_table(LOG).map_err(io_error)?;
@@ -143,10 +143,10 @@ impl Worker {
             }
             self.write_committed(&log, &mut meta)?
         };
-        Ok(Staged { txn, committed })
+        Ok(PendingBatch { txn, committed })
     }
 
-    fn commit(&mut self, staged: Staged) -> io::Result<()> {
+    fn commit(&mut self, staged: PendingBatch) -> io::Result<()> {
         staged.txn.commit().map_err(io_error)?;
         self.committed = staged.committed;
         self.commits.send_modify(|n| *n += 1);

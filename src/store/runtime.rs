@@ -3,7 +3,7 @@
 //!
 //! [`base::random`]: crate::base::random
 
-use super::watched::Watched;
+use super::watched::WatchChannels;
 use openraft::{AsyncRuntime, OptionalSend, impls::TokioRuntime as Tokio};
 use std::{convert::Infallible, fmt, future::Future, io, time::Duration};
 use watchkeep_base::random;
@@ -49,7 +49,7 @@ impl AsyncRuntime for Runtime {
     type Timeout<R, T: Future<Output = R> + OptionalSend> = <Tokio as AsyncRuntime>::Timeout<R, T>;
     type ThreadLocalRng = Draw;
     type Mpsc = <Tokio as AsyncRuntime>::Mpsc;
-    type Watch = Watched;
+    type Watch = WatchChannels;
     type Oneshot = <Tokio as AsyncRuntime>::Oneshot;
     type Mutex<T: OptionalSend + 'static> = <Tokio as AsyncRuntime>::Mutex<T>;
 

@@ -1,7 +1,7 @@
 //! Serves the calls of other members: Raft itself, forwarded writes, read indexes.
 
 use super::{
-    batch::{ProposalResult, Stopped, propose},
+    batch::{ProposalResult, StoppedError, propose},
     codec::{decode, encode},
     handle::Inner,
     network::{APPEND, SNAPSHOT, TRANSFER, VOTE},
@@ -167,7 +167,7 @@ async fn write(inner: &Inner, from: NodeId, body: &[u8]) -> Result<Bytes, Refusa
     let n_ops = ops.len();
     let proposed = propose(&inner.raft, ops.into_iter().map(Op::from).collect()).await;
     if proposed.len() < n_ops {
-        return Err(refusal(Stopped));
+        return Err(refusal(StoppedError));
     }
     let answer = |proposed: &ProposalResult<(u64, Outcome)>| match proposed {
         Ok((index, outcome)) => ForwardedWire::Applied { index: *index, outcome: outcome.into() },

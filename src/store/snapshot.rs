@@ -210,7 +210,7 @@ fn write_file(
         state_hash: digest.map(|digest| digest.wire()),
     });
     let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
-    let mut out = Hashed { inner: BufWriter::new(file), hash: Sha256::new() };
+    let mut out = HashingWriter { inner: BufWriter::new(file), hash: Sha256::new() };
     out.write_all(MAGIC)?;
     out.write_all(&length(&head)?)?;
     out.write_all(&head)?;
@@ -233,7 +233,7 @@ fn write_file(
     body.write_all(&[0])?;
     body.write_all(&count.to_be_bytes())?;
     let body = body.into_inner().map_err(io::IntoInnerError::into_error)?;
-    let Hashed { mut inner, hash } = body.finish()?;
+    let HashingWriter { mut inner, hash } = body.finish()?;
     inner.write_all(&hash.finalize())?;
     inner.into_inner().map_err(io::IntoInnerError::into_error)?.sync_all()
 }
@@ -245,12 +245,12 @@ fn length(bytes: &[u8]) -> io::Result<[u8; 4]> {
 }
 
 /// Writes through and hashes what it wrote.
-struct Hashed<W> {
+struct HashingWriter<W> {
     inner: W,
     hash: Sha256,
 }
 
-impl<W: Write> Write for Hashed<W> {
+impl<W: Write> Write for HashingWriter<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let n = self.inner.write(bytes)?;
         self.hash.update(&bytes[..n]);

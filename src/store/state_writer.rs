@@ -7,7 +7,7 @@
 
 use super::{
     applier::Item,
-    apply::{Applied, apply},
+    apply::{EntryEffect, apply},
     codec::encode,
     database::{File, io_error},
     digest::Digest,
@@ -15,7 +15,7 @@ use super::{
     tables::{APPLIED, MEMBERSHIP, STATE_HASH, Tables},
     types::{Entry, LogId, Outcome, SnapshotMeta, StoredMembership},
     view::{Position, View, load},
-    watch::Changed,
+    watch::EntryChanges,
     wire::raft::{LogIdWire, StoredMembershipWire},
 };
 use openraft::EntryPayload;
@@ -130,7 +130,7 @@ impl StateWriter {
 
     /// First the state, then the events, then the indexes, then the answers: who is told of an
     /// index can read it.
-    fn publish(&self, mut state: DeclaredState, items: Vec<Item>, effects: Vec<Applied>) {
+    fn publish(&self, mut state: DeclaredState, items: Vec<Item>, effects: Vec<EntryEffect>) {
         let Some(index) = items.last().map(|(entry, _)| entry.log_id.index) else { return };
         state.index = index;
         self.view.set_state(state);
@@ -143,7 +143,7 @@ impl StateWriter {
                 declared = Some(index);
             }
             if !effect.keys.is_empty() || !effect.rows.is_empty() {
-                events.push(Changed { index, keys: effect.keys, rows: effect.rows });
+                events.push(EntryChanges { index, keys: effect.keys, rows: effect.rows });
             }
             answers.push((responder, effect.outcome));
         }
@@ -188,7 +188,7 @@ fn apply_entry(
     state: &mut DeclaredState,
     position: &mut Position,
     entry: &Entry,
-) -> io::Result<Applied> {
+) -> io::Result<EntryEffect> {
     let index = entry.log_id.index;
     let before = position.applied.replace(entry.log_id);
     let applied = match &entry.payload {

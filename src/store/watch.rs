@@ -23,13 +23,13 @@ const STEP: usize = 64;
 
 /// What one log entry changed.
 #[derive(Debug)]
-pub(super) struct Changed {
+pub(super) struct EntryChanges {
     pub(super) index: u64,
     pub(super) keys: Vec<Key>,
     pub(super) rows: Vec<(Space, Bytes)>,
 }
 
-impl Changed {
+impl EntryChanges {
     fn bytes(&self) -> usize {
         const OVERHEAD: usize = 64;
         let keys: usize = self.keys.iter().map(|key| key.name.as_str().len() + OVERHEAD).sum();
@@ -50,14 +50,14 @@ pub(super) struct Ring {
 }
 
 struct Inner {
-    events: VecDeque<Arc<Changed>>,
+    events: VecDeque<Arc<EntryChanges>>,
     bytes: usize,
     /// Events up to here, inclusive, may be missing.
     floor: u64,
 }
 
 enum Step {
-    Events(Vec<Arc<Changed>>),
+    Events(Vec<Arc<EntryChanges>>),
     Resync(u64),
 }
 
@@ -69,7 +69,7 @@ impl Ring {
     }
 
     /// Adds what was applied up to `index`; `events` in order, above everything added before.
-    pub(super) fn push(&self, events: Vec<Changed>, index: u64) {
+    pub(super) fn push(&self, events: Vec<EntryChanges>, index: u64) {
         {
             let mut inner = self.lock();
             for event in events {
@@ -92,7 +92,7 @@ impl Ring {
     }
 
     /// Whether an entry above `after` is one that `concerns` somebody; also where that is not known any more.
-    pub(super) fn has_any(&self, after: u64, concerns: impl Fn(&Changed) -> bool) -> bool {
+    pub(super) fn has_any(&self, after: u64, concerns: impl Fn(&EntryChanges) -> bool) -> bool {
         let inner = self.lock();
         let from = inner.events.partition_point(|event| event.index <= after);
         after < inner.floor || inner.events.range(from..).any(|event| concerns(event))
@@ -154,8 +154,8 @@ pub(super) fn queue() -> (mpsc::Sender<Event>, mpsc::Receiver<Event>) {
 mod tests {
     use super::*;
 
-    fn changed(index: u64) -> Changed {
-        Changed { index, keys: vec![], rows: vec![(Space::Lease, Bytes::from_static(b"k"))] }
+    fn changed(index: u64) -> EntryChanges {
+        EntryChanges { index, keys: vec![], rows: vec![(Space::Lease, Bytes::from_static(b"k"))] }
     }
 
     fn feed(ring: &Arc<Ring>, since: u64, to: mpsc::Sender<Event>) {
@@ -198,7 +198,7 @@ mod tests {
     fn what_is_not_known_any_more_may_have_been_anything() {
         let ring = Ring::new(10);
         ring.push((11..=13).map(changed).collect(), 13);
-        let is_last = |changed: &Changed| changed.index == 13;
+        let is_last = |changed: &EntryChanges| changed.index == 13;
         assert!(ring.has_any(10, is_last) && ring.has_any(12, is_last));
         assert!(!ring.has_any(13, is_last) && !ring.has_any(10, |_| false));
         assert!(ring.has_any(9, |_| false));

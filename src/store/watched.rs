@@ -139,9 +139,9 @@ impl<T> Receiver<T> {
 }
 
 /// What openraft's channels are.
-pub(super) struct Watched;
+pub(super) struct WatchChannels;
 
-impl raft::Watch for Watched {
+impl raft::Watch for WatchChannels {
     type Sender<T: OptionalSend + OptionalSync> = Sender<T>;
     type Receiver<T: OptionalSend + OptionalSync> = Receiver<T>;
     type Ref<'a, T: OptionalSend + 'a> = Ref<'a, T>;
@@ -153,7 +153,7 @@ impl raft::Watch for Watched {
     }
 }
 
-impl<T: OptionalSend + OptionalSync> raft::WatchSender<Watched, T> for Sender<T> {
+impl<T: OptionalSend + OptionalSync> raft::WatchSender<WatchChannels, T> for Sender<T> {
     fn send(&self, value: T) -> Result<(), raft::SendError<T>> {
         self.inner.send(value).map_err(|error| raft::SendError(error.0))?;
         self.ring();
@@ -173,7 +173,7 @@ impl<T: OptionalSend + OptionalSync> raft::WatchSender<Watched, T> for Sender<T>
     }
 }
 
-impl<T: OptionalSend + OptionalSync> raft::WatchReceiver<Watched, T> for Receiver<T> {
+impl<T: OptionalSend + OptionalSync> raft::WatchReceiver<WatchChannels, T> for Receiver<T> {
     async fn changed(&mut self) -> Result<(), raft::RecvError> {
         Self::changed(self).await.map_err(|_| raft::RecvError(()))
     }

@@ -5,7 +5,7 @@
 
 use super::{
     WriteError,
-    batch::{ProposalResult, Stopped, WriteResponse},
+    batch::{ProposalResult, StoppedError, WriteResponse},
     check::{COMMAND_MAX, check, for_level, too_large},
     codec::{Blob, decode},
     command::{Command, Written},
@@ -139,7 +139,7 @@ impl Inner {
             return match self.read_index().await {
                 Ok(Ok(index)) => done(index),
                 Ok(Err(_)) => Attempt::Again("this node leads, but has no quorum".to_owned()),
-                Err(Stopped) => Attempt::Closed,
+                Err(StoppedError) => Attempt::Closed,
             };
         }
         match self.ask(leader, READ_INDEX, Bytes::new(), until).await {
@@ -152,14 +152,14 @@ impl Inner {
     }
 
     /// The index that a read started now must have seen, if this node leads.
-    pub(super) async fn read_index(&self) -> Result<ProposalResult<u64>, Stopped> {
+    pub(super) async fn read_index(&self) -> Result<ProposalResult<u64>, StoppedError> {
         match self.raft.get_read_linearizer(ReadPolicy::ReadIndex).await {
             Ok(linearizer) => Ok(Ok(linearizer.read_log_id().log_id().index)),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(to))) => {
                 Ok(Err(to.leader_id))
             }
             Err(RaftError::APIError(_)) => Ok(Err(None)),
-            Err(RaftError::Fatal(_)) => Err(Stopped),
+            Err(RaftError::Fatal(_)) => Err(StoppedError),
         }
     }
 

@@ -18,7 +18,7 @@ use tokio::{sync::watch, task::JoinHandle};
 use watchkeep_model::{observed::ProcessState, process::ProcessSpec};
 
 /// A spec and its launch hash.
-pub(super) type Hashed = (Arc<ProcessSpec>, String);
+pub(super) type HashedSpec = (Arc<ProcessSpec>, String);
 
 /// What should run.
 #[derive(Debug, Clone, Default)]
@@ -26,7 +26,7 @@ pub(super) struct DesiredProcesses {
     /// Counts changes, so that one can wait for its own.
     pub(super) round: u64,
     /// `None` until somebody has said.
-    pub(super) specs: Option<BTreeMap<String, Hashed>>,
+    pub(super) specs: Option<BTreeMap<String, HashedSpec>>,
     /// Nothing will be wanted after this.
     pub(super) is_last: bool,
 }
@@ -73,7 +73,7 @@ impl Converge {
         join_all(self.children.into_values().map(|handle| handle.task)).await;
     }
 
-    async fn converge(&mut self, specs: &BTreeMap<String, Hashed>, is_last: bool) {
+    async fn converge(&mut self, specs: &BTreeMap<String, HashedSpec>, is_last: bool) {
         // A task only ends by itself when it has panicked: its process is swept and started anew.
         self.children.retain(|_, handle| !handle.task.is_finished());
         self.adopt(specs);
@@ -85,7 +85,7 @@ impl Converge {
         self.start_missing(specs).await;
     }
 
-    fn adopt(&mut self, specs: &BTreeMap<String, Hashed>) {
+    fn adopt(&mut self, specs: &BTreeMap<String, HashedSpec>) {
         let is_same = |name: &String, leftover: &mut Leftover| {
             specs.get(name).is_some_and(|(_, hash)| *hash == leftover.record.launch_hash)
         };
@@ -98,7 +98,7 @@ impl Converge {
     }
 
     /// Higher orders first; those of one order at the same time.
-    async fn stop_unwanted(&mut self, specs: &BTreeMap<String, Hashed>) {
+    async fn stop_unwanted(&mut self, specs: &BTreeMap<String, HashedSpec>) {
         let mut steps: BTreeMap<u16, Vec<BoxFuture<'static, ()>>> = BTreeMap::new();
         for (name, leftover) in std::mem::take(&mut self.leftovers) {
             let shared = Arc::clone(&self.shared);
@@ -119,7 +119,7 @@ impl Converge {
         }
     }
 
-    fn forget_unwanted(&self, specs: &BTreeMap<String, Hashed>) {
+    fn forget_unwanted(&self, specs: &BTreeMap<String, HashedSpec>) {
         let known: Vec<String> = self.shared.statuses.borrow().keys().cloned().collect();
         for name in known.iter().filter(|name| !specs.contains_key(*name)) {
             self.shared.forget(name);
@@ -127,7 +127,7 @@ impl Converge {
     }
 
     /// Changes that need no restart.
-    fn update(&self, specs: &BTreeMap<String, Hashed>) {
+    fn update(&self, specs: &BTreeMap<String, HashedSpec>) {
         for (name, handle) in &self.children {
             if let Some((spec, _)) = specs.get(name) {
                 handle.spec.send_if_modified(|current| {
@@ -140,8 +140,8 @@ impl Converge {
     }
 
     /// Lower orders first; the next order when these are up, or have had their time to be.
-    async fn start_missing(&mut self, specs: &BTreeMap<String, Hashed>) {
-        let mut steps: BTreeMap<u16, Vec<&Hashed>> = BTreeMap::new();
+    async fn start_missing(&mut self, specs: &BTreeMap<String, HashedSpec>) {
+        let mut steps: BTreeMap<u16, Vec<&HashedSpec>> = BTreeMap::new();
         for hashed in specs.values().filter(|(spec, _)| !self.children.contains_key(&spec.name)) {
             steps.entry(hashed.0.order).or_default().push(hashed);
         }
@@ -156,7 +156,7 @@ impl Converge {
         }
     }
 
-    async fn wait_for_start(&mut self, step: &[&Hashed]) {
+    async fn wait_for_start(&mut self, step: &[&HashedSpec]) {
         let mut statuses = self.shared.statuses.subscribe();
         let all_up = statuses.wait_for(|statuses| {
             step.iter().all(|(spec, _)| {

@@ -58,14 +58,14 @@ pub(super) async fn start(
     Ok(process)
 }
 
-struct Spawned {
+struct NewProcess {
     child: std::process::Child,
     stdin: ChildStdin,
     orders: Vec<u8>,
 }
 
 /// The part that blocks.
-fn spawn(shared: &Shared, spec: &ProcessSpec) -> Result<Spawned, SuperviseError> {
+fn spawn(shared: &Shared, spec: &ProcessSpec) -> Result<NewProcess, SuperviseError> {
     let marker = shared.marker(&spec.name);
     let n_killed = identity::sweep(&marker);
     if n_killed > 0 {
@@ -87,7 +87,7 @@ fn spawn(shared: &Shared, spec: &ProcessSpec) -> Result<Spawned, SuperviseError>
         .spawn()
         .map_err(failed)?;
     let stdin = child.stdin.take().ok_or_else(|| failed(io::Error::other("no stdin")))?;
-    Ok(Spawned { child, stdin, orders })
+    Ok(NewProcess { child, stdin, orders })
 }
 
 fn orders(spec: &ProcessSpec, marker: &str, cgroup: Option<PathBuf>) -> io::Result<Vec<u8>> {

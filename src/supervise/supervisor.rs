@@ -5,7 +5,7 @@ use super::{
     cgroup::Cgroups,
     child::Goal,
     config::Config,
-    converge::{Converge, DesiredProcesses, Goals, Hashed, lock},
+    converge::{Converge, DesiredProcesses, Goals, HashedSpec, lock},
     keeper, protections,
     records::{Records, launch_hash},
     run_lock,
@@ -96,7 +96,7 @@ impl Supervisor {
     /// # Errors
     /// `InvalidSpec`: nothing of the set was taken. `Ended` after `stop_all` or `release`.
     pub fn apply(&self, specs: Vec<ProcessSpec>) -> Result<(), SuperviseError> {
-        let mut by_name: BTreeMap<String, Hashed> = BTreeMap::new();
+        let mut by_name: BTreeMap<String, HashedSpec> = BTreeMap::new();
         for spec in specs {
             wanted::check(&spec)?;
             let hash = launch_hash(&spec)?;
@@ -177,7 +177,11 @@ impl Supervisor {
         self.shared.log_path(name)
     }
 
-    fn want(&self, specs: BTreeMap<String, Hashed>, is_last: bool) -> Result<u64, SuperviseError> {
+    fn want(
+        &self,
+        specs: BTreeMap<String, HashedSpec>,
+        is_last: bool,
+    ) -> Result<u64, SuperviseError> {
         let mut round = Err(SuperviseError::Ended);
         self.wanted.send_if_modified(|wanted| {
             if wanted.is_last || self.shared.release.is_cancelled() {

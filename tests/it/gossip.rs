@@ -12,7 +12,7 @@ use std::{
     time::{Duration, SystemTime, UNIX_EPOCH},
 };
 use watchkeep_peer::{
-    ca::{Authority, Issued, Role},
+    ca::{Authority, KeyedCertificate, Role},
     cert,
 };
 
@@ -51,7 +51,7 @@ impl Alertmanager {
     }
 
     /// As the node does: beside, then in its place.
-    fn certify(&self, issued: &Issued) {
+    fn certify(&self, issued: &KeyedCertificate) {
         let pem = format!("{}{}", issued.cert_pem, issued.key_pem.expose());
         fs::write(self.dir.join("new"), pem).unwrap();
         fs::rename(self.dir.join("new"), self.dir.join("component.pem")).unwrap();
@@ -133,7 +133,7 @@ fn component() -> Role {
 }
 
 /// A certificate that ends after `left`.
-fn ends_after(authority: &Authority, left: Duration) -> Issued {
+fn ends_after(authority: &Authority, left: Duration) -> KeyedCertificate {
     let whole = authority.issue(&component()).unwrap();
     let der = watchkeep_peer::ca::parse_certificate(&whole.cert_pem).unwrap();
     let (_, ends) = cert::validity(&der).unwrap();

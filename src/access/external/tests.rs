@@ -15,8 +15,8 @@ fn state(grants: serde_json::Value) -> DeclaredState {
     ])
 }
 
-fn vouched(groups: &[&str]) -> Vouched {
-    Vouched {
+fn vouched(groups: &[&str]) -> ExternalIdentity {
+    ExternalIdentity {
         provider: Provider::Oidc,
         source: ISSUER.into(),
         subject: "248289761001".into(),
@@ -61,7 +61,7 @@ fn a_mapping_that_is_taken_away_ends_the_access_and_another_issuer_never_had_it(
     assert!(person.access(&mapped).is_some());
     assert_eq!(person.access(&state(json!([{"group": "bank", "role": "admin"}]))), None);
     assert_eq!(person.access(&testing::state(&[])), None);
-    let other = Vouched { source: "https://evil.example".into(), ..vouched(&["shop"]) };
+    let other = ExternalIdentity { source: "https://evil.example".into(), ..vouched(&["shop"]) };
     assert_eq!(Person::of(&settings(&mapped), other), None);
 }
 

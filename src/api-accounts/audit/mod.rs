@@ -13,7 +13,7 @@ pub(crate) use line::AuditLine;
 use serde::{Deserialize, Serialize};
 use watchkeep_access::{Identity, Policy, Visibility};
 use watchkeep_model::{
-    audit::{self, Broken, Record, Walk},
+    audit::{self, ChainError, Record, Walk},
     spec::RoleName,
 };
 use watchkeep_store::Store;
@@ -170,12 +170,12 @@ async fn verify_audit(ScopedDeps(deps): ScopedDeps) -> Result<axum::Json<Verifie
 fn walk(store: &Store) -> Result<Verified, Problem> {
     let ends = store.audit_ends()?;
     let mut walk = Walk::from(ends.anchor);
-    let mut broken: Option<Broken> = None;
+    let mut broken: Option<ChainError> = None;
     while broken.is_none() && walk.end().seq < ends.head.seq {
         let rows = store.audit_after(walk.end().seq, STRIDE)?;
         if rows.is_empty() {
             let seq = walk.end().seq + 1;
-            broken = Some(Broken { seq, reason: "is missing".to_owned() });
+            broken = Some(ChainError { seq, reason: "is missing".to_owned() });
         }
         broken =
             broken.or_else(|| rows.iter().find_map(|row| walk.step(&row.hash, &row.text).err()));

@@ -10,7 +10,7 @@ use std::{
     net::{IpAddr, SocketAddr},
     time::Duration,
 };
-use watchkeep_access::external::{Person, Vouched, is_name, settings};
+use watchkeep_access::external::{ExternalIdentity, Person, is_name, settings};
 use watchkeep_base::redact::Secret;
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_model::spec::LdapSettings;
@@ -108,7 +108,7 @@ async fn converse(
     user: &str,
     password: &Secret<String>,
     what: Lookup,
-) -> Result<Option<Vouched>, LdapError> {
+) -> Result<Option<ExternalIdentity>, LdapError> {
     let state = deps.whole();
     let Some(settings) = settings(&state).ldap else { return Ok(None) };
     let typed = password.expose();

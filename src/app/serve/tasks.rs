@@ -2,7 +2,7 @@
 
 use super::Node;
 use crate::{
-    components::Unpacked,
+    components::LocalPrograms,
     node::Unpacking,
     notes::Notes,
     share::Share,
@@ -122,7 +122,7 @@ async fn unpacked(
             let left = versions::left(&store)?;
             let as_wanted =
                 tokio::task::spawn_blocking(move || found.under(&keys, left, &said)).await?;
-            let Unpacked { library, sources, builds } = as_wanted;
+            let LocalPrograms { library, sources, builds } = as_wanted;
             let leases = Leases::new(store.clone(), me);
             let leads = singleton::led(&leases);
             let uploaded = uploads::seen(&store.state(), &facts.components_dir);

@@ -70,7 +70,7 @@ impl Entry {
 mod tests {
     use crate::{
         Kind,
-        derived::Derived,
+        derived::StateCache,
         fixture::{cluster, put},
         monitor::all,
     };
@@ -94,7 +94,7 @@ mod tests {
         ] {
             put(&mut state, kind, name, spec);
             let mut fresh = state.clone();
-            fresh.derived = Derived::default();
+            fresh.derived = StateCache::default();
             assert_eq!(all(&state).shared(), all(&fresh).shared(), "{kind}/{name}");
             assert!(Arc::ptr_eq(&all(&state).shared()[0], &bank));
         }

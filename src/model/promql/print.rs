@@ -58,14 +58,14 @@ struct Printer<'a> {
     matchers: &'a dyn Fn(&[Matcher]) -> Vec<String>,
 }
 
-type Printed = Result<(), String>;
+type PrintResult = Result<(), String>;
 
 impl Printer<'_> {
     fn put(&mut self, text: &str) {
         self.out.push_str(text);
     }
 
-    fn expression(&mut self, tree: &Expr) -> Printed {
+    fn expression(&mut self, tree: &Expr) -> PrintResult {
         match tree {
             Expr::Aggregate(tree) => self.aggregate(tree),
             Expr::Unary(UnaryExpr { expr }) => {
@@ -104,7 +104,7 @@ impl Printer<'_> {
         }
     }
 
-    fn list(&mut self, trees: &[Box<Expr>]) -> Printed {
+    fn list(&mut self, trees: &[Box<Expr>]) -> PrintResult {
         for (position, tree) in trees.iter().enumerate() {
             if position > 0 {
                 self.put(", ");
@@ -114,7 +114,7 @@ impl Printer<'_> {
         Ok(())
     }
 
-    fn aggregate(&mut self, tree: &AggregateExpr) -> Printed {
+    fn aggregate(&mut self, tree: &AggregateExpr) -> PrintResult {
         let AggregateExpr { op, expr, param, modifier } = tree;
         self.put(&op.to_string());
         match modifier {
@@ -134,7 +134,7 @@ impl Printer<'_> {
         Ok(())
     }
 
-    fn binary(&mut self, tree: &BinaryExpr) -> Printed {
+    fn binary(&mut self, tree: &BinaryExpr) -> PrintResult {
         let BinaryExpr { op, lhs, rhs, modifier } = tree;
         self.expression(lhs)?;
         self.put(&format!(" {op} "));
@@ -144,7 +144,7 @@ impl Printer<'_> {
         self.expression(rhs)
     }
 
-    fn subquery(&mut self, tree: &SubqueryExpr) -> Printed {
+    fn subquery(&mut self, tree: &SubqueryExpr) -> PrintResult {
         let SubqueryExpr { expr, offset, at, range, step } = tree;
         self.expression(expr)?;
         let step = step.as_ref().map(display_duration).unwrap_or_default();
@@ -153,7 +153,7 @@ impl Printer<'_> {
         Ok(())
     }
 
-    fn selector(&mut self, selector: &VectorSelector, range: Option<&Duration>) -> Printed {
+    fn selector(&mut self, selector: &VectorSelector, range: Option<&Duration>) -> PrintResult {
         let VectorSelector { name, matchers: Matchers { matchers, or_matchers }, offset, at } =
             selector;
         if !or_matchers.is_empty() {

@@ -40,7 +40,6 @@ pub struct Transition {
     /// Rule group of its rule.
     pub group: String,
     pub labels: Labels,
-    /// What it was.
     pub from: State,
     /// What it became.
     pub to: State,

@@ -53,7 +53,7 @@ impl Gatekeeper for Open {
 
 /// A cluster of one that lets machines in, and a machine that wants to.
 struct Story {
-    formed: Formed,
+    formed: FormedNode,
     process: Process,
     gate: Arc<Open>,
     joiner: Machine,

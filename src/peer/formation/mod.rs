@@ -103,7 +103,7 @@ pub enum FormationError {
 }
 
 /// The outcome: everything to start Raft, listeners and rendering with.
-pub struct Formed {
+pub struct FormedNode {
     /// What all members agreed on.
     pub record: Record,
     /// The CA, opened.
@@ -198,7 +198,7 @@ impl Formation {
     ///
     /// # Errors
     /// Own files or keys cannot be used.
-    pub async fn run(&self) -> Result<Formed, FormationError> {
+    pub async fn run(&self) -> Result<FormedNode, FormationError> {
         let record = match &self.negotiation.plan.token {
             Some(Token::Node(token)) => joining::to_member(&self.negotiation, token).await?,
             _ => drive::to_commit(&self.negotiation, self.secure.as_deref()).await?,
@@ -240,7 +240,7 @@ pub fn keep_restored(
 }
 
 /// Opens what a committed record promises; repeats what a crash left undone.
-fn finish(negotiation: &Negotiation, record: Record) -> Result<Formed, FormationError> {
+fn finish(negotiation: &Negotiation, record: Record) -> Result<FormedNode, FormationError> {
     let me = negotiation.dir.node_id();
     negotiation.persist(|| negotiation.dir.bind_to_cluster(&record.cluster_id))?;
     let data_key = negotiation.keys.get(&record.cluster_id)?;
@@ -254,5 +254,5 @@ fn finish(negotiation: &Negotiation, record: Record) -> Result<Formed, Formation
         Some(Token::Formation(token)) => Some(record.join_token_row(token)),
         _ => None,
     };
-    Ok(Formed { record, authority, data_key, identity, initial, first_token })
+    Ok(FormedNode { record, authority, data_key, identity, initial, first_token })
 }

@@ -167,12 +167,12 @@ async fn rebind(address: SocketAddr) -> TcpListener {
 }
 
 impl Process {
-    async fn formed(&self) -> Formed {
+    async fn formed(&self) -> FormedNode {
         timeout(LIMIT, self.formation.run()).await.expect("formation takes too long").unwrap()
     }
 
     /// Runs until the node is formed, or until `power` fails.
-    async fn formed_unless(&self, power: &Shutdown) -> Option<Formed> {
+    async fn formed_unless(&self, power: &Shutdown) -> Option<FormedNode> {
         tokio::select! {
             formed = self.formation.run() => formed.ok(),
             () = power.cancelled() => None,
@@ -211,7 +211,7 @@ async fn start_all(machines: &mut [Machine]) -> Vec<Process> {
     processes
 }
 
-fn assert_one_cluster(formed: &[Formed]) {
+fn assert_one_cluster(formed: &[FormedNode]) {
     for one in formed {
         assert_eq!(one.record, formed[0].record);
         assert_eq!(one.data_key.to_base64().expose(), formed[0].data_key.to_base64().expose());

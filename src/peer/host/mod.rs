@@ -29,7 +29,7 @@ pub use side::HostSide;
 pub use tunnel::{OtherNodes, Tunnels};
 
 use super::{
-    ca::{self, CaError, Issued},
+    ca::{self, CaError, KeyedCertificate},
     cert,
     join::{Credential, JoinConnection},
     tls::{Identity, TlsError},
@@ -100,7 +100,8 @@ impl HostCertificates {
     /// # Errors
     /// A damaged certificate.
     pub fn identity(&self, key: &HostKey) -> Result<Identity, TlsError> {
-        let own = Issued { cert_pem: self.certificate.clone(), key_pem: key.pem().clone() };
+        let own =
+            KeyedCertificate { cert_pem: self.certificate.clone(), key_pem: key.pem().clone() };
         // No node: its certificate says which host it is.
         Identity::new(NodeId(0), &self.cluster_id, &self.ca, &own)
     }

@@ -11,7 +11,6 @@ use watchkeep_model::standing::{NODE_ROLE, NODE_TOKEN, split_token};
 pub struct NodeToken {
     /// Base32 SHA-256 of the CA's public key: whom to speak to.
     pub ca_hash: String,
-    /// Which token.
     pub id: String,
     pub secret: Secret<String>,
 }

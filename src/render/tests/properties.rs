@@ -3,7 +3,7 @@
 use crate::{NOT_READ, RenderError, fixture, render, surely_same};
 use proptest::prelude::*;
 use serde_json::{Value, json};
-use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, derived::Derived};
+use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, derived::StateCache};
 
 proptest! {
     #[test]
@@ -105,7 +105,7 @@ proptest! {
                 2 | 3 => continue,
                 _ => {}
             }
-            let fresh = DeclaredState { derived: Derived::default(), ..state.clone() };
+            let fresh = DeclaredState { derived: StateCache::default(), ..state.clone() };
             prop_assert_eq!(render(&state, NodeId(1), &facts).unwrap(), render(&fresh, NodeId(1), &facts).unwrap());
         }
     }
@@ -115,7 +115,7 @@ proptest! {
 fn the_title_of_a_project_changes_no_byte() {
     let mut before = fixture::cluster(3);
     fixture::shop(&mut before);
-    let mut after = DeclaredState { derived: Derived::default(), ..before.clone() };
+    let mut after = DeclaredState { derived: StateCache::default(), ..before.clone() };
     for project in before.of(Kind::Project) {
         let mut spec = Value::clone(&project.spec);
         spec["title"] = "Another".into();

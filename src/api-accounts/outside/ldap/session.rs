@@ -6,7 +6,7 @@ use ldap3::{
     ldap_escape,
 };
 use std::{net::SocketAddr, sync::Arc};
-use watchkeep_access::external::{Provider, Vouched, is_name};
+use watchkeep_access::external::{ExternalIdentity, Provider, is_name};
 use watchkeep_base::{http_client, redact::Secret};
 use watchkeep_model::spec::LdapSettings;
 
@@ -28,7 +28,7 @@ impl LdapSession {
         to: SocketAddr,
         user: &str,
         password: Option<&Secret<String>>,
-    ) -> Result<Option<Vouched>, LdapError> {
+    ) -> Result<Option<ExternalIdentity>, LdapError> {
         let mut ldap = self.connect(to).await?;
         if let (Some(dn), Some(secret)) = (&self.settings.bind_dn, &self.bind) {
             let bound = ldap.simple_bind(dn, secret.expose()).await.map_err(|e| self.lost(e))?;
@@ -133,11 +133,11 @@ impl LdapSession {
         }
     }
 
-    fn vouched(&self, entry: SearchEntry, groups: Vec<String>) -> Option<Vouched> {
+    fn vouched(&self, entry: SearchEntry, groups: Vec<String>) -> Option<ExternalIdentity> {
         // As the directory writes it, in one spelling: it does not tell `Ann` from `ann`.
         let name = attribute(&entry, &self.settings.user_attribute).first()?.to_ascii_lowercase();
         let title = ["displayName", "cn"].iter().find_map(|name| attribute(&entry, name).first());
-        Some(Vouched {
+        Some(ExternalIdentity {
             provider: Provider::Ldap,
             source: self.settings.url.clone(),
             title: title.map(|title| title.chars().take(200).collect()).unwrap_or_default(),

@@ -32,7 +32,7 @@ use percent_encoding::{AsciiSet, CONTROLS};
 use serde::Deserialize;
 use serde_json::Value;
 use std::{borrow::Cow, sync::Arc};
-use watchkeep_access::external::{self, Person, Provider, Vouched, is_name};
+use watchkeep_access::external::{self, ExternalIdentity, Person, Provider, is_name};
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_model::spec::{OidcSettings, SignInSettings};
 use watchkeep_web::deps::Deps;
@@ -245,7 +245,7 @@ impl<'d> Oidc<'d> {
         })?;
         let groups = claims.texts(&self.settings.groups_claim);
         let shown = groups.join(", ").chars().take(500).collect();
-        let vouched = Vouched {
+        let vouched = ExternalIdentity {
             provider: Provider::Oidc,
             source: self.settings.issuer.clone(),
             subject: claims.subject.clone(),

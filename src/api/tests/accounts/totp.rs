@@ -3,7 +3,7 @@
 use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
-use watchkeep_access::totp::Shared;
+use watchkeep_access::totp::TotpSecret;
 use watchkeep_base::clock::now;
 use watchkeep_base::redact::Secret;
 use watchkeep_store::command::{Change, Space};
@@ -13,13 +13,13 @@ const PATH: &str = "/api/v1/session/totp";
 
 /// An authenticator app.
 struct App {
-    shared: Shared,
+    shared: TotpSecret,
     /// The code that confirmed it.
     first: String,
 }
 
 /// The code of the step that lies `ahead` steps from that of now (the server takes one around).
-fn code(shared: &Shared, ahead: i64) -> String {
+fn code(shared: &TotpSecret, ahead: i64) -> String {
     shared.code((now().0 / 30_000).checked_add_signed(ahead).unwrap())
 }
 
@@ -48,7 +48,7 @@ async fn with_factor(site: &Site) -> (App, String) {
     let secret = made["secret"].as_str().unwrap();
     assert!(made["uri"].as_str().unwrap().contains(&format!("secret={secret}&")));
     let bytes = data_encoding::BASE32_NOPAD.decode(secret.as_bytes()).unwrap();
-    let shared = Shared::from_bytes(Secret::new(bytes));
+    let shared = TotpSecret::from_bytes(Secret::new(bytes));
     // The next step may begin on the way, and then it was of two ago.
     for _ in 0..5 {
         let first = code(&shared, -1);

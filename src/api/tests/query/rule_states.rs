@@ -4,7 +4,7 @@ use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
 use watchkeep_model::{Kind, UnixMs, observed::ProcessState};
-use watchkeep_observe::{metadata::Refreshed, templates};
+use watchkeep_observe::{metadata::RefreshOutcome, templates};
 use watchkeep_store::command::{Change, Space};
 use watchkeep_web::testing::site::*;
 
@@ -270,7 +270,7 @@ async fn templates_and_metrics_help_to_write_a_rule() {
     site.cluster.component(1, "prometheus", ProcessState::Ready, Some((200, body.into())));
     let deps = site.front.deps().unwrap();
     let replicas = deps.replicas();
-    assert_ne!(deps.metadata.refresh(&replicas).await, Refreshed::Unanswered);
+    assert_ne!(deps.metadata.refresh(&replicas).await, RefreshOutcome::Unanswered);
     let page = get(&site, &vera, "/api/v1/rules/metrics?q=up&limit=2").await;
     assert_eq!((names(&page, "name"), &page["total"]), (vec!["up_time", "setup"], &json!(3)));
     assert_eq!(page["items"][0]["type"], "gauge");

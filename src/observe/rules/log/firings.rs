@@ -9,7 +9,6 @@ use watchkeep_store::StoreError;
 /// An alert from when it began to fire until it did no more.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Firing {
-    /// Which alert.
     pub fingerprint: Fingerprint,
     pub labels: Labels,
     /// When it began; where the history no longer has that, the instant that was asked about.
