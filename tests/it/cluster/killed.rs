@@ -11,7 +11,7 @@ use std::{
 };
 
 const MANUAL_EDIT: &str = "\n# edited on the machine\n";
-const RECORD: &str = "declared:while_down";
+const RECORD: &str = "declared:after_kill";
 
 fn config_file(pid: u32) -> String {
     let line = fs::read_to_string(format!("/proc/{pid}/cmdline")).unwrap();
