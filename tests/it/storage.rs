@@ -291,8 +291,10 @@ impl Site {
         ];
         for (way, token) in ways {
             eventually(&format!("the same numbers from {way}"), PATIENCE, || async {
-                let same = self.rates(&way, token, at).await?;
-                if same == numbers { Ok(()) } else { Err(format!("{same:?} are not {numbers:?}")) }
+                let found = self.rates(&way, token, at).await?;
+                // Thanos has another version of Prometheus' engine, which may round differently.
+                let is_same = crate::scope::compare::same(&json!(found), &json!(numbers));
+                if is_same { Ok(()) } else { Err(format!("{found:?} are not {numbers:?}")) }
             })
             .await;
         }

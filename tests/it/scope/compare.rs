@@ -66,7 +66,8 @@ fn alike(one: &Value, other: &Value) -> bool {
         .all(|field| same(&one[*field], &other[*field]))
 }
 
-fn same(one: &Value, other: &Value) -> bool {
+/// Equal, except for the rounding of numbers.
+pub fn same(one: &Value, other: &Value) -> bool {
     match (one, other) {
         (Value::Array(one), Value::Array(other)) => {
             one.len() == other.len() && one.iter().zip(other).all(|(one, other)| same(one, other))

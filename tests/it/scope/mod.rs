@@ -2,7 +2,7 @@
 //! what the expression says on one with the scope's series alone. And tricks to get around it.
 
 mod claims;
-mod compare;
+pub mod compare;
 mod data;
 mod generate;
 mod language;
