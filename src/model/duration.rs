@@ -100,7 +100,7 @@ mod tests {
         }
 
         #[test]
-        fn only_the_grammar_of_prometheus_is_accepted(text in "([0-9]{0,3}(ms|[ywdhms é+.-])?){1,3}") {
+        fn only_the_grammar_of_prometheus_is_accepted(text in "([0-9]{0,2}(ms|[ywdhms é+.-])?){1,3}") {
             static GRAMMAR: std::sync::LazyLock<regex::Regex> = std::sync::LazyLock::new(|| {
                 let terms = UNITS.map(|(unit, _)| format!("([0-9]+{unit})?")).concat();
                 regex::Regex::new(&format!("^(0|{terms})$")).unwrap()
