@@ -72,14 +72,26 @@ fn json(plan: &Plan, words: &[&str]) -> Result<Value, String> {
 
 async fn has_what_was_exported(node: &Node, file: &Path) {
     let before = fs::read_to_string(file).unwrap();
-    let now =
-        eventually("it to answer", PATIENCE, || async { said(&node.plan, &["export"]) }).await;
-    // Built-in objects follow the binary that runs.
-    let objects = |text: &str| -> Vec<String> {
-        let declared = text.split("---\n").filter(|it| !it.contains("\n  origin: watchkeep\n"));
-        declared.map(str::to_owned).collect()
+    let is_built_in = |object: &&str| object.contains("\n  origin: watchkeep\n");
+    let built_in = |text: &str| text.split("---\n").filter(is_built_in).collect::<String>();
+    // Soon after its start the leader updates the built-in rules and the packs, in one write.
+    let now = eventually("the built-in rules of this binary", PATIENCE, || async {
+        let now = said(&node.plan, &["export"])?;
+        if built_in(&now) == built_in(&before) { Err(built_in(&now)) } else { Ok(now) }
+    })
+    .await;
+    let comparable = |object: &str| match object.split_once("\nspec:") {
+        Some((head, _)) if head.starts_with("kind: rule-group") && head.contains("\n  pack: ") => {
+            head.to_owned()
+        }
+        _ => object.to_owned(),
     };
-    let (before, now) = (objects(&before), objects(&now));
+    let objects = |text: &str| -> Vec<String> {
+        text.split("---\n").filter(|object| !is_built_in(object)).map(comparable).collect()
+    };
+    let (before, mut now) = (objects(&before), objects(&now));
+    let is_added = |it: &String| it.contains("\n  pack: ") && it.ends_with("\nby: system\n");
+    now.retain(|it| before.contains(it) || !is_added(it));
     assert!(before.len() > 20, "{file:?} holds {} objects", before.len());
     for (before, now) in before.iter().zip(&now) {
         assert_eq!(before.trim_end(), now.trim_end());
