@@ -154,6 +154,9 @@ impl Watcher {
             }
             let look = Observation { seen: &seen, watched, now, oldest_replica };
             book = self.write_down(book, &look, &external).await?;
+        } else if begins {
+            // Without a state the next look is a first one again, and catches up.
+            return Ok(true);
         }
         *kept = Some(book);
         Ok(true)

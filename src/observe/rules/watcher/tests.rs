@@ -8,7 +8,10 @@ use crate::{
 use bytes::Bytes;
 use futures_util::{FutureExt as _, future::BoxFuture};
 use serde_json::{Value, json};
-use std::sync::Mutex;
+use std::sync::{
+    Mutex,
+    atomic::{AtomicBool, Ordering},
+};
 use watchkeep_model::label::Labels;
 use watchkeep_store::{command::Change, testing};
 
@@ -19,6 +22,7 @@ struct Says {
     /// The series `ALERTS`: state, from, to in milliseconds, one sample a second.
     past: Mutex<Vec<(&'static str, u64, u64)>>,
     asked: Mutex<Vec<String>>,
+    is_down: AtomicBool,
 }
 
 impl Says {
@@ -46,6 +50,9 @@ impl Prometheus for Says {
         _: Replica,
         question: &QueryRequest,
     ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+        if self.is_down.load(Ordering::Relaxed) {
+            return async { Err("connection refused".to_owned()) }.boxed();
+        }
         self.asked.lock().unwrap().push(question.path.clone());
         let alerts = self.alerts.lock().unwrap().clone();
         let data = if question.path.starts_with("/api/v1/rules") {
@@ -198,6 +205,10 @@ async fn an_alert_that_came_and_went_while_nobody_watched_is_written_by_the_next
         ("pending", at(10), at(1)),
     ];
     stage.says.set(Some(("pending", at(10))));
+    // The leader is up before it reaches a Prometheus.
+    stage.says.is_down.store(true, Ordering::Relaxed);
+    stage.look().await;
+    stage.says.is_down.store(false, Ordering::Relaxed);
     stage.look().await;
     let whole = ["firing", "resolved", "pending", "firing", "resolved", "pending"];
     assert_eq!(stage.told(), whole);
