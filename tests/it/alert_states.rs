@@ -32,11 +32,9 @@ async fn a_mysql_that_restarts_is_pending_then_firing_then_resolved() {
         rules.iter().all(|rule| rule["health"] == "ok" && rule["state"] == "inactive")
     })
     .await;
-    eventually("Prometheus to see MySQL up for long", LATER, || async {
-        let query = "/prometheus/api/v1/query?query=mysql_uptime%20%3E%20900";
-        let answer = api.get(query).await?;
-        let seen = answer["data"]["result"].as_array().is_some_and(|all| all.len() == 1);
-        if seen { Ok(()) } else { Err(answer.to_string()) }
+    eventually("both Prometheus to see MySQL up for long", LATER, || async {
+        let replicas = api.replicas(&nodes, "mysql_uptime > 900").await;
+        if replicas.len() == 2 { Ok(()) } else { Err(format!("{replicas:?}")) }
     })
     .await;
 

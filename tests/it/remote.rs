@@ -216,7 +216,8 @@ impl Site {
     async fn misses_nothing_since(&self, first: u64) {
         let here = self.times(&format!("{ADDRESS}:9090"), "}").await.unwrap();
         let here: BTreeSet<u64> = here.range(first..).copied().collect();
-        assert!(here.len() as u64 > OUTAGE, "{here:?}");
+        // Only that there is something to compare: a busy Prometheus skips scrapes.
+        assert!(here.len() as u64 > OUTAGE / 2, "{here:?}");
         eventually("every sample to be there", PATIENCE, || async {
             let there = self.times(STORAGE, "}").await?;
             let missing: Vec<&u64> = here.difference(&there).collect();

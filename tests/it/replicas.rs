@@ -190,5 +190,6 @@ async fn watch_ready(url: String, data: PathBuf, stop: Arc<AtomicBool>) -> Vec<(
         }
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
+    gaps.extend(down);
     gaps
 }

@@ -69,6 +69,8 @@ async fn a_graph_has_no_hole_where_one_prometheus_was_down() {
     site.reads_series_with_a_certificate_alone().await;
 
     let gone = site.with_the_replica_that_is_asked_first();
+    // A sidecar can be ready before the first scrape.
+    site.scraped_until(gone, now()).await;
     let from = site.scraped_until(gone, now() + 10.0 * INTERVAL).await - 10.0 * INTERVAL;
     let down = site.loses(gone);
     let other = (0..3).find(|n| *n != gone && site.replica(*n).is_some()).unwrap();
@@ -308,12 +310,15 @@ impl Site {
              &end={until}&step={INTERVAL}&lookback_delta={}",
             5.0 * INTERVAL
         );
-        eventually("Query to know both replicas again", PATIENCE, || async {
+        let answer = eventually("Query to know both replicas again", PATIENCE, || async {
             let answer = self.asks(n, &self.admin, &path).await?;
-            if answer["warnings"].is_null() { Ok(()) } else { Err(answer["warnings"].to_string()) }
+            if answer["warnings"].is_null() {
+                Ok(answer)
+            } else {
+                Err(answer["warnings"].to_string())
+            }
         })
         .await;
-        let answer = self.asks(n, &self.admin, &path).await.unwrap();
         let series = times(&answer);
         assert_eq!(series.len(), 2, "each series once: {answer}");
         for times in &series {

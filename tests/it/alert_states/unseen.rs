@@ -53,11 +53,12 @@ impl Api {
         let target =
             json!({"job": "porch", "project": "shop", "targets": [porch.address.to_string()]});
         self.put("targets", "target", "porch", target).await;
-        let rules = json!([{"alert": "Visitor", "expr": "visitor_is_there == 1", "for": "4s"}]);
+        let rules = json!([{"alert": "Visitor", "expr": "visitor_is_there == 1", "for": "4s"},
+            {"record": "porch:watched", "expr": "visitor_is_there"}]);
         let group = json!({"project": "shop", "interval": "2s", "rules": rules});
         self.put("rule-groups", "rule-group", "porch", group).await;
         let replicas = eventually("both Prometheus to watch the porch", LATER, || async {
-            let replicas = self.replicas(nodes, "visitor_is_there").await;
+            let replicas = self.replicas(nodes, "porch:watched").await;
             if replicas.len() == 2 { Ok(replicas) } else { Err(format!("{replicas:?}")) }
         })
         .await;
@@ -85,7 +86,7 @@ impl Api {
     }
 
     /// Addresses of the Prometheus for which `query` has a result.
-    async fn replicas(&self, nodes: &Nodes, query: &str) -> Vec<String> {
+    pub(super) async fn replicas(&self, nodes: &Nodes, query: &str) -> Vec<String> {
         let mut found = Vec::new();
         for n in 1..=3 {
             let url = format!("http://{NET}.{n}:9090/api/v1/query");
