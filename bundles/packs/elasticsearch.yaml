@@ -263,8 +263,8 @@ manual:
     | `x509` in that log | set `ca`, and use a name that is in the certificate; or `--set insecure=true` |
     | a single node is always yellow | set `number_of_replicas` of its indices to 0 |
 
-    Each monitored node raises the alerts about its cluster. Tested with elasticsearch_exporter 1.10 and single nodes of
-    OpenSearch 3.5 and Elasticsearch 8.17. OpenSearch's security plugin is untested.
+    Each monitored node raises the alerts about its cluster. Tested with elasticsearch_exporter 1.10 and a single node of
+    OpenSearch 3.5. Elasticsearch itself and OpenSearch's security plugin are not part of that test.
   zh: |
     # Elasticsearch 和 OpenSearch
 
@@ -286,4 +286,4 @@ manual:
     | 日志中出现 `x509` | 设置 `ca`，并使用证书中的名称；或使用 `--set insecure=true` |
     | 单节点集群始终为黄色 | 将索引的 `number_of_replicas` 设为 0 |
 
-    有关集群的告警会由每个被监控的节点各自触发。已用 elasticsearch_exporter 1.10 以及单节点的 OpenSearch 3.5 和 Elasticsearch 8.17 测试。OpenSearch 的安全插件尚未测试。
+    有关集群的告警会由每个被监控的节点各自触发。已用 elasticsearch_exporter 1.10 和单节点的 OpenSearch 3.5 测试。该测试不包括 Elasticsearch 本身和 OpenSearch 的安全插件。

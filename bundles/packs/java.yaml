@@ -248,7 +248,7 @@ manual:
     | `path` or `scheme` is refused | setting them takes a role for all projects |
     | panels are empty | the JMX exporter has other names; connections are HikariCP's, and log lines Logback's |
 
-    Tested with Spring Boot 3.5 and 4.2 (Micrometer 1.15 and 1.18) on Java 17.
+    Tested with Spring Boot 3.5 (Micrometer 1.15) on Java 17.
   zh: |
     # Java 和 Spring Boot
 
@@ -273,4 +273,4 @@ manual:
     | `path` 或 `scheme` 被拒绝 | 设置它们需要适用于所有项目的角色 |
     | 面板没有数据 | JMX exporter 的指标名称不同；连接数来自 HikariCP，日志行数来自 Logback |
 
-    已在 Java 17 上用 Spring Boot 3.5 和 4.2（Micrometer 1.15 和 1.18）测试。
+    已在 Java 17 上用 Spring Boot 3.5（Micrometer 1.15）测试。
