@@ -4,10 +4,10 @@ use crate::harness::{
     home,
     node::{Node, PATIENCE, Plan, admin_token},
     program,
-    wait::eventually,
+    wait::{always, eventually},
 };
 use serde_json::{Value, json};
-use std::{fs, process::Output};
+use std::{fs, process::Output, time::Duration};
 use tokio::process::Command;
 use watchkeep_base::clock::now;
 use watchkeep_demo::inbox::Inbox;
@@ -131,4 +131,44 @@ async fn a_job_that_fails_or_never_reports_alerts_and_an_outage_makes_none_late(
     })
     .await;
     assert!(!node.plan.log().contains(address.rsplit('/').next().unwrap()));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_cluster_without_quorum_makes_no_job_late() {
+    let dir = home();
+    let [first, second, third] = Plan::three(dir.path(), "127.0.84").map(Plan::start);
+    let token = admin_token(&[&first, &second, &third]).await;
+    let status = async |job: &str| {
+        let path = format!("/api/v1/jobs/{job}/status");
+        let (code, status) = first.call(&token, "GET", &path, Value::Null).await?;
+        if code == 200 { Ok(status) } else { Err(status.to_string()) }
+    };
+    first.put(&token, "projects/shop", json!({})).await;
+    first
+        .put(&token, "jobs/silent", json!({"project": "shop", "schedule": "1s", "grace": "1s"}))
+        .await;
+    eventually("a silent job to be late with a quorum", PATIENCE, || async {
+        let status = status("silent").await?;
+        if status["late"] == true { Ok(()) } else { Err(status.to_string()) }
+    })
+    .await;
+
+    first
+        .put(&token, "jobs/often", json!({"project": "shop", "schedule": "5s", "grace": "20s"}))
+        .await;
+    let due = eventually("the new job", PATIENCE, || status("often")).await["due"].clone();
+    let stopped = [second.stop(), third.stop()];
+    // Its schedule and grace time, and one tick of the jobs' clock.
+    always("the job to be on time without a quorum", Duration::from_secs(35), || async {
+        let status = status("often").await?;
+        if status["late"] == false { Ok(()) } else { Err(status.to_string()) }
+    })
+    .await;
+    let _nodes = stopped.map(Plan::start);
+    eventually("the next run to be due", PATIENCE, || async {
+        let status = status("often").await?;
+        assert_eq!(status["late"], false, "{status} at {}", now());
+        if status["due"] == due { Err(status.to_string()) } else { Ok(()) }
+    })
+    .await;
 }

@@ -156,3 +156,55 @@ fn samples(metric: Metric) -> Result<Vec<Part>, ReadError> {
 fn bound_text(bound: f64) -> String {
     if bound.is_infinite() { "+Inf".to_owned() } else { format!("{bound:?}") }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::{collection::vec, prelude::*, sample::Index};
+
+    fn histogram(label_value: &str, n_buckets: u32) -> Vec<u8> {
+        let bucket = |n: u32| Bucket { count: n.into(), upper_bound: n.into() }.encode_to_vec();
+        let parts = (0..n_buckets).map(bucket).collect();
+        let metric = Metric {
+            labels: vec![Label { name: "path".into(), value: label_value.into() }],
+            histogram: Some(Distribution { count: n_buckets.into(), sum: 1.5, parts }),
+            ..Metric::default()
+        };
+        let family = Family { name: "wait".into(), kind: 4, metrics: vec![metric.encode_to_vec()] };
+        family.encode_length_delimited_to_vec()
+    }
+
+    #[test]
+    fn a_small_message_that_expands_past_the_limits_is_refused() {
+        let long_label = "x".repeat(100_000);
+        assert!(read(&histogram(&long_label, 2)).is_ok());
+        assert!(matches!(read(&histogram(&long_label, 100)), Err(ReadError::TooMany)));
+        assert!(matches!(read(&histogram("x", 10_000)), Err(ReadError::TooMany)));
+    }
+
+    proptest! {
+        #[test]
+        fn every_bucket_has_the_labels_of_its_histogram(value in ".{1,30}", n_buckets in 0_u32..20) {
+            let samples = read(&histogram(&value, n_buckets)).unwrap().samples;
+            // With +Inf, the sum and the count.
+            prop_assert_eq!(samples.len(), n_buckets as usize + 3);
+            prop_assert!(samples.iter().all(|it| it.labels["path"] == value));
+        }
+
+        #[test]
+        fn a_truncated_message_is_refused(end: Index) {
+            let message = histogram("/srv", 5);
+            let end = 1 + end.index(message.len() - 1);
+            prop_assert!(matches!(read(&message[..end]), Err(ReadError::Damaged(_))));
+        }
+
+        #[test]
+        fn a_damaged_message_causes_no_panic(damage in vec(any::<(Index, u8)>(), 1..5)) {
+            let mut message = histogram("/srv", 5);
+            for (at, byte) in damage {
+                *at.get_mut(&mut message) = byte;
+            }
+            prop_assert!(read(&message).map_or(0, |it| it.samples.len()) < message.len());
+        }
+    }
+}

@@ -1,13 +1,15 @@
-//! A host's own checks, with Debian's monitoring plugins and logrotate.
+//! A host's own checks, with Debian's monitoring plugins and logrotate, and its containers, with a stand-in engine.
 
 use super::site::{PATIENCE, Site, run};
 use crate::harness::{machine::runtime_on, needs, wait::eventually};
-use serde_json::Value;
-use std::fs;
+use axum::{Json, Router, routing::get};
+use serde_json::{Value, json};
+use std::{fs, path::Path};
+use tokio::{net::UnixListener, sync::watch};
 use watchkeep_demo::inbox::Inbox;
 
 /// The name of each check, what its file says, and the state and a part of the reason that follow.
-const CHECKS: [(&str, &str, &str, &str); 9] = [
+const CHECKS: [(&str, &str, &str, &str); 10] = [
     (
         "flag",
         r#"command = ["/usr/lib/nagios/plugins/check_file_age", "-w", "9999", "-c", "9999", "/var/lib/flag"]"#,
@@ -24,6 +26,12 @@ const CHECKS: [(&str, &str, &str, &str); 9] = [
     (
         "user",
         "command = ['/bin/sh', '-c', 'echo check_user $(id -u)']\nformat = 'prometheus'",
+        "up",
+        "",
+    ),
+    (
+        "root",
+        "command = ['/bin/sh', '-c', 'echo check_user $(id -u)']\nformat = 'prometheus'\nuser = 'root'",
         "up",
         "",
     ),
@@ -101,6 +109,21 @@ async fn messages_are(chat: &Inbox, check: &str, text: &str, expected: &[&str]) 
     .await;
 }
 
+/// An engine with one container, `db`, whose status is set through the result.
+fn start_engine(socket: &Path) -> watch::Sender<&'static str> {
+    let (sender, status) = watch::channel("running");
+    let inspect = move || {
+        let body = json!({"Name": "/db", "State": {"Status": *status.borrow()},
+            "HostConfig": {"RestartPolicy": {"Name": "always"}}});
+        async { Json(body) }
+    };
+    let routes = Router::new()
+        .route("/containers/json", get(Json(json!([{"Id": "db"}]))))
+        .route("/containers/db/json", get(inspect));
+    tokio::spawn(axum::serve(UnixListener::bind(socket).unwrap(), routes).into_future());
+    sender
+}
+
 #[test]
 fn a_check_has_its_state_and_its_text_and_a_bad_one_harms_no_other() {
     needs::installed("logrotate");
@@ -130,17 +153,31 @@ async fn checks(site: &Site, chat: &Inbox) {
         }
         on_node(&format!("watchkeep monitor check --host db1 --set check={name}"));
     }
+    let socket = db1.home.join("engine.sock");
+    let container = start_engine(&socket);
+    on_node("watchkeep monitor containers --name engine-db1 --host db1");
+    on_node(
+        "watchkeep get rule-group containers | sed 's/for: 2m/for: 0s/' | watchkeep apply -f -",
+    );
     on_node("watchkeep get rule-group check | sed 's/for: [13]m/for: 0s/' | watchkeep apply -f -");
     monitors_are(site, &CHECKS.map(|(name, _, state, reason)| (name, state, reason))).await;
     assert!(
         site.node.asked(&site.programs, "check_user > 0").contains("user-db1"),
         "it ran as root"
     );
+    assert!(site.node.asked(&site.programs, "check_user == 0").contains("root-db1"));
     assert!(
         site.node.asked(&site.programs, r#"check_value_bytes{label="/"}"#).contains("disk-db1")
     );
     let left: usize = on_host("pgrep -c -xf 'sleep 987' || true").trim().parse().unwrap();
     assert!(left <= 2, "{left} processes of the plugin that hangs");
+
+    let refusal = "the host has no /etc/watchkeep/checks/containers.toml";
+    monitors_are(site, &[("engine", "unknown", refusal)]).await;
+    container.send_replace("exited");
+    fs::write(db1.home.join("check"), format!("containers = {socket:?}\ninterval = '1s'\n"))
+        .unwrap();
+    on_host("install -m 600 check /etc/watchkeep/checks/containers.toml");
 
     on_host("rm /var/lib/flag");
     fs::write(db1.home.join("rotate"), "/var/lib/app/app.log {\n rotate 1\n create\n}\n").unwrap();
@@ -152,5 +189,9 @@ async fn checks(site: &Site, chat: &Inbox) {
     on_host("touch /var/lib/flag");
     messages_are(chat, "flag", "File not found", &["firing", "resolved"]).await;
     messages_are(chat, "log", "OutOfMemoryError: heap", &["firing", "resolved"]).await;
-    monitors_are(site, &[("flag", "up", ""), ("log", "up", "")]).await;
+    let stopped = "Container db on db1 has stopped";
+    messages_are(chat, "engine", stopped, &["firing"]).await;
+    container.send_replace("running");
+    messages_are(chat, "engine", stopped, &["firing", "resolved"]).await;
+    monitors_are(site, &[("flag", "up", ""), ("log", "up", ""), ("engine", "up", "")]).await;
 }

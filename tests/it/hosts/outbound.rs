@@ -29,8 +29,12 @@ const HOSTS_UP: &str = r#"sum(up{job="node_exporter",instance=~"desk|vault"})"#;
 struct Office {
     desk: Machine,
     vault: Machine,
-    _proxy: Running,
-    _router: Machine,
+    proxy: Running,
+    router: Machine,
+}
+
+fn start_proxy(site: &Site, router: &Machine) -> Running {
+    router.start(&site.programs, "tinyproxy -d -c proxy.conf")
 }
 
 async fn build_office(site: &Site) -> Office {
@@ -52,13 +56,13 @@ async fn build_office(site: &Site) -> Office {
     }
     desk.succeeds(&site.programs, "ip route add default via 10.0.1.1");
     fs::write(router.home.join("proxy.conf"), PROXY).unwrap();
-    let proxy = router.start(&site.programs, "tinyproxy -d -c proxy.conf");
+    let proxy = start_proxy(site, &router);
     eventually("the proxy", PATIENCE, || async {
         let listening = run(&router, &site.programs, "ss -Hltn sport = 8888");
         if listening.is_empty() { Err(router.log()) } else { Ok(()) }
     })
     .await;
-    Office { desk, vault, _proxy: proxy, _router: router }
+    Office { desk, vault, proxy, router }
 }
 
 /// `vault` knows only the first node, which has to pass the other nodes' scrapes on.
@@ -119,7 +123,7 @@ async fn story(name: &str, n_nodes: usize) {
     let site = Site::cluster(name, n_nodes).await;
     let on_node = |script: &str| run(&site.node, &site.programs, script);
     let chat = Chat::open(&site).await;
-    let office = build_office(&site).await;
+    let mut office = build_office(&site).await;
     enrol(&site, &office).await;
     apply(&site, CHECK).await;
     on_node(
@@ -132,11 +136,22 @@ async fn story(name: &str, n_nodes: usize) {
     apply(&site, &impatient).await;
 
     restart_a_node(&site).await;
+    let messages = [
+        "HostDown desk firing",
+        "HostDown desk resolved",
+        "HostDown vault firing",
+        "HostDown vault resolved",
+    ];
     site.power_off(&office.desk);
-    chat.receives("HostDown", &["HostDown desk firing"]).await;
+    chat.receives("HostDown", &messages[..1]).await;
     monitor_is(&site, "desk", "down: Does not respond").await;
     run(&office.desk, &site.programs, "systemctl restart watchkeep-agent");
-    chat.receives("HostDown", &["HostDown desk firing", "HostDown desk resolved"]).await;
+    chat.receives("HostDown", &messages[..2]).await;
+
+    office.proxy.kill();
+    chat.receives("HostDown", &messages[..3]).await;
+    office.proxy = start_proxy(&site, &office.router);
+    chat.receives("HostDown", &messages).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -24,16 +24,19 @@ remote_write:
     queue_config: {batch_send_deadline: 1s}
 "#;
 const SCRIPT: &str = r#"
-import ssl
+import ssl, time
 from prometheus_client import CollectorRegistry, Gauge, push_to_gateway, pushadd_to_gateway
 from prometheus_client.exposition import basic_auth_handler
 ssl._create_default_https_context = ssl._create_unverified_context
 def handler(*request, **named):
-    return basic_auth_handler(*request, **named, username="any", password=open("token").read())
+    return basic_auth_handler(*request, **named, username="any", password=open("script.token").read())
 for push, name in [(push_to_gateway, "backup_bytes"), (pushadd_to_gateway, "backup_files")]:
     registry = CollectorRegistry()
     Gauge(name, "Size", ["project"], registry=registry).labels("bank").set(21)
     push("https://10.0.0.1:8420/push", "backup", registry, {"path": "/srv/db"}, handler=handler)
+while True:
+    time.sleep(1)
+    pushadd_to_gateway("https://10.0.0.1:8420/push", "backup", registry, {"path": "/srv/db"}, handler=handler)
 "#;
 /// The agent's own metrics, as Go's client encodes them in both formats.
 const BOTH_FORMATS: &str = r#"
@@ -49,6 +52,45 @@ fn start_agent(site: &Site, app: &Machine) -> Running {
     app.start(&site.programs, &format!("{} {flags}", prometheus.display()))
 }
 
+fn start_script(site: &Site, app: &Machine) -> Running {
+    app.start(&site.programs, "/usr/bin/python3 script.py")
+}
+
+/// Returns its token.
+fn add_sender(site: &Site, name: &str) -> String {
+    let add = format!(
+        "watchkeep monitor push --name {name} --project shop --set schedule=1d --set grace=4s"
+    );
+    run(&site.node, &site.programs, &add);
+    let status = site.node.json(&site.programs, &format!("job {name}")).unwrap();
+    status["token"].as_str().unwrap().to_owned()
+}
+
+/// Stops the sender's process, and starts it again once its silence has been notified.
+async fn silence_is_notified(
+    site: &Site,
+    chat: &Chat,
+    sender: &str,
+    process: Running,
+    start: impl Fn() -> Running,
+) -> Running {
+    let set_schedule = |schedule: &str| {
+        let edit = format!("sed 's/schedule: .*/schedule: {schedule}/'");
+        let line = format!("watchkeep get job {sender} | {edit} | watchkeep apply -f -");
+        run(&site.node, &site.programs, &line);
+    };
+    let alert = format!("SenderSilent {sender}");
+    let (firing, resolved) = (format!("{alert} firing"), format!("{alert} resolved"));
+    drop(process);
+    set_schedule("10s");
+    chat.receives(&alert, &[&firing]).await;
+    monitor_is(site, sender, "down: Has not sent in time").await;
+    let process = start();
+    chat.receives(&alert, &[&firing, &resolved]).await;
+    set_schedule("1d");
+    process
+}
+
 async fn a_replica_that_was_killed_has_no_gap(site: &Site) {
     let kill = format!("kill -9 {}", site.exporter(&site.node, "prometheus").unwrap());
     let killed = now().0 / 1000;
@@ -62,10 +104,8 @@ async fn a_replica_that_was_killed_has_no_gap(site: &Site) {
 }
 
 async fn groups_arrive(site: &Site, app: &Machine) {
-    fs::write(app.home.join("script.py"), SCRIPT).unwrap();
-    app.succeeds(&site.programs, "/usr/bin/python3 script.py");
     let labels =
-        r#"job="backup",path="/srv/db",project="shop",exported_project="bank",sender="k8s""#;
+        r#"job="backup",path="/srv/db",project="shop",exported_project="bank",sender="script""#;
     replicas_have(site, &format!(r#"sum({{__name__=~"backup_.+",{labels}}})"#), "42").await;
 
     app.succeeds(&site.programs, BOTH_FORMATS);
@@ -78,31 +118,32 @@ async fn groups_arrive(site: &Site, app: &Machine) {
 async fn pushed_series_reach_both_replicas_in_their_project_and_silence_is_notified() {
     let site = Site::cluster("127-push", 2).await;
     let chat = Chat::open(&site).await;
-    let add = "watchkeep monitor push --name k8s --project shop --set schedule=1d --set grace=4s";
-    run(&site.node, &site.programs, add);
+    let (app, token) = (site.host("app", "10.0.0.11"), add_sender(&site, "k8s"));
     monitor_is(&site, "k8s", "unknown: No push has been accepted yet").await;
-    let status = site.node.json(&site.programs, "job k8s").unwrap();
-    let (app, token) = (site.host("app", "10.0.0.11"), status["token"].as_str().unwrap());
-    fs::write(app.home.join("token"), token).unwrap();
+    fs::write(app.home.join("token"), &token).unwrap();
     fs::write(app.home.join("agent.yml"), AGENT).unwrap();
     let agent = start_agent(&site, &app);
     replicas_have(&site, UP, "1").await;
     monitor_is(&site, "k8s", "up: Sends its metrics").await;
     a_replica_that_was_killed_has_no_gap(&site).await;
+    fs::write(app.home.join("script.token"), add_sender(&site, "script")).unwrap();
+    fs::write(app.home.join("script.py"), SCRIPT).unwrap();
+    let script = start_script(&site, &app);
     groups_arrive(&site, &app).await;
     replicas_have(&site, r#"absent({project="bank"})"#, "1").await;
 
-    drop(agent);
-    let impatient =
-        "watchkeep get job k8s | sed 's/schedule: .*/schedule: 10s/' | watchkeep apply -f -";
-    run(&site.node, &site.programs, impatient);
-    chat.receives("Sender", &["SenderSilent k8s firing"]).await;
-    monitor_is(&site, "k8s", "down: Has not sent in time").await;
-    let _agent = start_agent(&site, &app);
-    chat.receives("Sender", &["SenderSilent k8s firing", "SenderSilent k8s resolved"]).await;
+    let _agent = silence_is_notified(&site, &chat, "k8s", agent, || start_agent(&site, &app)).await;
+    silence_is_notified(&site, &chat, "script", script, || start_script(&site, &app)).await;
+    let all = [
+        "SenderSilent k8s firing",
+        "SenderSilent k8s resolved",
+        "SenderSilent script firing",
+        "SenderSilent script resolved",
+    ];
+    chat.receives("Sender", &all).await;
     eventually("its series to be counted", PATIENCE, || async {
         value(&site, &site.node, "watchkeep_sender_series > 100")
     })
     .await;
-    assert!(site.nodes().iter().all(|node| !node.log().contains(token)));
+    assert!(site.nodes().iter().all(|node| !node.log().contains(&token)));
 }

@@ -2,10 +2,11 @@
 
 use crate::{
     testing::site,
-    tests::tenants::{CANARY, Tenants},
+    tests::tenants::{CANARY, Tenants, whole},
 };
 use axum::{body::Body, http::Request};
 use serde_json::{Value, json};
+use watchkeep_base::clock::now;
 use watchkeep_model::Kind;
 use watchkeep_web::testing::send;
 
@@ -48,6 +49,52 @@ async fn reports_are_stored_for_the_right_address_and_only_writers_learn_it() {
         .await;
     assert_eq!(call("GET", "", Vec::new()).await, 404);
     assert_eq!(status(&vera).await["last"], failed["last"]);
+}
+
+#[tokio::test]
+async fn a_run_lasts_from_its_start_to_its_failure() {
+    let site = site().await;
+    let olga = site.cookie("olga").await;
+    site.put(Kind::Project, "shop", json!({})).await;
+    site.put(Kind::Job, "backup", json!({"project": "shop", "schedule": "1d"})).await;
+    let status =
+        async || site.call(&olga, "GET", "/api/v1/jobs/backup/status", Value::Null).await.json();
+    let address = status().await["address"].as_str().unwrap().to_owned();
+    let report = async |ending: &str| {
+        let request =
+            Request::post(format!("{}{ending}", &address[address.find("/ping/").unwrap()..]));
+        assert_eq!(send(&site.router, request.body(Body::empty()).unwrap()).await.status, 200);
+        status().await
+    };
+    // A start in the millisecond of the job's creation would count as older than the job.
+    let created = now();
+    while now() == created {
+        tokio::task::yield_now().await;
+    }
+    let started = report("/start").await;
+    assert!(started["running_since"].is_string() && started["last"].is_null(), "{started}");
+    let failed = report("/fail").await;
+    assert!(failed["running_since"].is_null() && failed["duration_ms"].is_u64(), "{failed}");
+    assert_eq!((&failed["last"]["exit_code"], &failed["last_success"]), (&json!(1), &Value::Null));
+}
+
+#[tokio::test]
+async fn a_tenant_writes_only_the_jobs_of_its_project() {
+    let tenants = Tenants::new().await;
+    let job = |project: &str| json!({"project": project, "schedule": "1h"});
+    let theirs = format!("/api/v1/jobs/{CANARY}-backup");
+    let before = whole(&tenants);
+    let refused = [
+        tenants.put("/api/v1/jobs/new", job("bank")).await,
+        tenants.put("/api/v1/jobs/of-shop-backup", job("bank")).await,
+        tenants.put(&theirs, job("shop")).await,
+        tenants.site.bearer(&tenants.developer, "DELETE", &theirs, Value::Null).await,
+    ];
+    for response in refused {
+        assert!(response.status.is_client_error(), "{}", response.json());
+    }
+    assert_eq!(whole(&tenants), before);
+    assert!(tenants.put("/api/v1/jobs/new", job("shop")).await.status.is_success());
 }
 
 #[tokio::test]
