@@ -189,7 +189,9 @@ impl Api {
             note(&without_for, &rules[1]);
             if with_for.borrow().last().is_some_and(|state| state == "pending") {
                 let page = self.get("/api/v1/alerts?state=pending").await?;
-                listed.set(listed.get() || page["items"][0]["name"] == "MysqlRestarted");
+                // Built-in alerts can be pending, too, and the more severe come first.
+                let mut items = page["items"].as_array().into_iter().flatten();
+                listed.set(listed.get() || items.any(|it| it["name"] == "MysqlRestarted"));
             }
             let quiet = |seen: &std::cell::RefCell<Vec<String>>| {
                 let seen = seen.borrow();

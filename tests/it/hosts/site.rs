@@ -237,10 +237,11 @@ impl Site {
 
     /// Ends all that Watchkeep runs on a machine, as a power cut does.
     pub fn power_off(&self, host: &Machine) {
-        let end = "for p in /proc/[0-9]*; do \
+        // Until none is left: the agent restarts an exporter that is killed before it, and a kill takes time.
+        let end = "found=1; while [ $found ]; do found=; for p in /proc/[0-9]*; do \
                      [ \"$(readlink $p/ns/net)\" = \"$(readlink /proc/self/ns/net)\" ] || continue; \
-                     case $(readlink $p/exe) in *watchkeep*|*exporter*) kill -9 ${p#/proc/} ;; esac; \
-                   done; true";
+                     case $(readlink $p/exe) in *watchkeep*|*exporter*) found=1; kill -9 ${p#/proc/} ;; esac; \
+                   done; done; true";
         run(host, &self.programs, end);
     }
 
