@@ -225,7 +225,7 @@ async fn stay_small() {
     let mut pause = Duration::from_secs(30);
     loop {
         tokio::time::sleep(pause).await;
-        if let Ok(Err(error)) = tokio::task::spawn_blocking(code_pages::let_go).await {
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(code_pages::release).await {
             tracing::debug!(%error, "code that is not needed stays in memory");
         }
         pause = Duration::from_mins(10).min(pause * 2);
