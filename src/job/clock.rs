@@ -37,10 +37,12 @@ impl Clock {
         self.outages.iter().map(|&(start, end)| Window { start, end }).collect()
     }
 
-    /// If the leader's process has `started` since the last tick, it may be that no node was listening.
-    fn advanced(mut self, now: UnixMs, started: UnixMs) -> Self {
-        if self.now.0 > 0 && (now.since(self.now) > OUTAGE_MS || started > self.now) {
-            self.outages.push((self.now, now));
+    /// If the leader's process has `started` since the last tick, it may be that no node was listening. The creation
+    /// of the `first_job` stands for the tick before the first.
+    fn advanced(mut self, now: UnixMs, started: UnixMs, first_job: UnixMs) -> Self {
+        let last = if self.now.0 > 0 { self.now } else { first_job };
+        if now.since(last) > OUTAGE_MS || started > last {
+            self.outages.push((last, now));
             self.outages.drain(..self.outages.len().saturating_sub(MAX_OUTAGES));
         }
         Self { now, ..self }
@@ -65,13 +67,14 @@ pub async fn run(store: Store, shutdown: Shutdown) {
 
 async fn tick(store: &Store, started: UnixMs, sweeps: bool) -> anyhow::Result<()> {
     let revision = store.row(Space::Job, ROW.as_bytes())?.map(|(revision, _)| revision);
-    let has_jobs = store.state().of(Kind::Job).next().is_some();
+    let first_job = store.state().of(Kind::Job).map(|job| job.created).min();
+    let has_jobs = first_job.is_some();
     if !has_jobs && revision.is_none() {
         return Ok(());
     }
     let mut changes = if sweeps || !has_jobs { orphans(store)? } else { Vec::new() };
-    changes.push(if has_jobs {
-        let clock = Clock::read(store)?.advanced(now(), started);
+    changes.push(if let Some(first_job) = first_job {
+        let clock = Clock::read(store)?.advanced(now(), started, first_job);
         Change::PutRow(Space::Job, ROW.into(), serde_json::to_vec(&clock)?.into())
     } else {
         Change::DeleteRow(Space::Job, ROW.into())
@@ -104,10 +107,20 @@ mod tests {
     fn a_long_gap_and_a_restart_are_outages_and_an_election_is_none() {
         let outages = |now: u64, started: u64| {
             let clock = Clock { now: UnixMs(100_000), outages: Vec::new() };
-            clock.advanced(UnixMs(now), UnixMs(started)).outages
+            clock.advanced(UnixMs(now), UnixMs(started), UnixMs(50_000)).outages
         };
         assert_eq!(outages(115_000, 1), []);
         assert_eq!(outages(125_000, 1), [(UnixMs(100_000), UnixMs(125_000))]);
         assert_eq!(outages(112_000, 102_000), [(UnixMs(100_000), UnixMs(112_000))]);
+    }
+
+    #[test]
+    fn an_outage_before_the_first_tick_begins_with_the_first_job() {
+        let outages = |now: u64| {
+            let clock = Clock { now: UnixMs(0), outages: Vec::new() };
+            clock.advanced(UnixMs(now), UnixMs(1), UnixMs(100_000)).outages
+        };
+        assert_eq!(outages(109_000), []);
+        assert_eq!(outages(400_000), [(UnixMs(100_000), UnixMs(400_000))]);
     }
 }

@@ -5,6 +5,9 @@
 //! ```
 //!
 //! Lateness is decided here and not in a rule, since only the cluster knows when it could not take reports (`clock`).
+//!
+//! Invariant: a report that was due during an outage makes no job late. `api-hosts` and `push` store the reports
+//! and read the state; `app` runs the clock and serves the metrics.
 
 mod clock;
 mod report;

@@ -6,6 +6,7 @@
 //! ```
 //!
 //! Invariant: every series that leaves this crate has the dimensions of its sender's project, and no others.
+//! `api-hosts` hands it the requests; `app` serves the groups on the scrape port.
 
 mod gateway;
 mod labels;
