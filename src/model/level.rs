@@ -18,7 +18,7 @@ use serde_json::Value;
 use std::fmt;
 
 /// Highest level that this binary can apply, and that of what is not released yet.
-pub const FEATURE_LEVEL: u32 = 5;
+pub const FEATURE_LEVEL: u32 = 6;
 /// Level of the first release: up to here nobody has anything to go back to.
 pub const FIRST_RELEASE: u32 = 2;
 /// From this level on changes are audited.
