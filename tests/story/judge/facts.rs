@@ -1,0 +1,299 @@
+//! What the story says about one alert: when its cause existed, and what may have kept it from being notified.
+
+use super::{RuleTimes, Tolerances};
+use crate::{
+    Action, EndReason, Event, Kind, Ms, Story, Subject, Suppression,
+    spans::{NEVER, Period, Spans, overlaps},
+};
+use std::ops::Range;
+
+/// A story, read with tolerances.
+#[derive(Clone, Copy)]
+pub(super) struct Reader<'a> {
+    pub(super) story: &'a Story,
+    pub(super) tolerances: &'a Tolerances,
+}
+
+pub(super) struct Facts {
+    pub(super) rule: RuleTimes,
+    /// When the rule's condition held, in order.
+    pub(super) outages: Vec<Period>,
+    /// The same, with those joined between which no recovery need have been noticed.
+    pub(super) episodes: Vec<Range<Ms>>,
+    /// When the cluster may have been unable to see the monitor.
+    pub(super) blind: Spans,
+    /// When it was blind, or a maintenance, silence or dependency may have held the alert back.
+    pub(super) excused: Spans,
+    /// Its own maintenances and silences.
+    pub(super) suppressions: Vec<Period>,
+    /// From each acknowledgement to the end of its episode.
+    pub(super) acknowledged: Spans,
+    /// What could end it, and when (earliest, latest).
+    pub(super) endings: Vec<(EndReason, (Ms, Ms))>,
+    /// When a failover may have delayed everything.
+    pub(super) paused: Spans,
+}
+
+impl Facts {
+    /// When `need` has passed after `from` in one stretch between `obstacles`, not counting failovers.
+    pub(super) fn due(&self, from: Ms, need: Ms, obstacles: &Spans) -> Ms {
+        obstacles.gaps(from..NEVER).find_map(|it| self.due_within(it, need)).unwrap_or(NEVER)
+    }
+
+    /// When `need` has passed in `stretch`, not counting failovers.
+    pub(super) fn due_within(&self, stretch: Range<Ms>, mut need: Ms) -> Option<Ms> {
+        for part in self.paused.gaps(stretch) {
+            if part.start + need <= part.end {
+                return Some(part.start + need);
+            }
+            need -= part.end - part.start;
+        }
+        None
+    }
+}
+
+impl Reader<'_> {
+    /// `None` for what the story does not have.
+    pub(super) fn facts(self, subject: &Subject) -> Option<Facts> {
+        let monitor = subject.monitor()?;
+        let kind = self.story.monitors.get(monitor)?.kind;
+        let (rule, outages, inhibited) = match *subject {
+            Subject::Monitor { revision, .. } => {
+                (self.rule(kind), self.outages(monitor, revision), self.inhibited(monitor))
+            }
+            _ => (self.tolerances.dependency, self.parent_outages(monitor), Spans::default()),
+        };
+        let (blind, suppressions) = (self.blind(kind), self.suppressions(monitor));
+        let suppressed: Spans = suppressions.iter().map(|it| it.possible()).collect();
+        let mut facts = Facts {
+            rule,
+            outages,
+            episodes: Vec::new(),
+            excused: blind.union(&suppressed).union(&inhibited),
+            blind,
+            suppressions,
+            acknowledged: Spans::default(),
+            endings: self.endings(subject),
+            paused: self.paused(),
+        };
+        facts.episodes = self.episodes(&facts);
+        facts.acknowledged = self.acknowledged(monitor, &facts.episodes);
+        Some(facts)
+    }
+
+    /// Every alert that the story can raise.
+    pub(super) fn subjects(self) -> Vec<Subject> {
+        let of_monitor = |monitor| {
+            let relabelled = self.times(Action::Relabel(monitor)).count();
+            let own = (0..=relabelled).map(move |revision| Subject::Monitor { monitor, revision });
+            let is_parent = !self.has_children(monitor).is_empty();
+            own.chain(is_parent.then_some(Subject::Dependency { parent: monitor }))
+        };
+        (0..self.story.monitors.len()).flat_map(of_monitor).collect()
+    }
+
+    /// When a part of Watchkeep was stopped.
+    pub(super) fn stops(self) -> Vec<Period> {
+        let stop = |(index, event): (usize, &Event)| {
+            let start = match event.action {
+                Action::StopAgent(agent) => Action::StartAgent(agent),
+                Action::StopNode(node) => Action::StartNode(node),
+                Action::StopCluster => Action::StartCluster,
+                _ => return None,
+            };
+            let start = self.story.events[index..].iter().find(|it| it.action == start);
+            let end = start.map_or((NEVER, NEVER), |it| self.time(it));
+            Some(Period { start: self.time(event), end })
+        };
+        self.story.events.iter().enumerate().filter_map(stop).collect()
+    }
+
+    const fn rule(self, kind: Kind) -> RuleTimes {
+        match kind {
+            Kind::Site => self.tolerances.site,
+            Kind::Check { .. } => self.tolerances.check,
+            Kind::Job => self.tolerances.job,
+        }
+    }
+
+    /// When an event took effect (earliest, latest).
+    const fn time(self, event: &Event) -> (Ms, Ms) {
+        (event.at, event.done + if event.action.is_change() { self.tolerances.apply } else { 0 })
+    }
+
+    fn times(self, action: Action) -> impl Iterator<Item = (Ms, Ms)> {
+        self.story.events.iter().filter(move |it| it.action == action).map(move |it| self.time(it))
+    }
+
+    /// When more had begun than ended. `change` is 1 for a beginning and -1 for an end.
+    fn periods(self, mut open: i32, change: impl Fn(Action) -> i32) -> Vec<Period> {
+        let from = |start| Period { start, end: (NEVER, NEVER) };
+        let mut periods: Vec<Period> = (open > 0).then(|| from((0, 0))).into_iter().collect();
+        for event in &self.story.events {
+            let was_open = open > 0;
+            open += change(event.action);
+            match periods.last_mut() {
+                Some(last) if was_open && open <= 0 => last.end = self.time(event),
+                _ if !was_open && open > 0 => periods.push(from(self.time(event))),
+                _ => {}
+            }
+        }
+        periods
+    }
+
+    fn between(self, begin: Action, end: Action) -> Vec<Period> {
+        self.periods(0, |it| i32::from(it == begin) - i32::from(it == end))
+    }
+
+    fn outside(self, begin: Action, end: Action) -> Vec<Period> {
+        self.periods(1, |it| i32::from(it == end) - i32::from(it == begin))
+    }
+
+    fn failing(self, monitor: usize) -> Vec<Period> {
+        self.between(Action::Fail(monitor), Action::Recover(monitor))
+    }
+
+    fn outages(self, monitor: usize, revision: usize) -> Vec<Period> {
+        let mut relabelled =
+            [(0, 0)].into_iter().chain(self.times(Action::Relabel(monitor))).skip(revision);
+        let Some(start) = relabelled.next() else { return Vec::new() };
+        let conditions = [
+            vec![Period { start, end: relabelled.next().unwrap_or((NEVER, NEVER)) }],
+            self.outside(Action::Remove(monitor), Action::Restore(monitor)),
+            self.outside(Action::SetThreshold(monitor), Action::RemoveThreshold(monitor)),
+        ];
+        conditions.iter().fold(self.failing(monitor), |all, next| overlaps(&all, next))
+    }
+
+    fn has_children(self, monitor: usize) -> Vec<Period> {
+        self.periods(0, |action| match action {
+            Action::AddDependency { parent, .. } if parent == monitor => 1,
+            Action::RemoveDependency { parent, .. } if parent == monitor => -1,
+            _ => 0,
+        })
+    }
+
+    fn parent_outages(self, parent: usize) -> Vec<Period> {
+        overlaps(&self.failing(parent), &self.has_children(parent))
+    }
+
+    fn suppressions(self, monitor: usize) -> Vec<Period> {
+        [Suppression::Maintenance, Suppression::Silence]
+            .into_iter()
+            .flat_map(|by| {
+                self.between(Action::Suppress(monitor, by), Action::Unsuppress(monitor, by))
+            })
+            .collect()
+    }
+
+    /// When the alert of a dependency may have replaced the monitor's own.
+    fn inhibited(self, monitor: usize) -> Spans {
+        let mut parents: Vec<usize> = (self.story.events.iter())
+            .filter_map(|event| match event.action {
+                Action::AddDependency { child, parent } if child == monitor => Some(parent),
+                _ => None,
+            })
+            .collect();
+        parents.sort_unstable();
+        parents.dedup();
+        let mut inhibited: Vec<Range<Ms>> =
+            self.parent_fires(monitor).into_iter().map(Period::possible).collect();
+        for parent in parents {
+            let child = monitor;
+            let behind = self.between(
+                Action::AddDependency { child, parent },
+                Action::RemoveDependency { child, parent },
+            );
+            // What one project suppresses must not mute another.
+            let is_foreign =
+                self.story.monitors[parent].project != self.story.monitors[child].project;
+            let muted = self.suppressions(parent).into_iter().filter(|_| is_foreign);
+            let muted: Spans = muted.map(Period::certain).collect();
+            for period in overlaps(&self.parent_fires(parent), &behind) {
+                inhibited.extend(muted.gaps(period.possible()));
+            }
+        }
+        inhibited.into_iter().collect()
+    }
+
+    /// When the alert of a dependency may have fired.
+    fn parent_fires(self, parent: usize) -> Vec<Period> {
+        let Tolerances { dependency, resolve, notice, .. } = *self.tolerances;
+        let blind = self.blind(Kind::Site);
+        let possible = self.parent_outages(parent).into_iter().map(|it| {
+            let seen = blind.gaps(it.end.1..NEVER).find(|gap| gap.end - gap.start >= notice);
+            it.start.0..seen.map_or(NEVER, |gap| gap.start + dependency.hold + resolve)
+        });
+        let possible: Spans = possible.collect();
+        let fires = |it: Range<Ms>| Period {
+            start: (it.start + dependency.delay, NEVER),
+            end: (0, it.end),
+        };
+        possible.iter().map(fires).collect()
+    }
+
+    fn blind(self, kind: Kind) -> Spans {
+        let stopped = |stop, start, warm_up: Ms| {
+            self.between(stop, start).into_iter().map(move |it| it.start.0..it.end.1 + warm_up)
+        };
+        let Tolerances { cluster_start, agent_start, .. } = *self.tolerances;
+        let agent = match kind {
+            Kind::Check { agent } => {
+                Some(stopped(Action::StopAgent(agent), Action::StartAgent(agent), agent_start))
+            }
+            Kind::Site | Kind::Job => None,
+        };
+        let cluster = stopped(Action::StopCluster, Action::StartCluster, cluster_start);
+        cluster.chain(agent.into_iter().flatten()).collect()
+    }
+
+    fn paused(self) -> Spans {
+        (self.story.events.iter())
+            .filter(|it| matches!(it.action, Action::StopNode(_) | Action::StartNode(_)))
+            .map(|it| it.at..it.done + self.tolerances.failover)
+            .collect()
+    }
+
+    fn episodes(self, facts: &Facts) -> Vec<Range<Ms>> {
+        let need = facts.rule.hold + self.tolerances.notice;
+        let mut episodes: Vec<Range<Ms>> = Vec::new();
+        for outage in facts.outages.iter().map(|it| it.possible()) {
+            match episodes.last_mut() {
+                Some(last) if outage.start < facts.due(last.end, need, &facts.blind) => {
+                    last.end = last.end.max(outage.end);
+                }
+                _ => episodes.push(outage),
+            }
+        }
+        episodes
+    }
+
+    fn acknowledged(self, monitor: usize, episodes: &[Range<Ms>]) -> Spans {
+        let events =
+            self.story.events.iter().filter(|it| it.action == Action::Acknowledge(monitor));
+        events
+            .flat_map(|event| {
+                let begun = episodes.iter().filter(|it| it.start <= event.done);
+                begun.map(|episode| event.at..episode.end)
+            })
+            .collect()
+    }
+
+    fn endings(self, subject: &Subject) -> Vec<(EndReason, (Ms, Ms))> {
+        let is_own = matches!(subject, Subject::Monitor { .. });
+        let is_it = |monitor| Some(monitor) == subject.monitor();
+        let reasons = |action| match action {
+            Action::Recover(it) if is_it(it) => &[EndReason::Recovered][..],
+            Action::Relabel(it) if is_it(it) => &[EndReason::Replaced],
+            Action::Remove(it) if is_it(it) => &[EndReason::Removed],
+            Action::SetThreshold(it) if is_it(it) => &[EndReason::Changed],
+            Action::RemoveDependency { parent, .. } if !is_own && is_it(parent) => {
+                &[EndReason::Removed, EndReason::Changed]
+            }
+            _ => &[],
+        };
+        (self.story.events.iter())
+            .flat_map(|event| reasons(event.action).iter().map(move |it| (*it, self.time(event))))
+            .collect()
+    }
+}
