@@ -18,8 +18,9 @@ use std::{
     path::{Path, PathBuf},
     process::Command,
 };
+use watchkeep_admission::built_in::{BuiltIn, GROUP};
 use watchkeep_base::clock::now;
-use watchkeep_model::{UnixMs, level::FEATURE_LEVEL};
+use watchkeep_model::{UnixMs, level::FEATURE_LEVEL, spec::RuleGroup};
 
 /// A release whose data is kept as a fixture.
 struct Release {
@@ -31,9 +32,10 @@ struct Release {
 }
 
 /// Oldest first.
-const RELEASES: [Release; 2] = [
+const RELEASES: [Release; 3] = [
     Release { commit: "15dac02", level: 2, n_receipts: 3 },
     Release { commit: "2591dfb", level: 4, n_receipts: 3 },
+    Release { commit: "5aef0c9", level: 5, n_receipts: 5 },
 ];
 
 impl Release {
@@ -70,14 +72,24 @@ fn json(plan: &Plan, words: &[&str]) -> Result<Value, String> {
     serde_json::from_str(&text).map_err(|error| format!("{error}: {text}"))
 }
 
+/// The newest release may have the same built-in rules as this binary, so a change cannot be waited for.
+fn has_current_rules(plan: &Plan) -> Result<(), String> {
+    let shipped =
+        include_str!("../../../src/admission/built_in/rules.yml").matches("- alert: ").count();
+    let stored = json(plan, &["get", "rule-group", GROUP])?;
+    let RuleGroup { rules, .. } = serde_json::from_value(stored["spec"].clone()).unwrap();
+    let current =
+        rules.iter().filter(|it| BuiltIn::of(GROUP, it) == Some(BuiltIn::Original)).count();
+    if current == shipped { Ok(()) } else { Err(format!("{current} of {shipped} are current")) }
+}
+
 async fn has_what_was_exported(node: &Node, file: &Path) {
     let before = fs::read_to_string(file).unwrap();
     let is_built_in = |object: &&str| object.contains("\n  origin: watchkeep\n");
-    let built_in = |text: &str| text.split("---\n").filter(is_built_in).collect::<String>();
     // Soon after its start the leader updates the built-in rules and the packs, in one write.
     let now = eventually("the built-in rules of this binary", PATIENCE, || async {
-        let now = said(&node.plan, &["export"])?;
-        if built_in(&now) == built_in(&before) { Err(built_in(&now)) } else { Ok(now) }
+        has_current_rules(&node.plan)?;
+        said(&node.plan, &["export"])
     })
     .await;
     let comparable = |object: &str| match object.split_once("\nspec:") {
