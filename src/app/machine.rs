@@ -1,6 +1,7 @@
 //! Facts about this machine and the folders of the node on it.
 
 pub mod address;
+mod modes;
 pub mod ping;
 
 use super::options::NodeOptions;
@@ -83,6 +84,7 @@ impl DataDir {
         let pid_file = path.join("run/pid");
         atomic_file::write(&pid_file, std::process::id().to_string().as_bytes(), 0o644)
             .map_err(|source| MachineError::Path { path: pid_file, source })?;
+        modes::repair(path);
         Ok(Self { path: path.to_owned(), _lock: lock })
     }
 

@@ -25,6 +25,7 @@ use watchkeep_cli::{
     exit::{Exit, Outcome, Stop},
     recover::{RecoverArgs, Recovery},
     snapshot::{self, RestoreArgs, RestoredCluster},
+    umask,
     up::UpArgs,
 };
 use watchkeep_demo as demo;
@@ -41,6 +42,7 @@ const LEFTOVERS: Duration = Duration::from_secs(2);
 /// # Errors
 /// What keeps the node from starting.
 pub fn up(args: UpArgs) -> Outcome {
+    umask::reset();
     let options = NodeOptions::settle(args).map_err(|error| match error {
         OptionsError::NoToken => Stop::Usage(error.to_string()),
         other => Stop::Failed(other.into()),
@@ -73,6 +75,7 @@ pub fn preflight(flags: UpArgs, others: &[String]) -> Result<Vec<Finding>, Stop>
 /// # Errors
 /// What keeps the agent from working.
 pub fn agent(args: AgentArgs, servers: &[String], data_dir: Option<PathBuf>) -> Outcome {
+    umask::reset();
     match args.command {
         None => {
             logs::start(&args.log, false);
@@ -99,6 +102,7 @@ pub fn agent(args: AgentArgs, servers: &[String], data_dir: Option<PathBuf>) -> 
 /// # Errors
 /// What keeps the backup from being restored; nothing is changed then.
 pub fn restore(args: &RestoreArgs, data_dir: Option<PathBuf>) -> Result<RestoredCluster, Stop> {
+    umask::reset();
     let flags = UpArgs {
         conf: args.conf.clone(),
         key_file: args.key_file.clone(),
@@ -131,6 +135,7 @@ pub fn recover(args: &RecoverArgs, data_dir: Option<PathBuf>) -> Result<Recovery
 /// # Errors
 /// What keeps the demo from coming up.
 pub fn demo(args: DemoArgs) -> Outcome {
+    umask::reset();
     logs::start("warn", false);
     let Some(bundle) = args.bundle else {
         return Err(Stop::Usage(

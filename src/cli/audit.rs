@@ -22,7 +22,6 @@ use watchkeep_model::audit::{AuditFileHead, Walk, hex, parse_hex, parse_line};
 
 /// `watchkeep audit …`
 #[derive(Debug, Args)]
-#[command(args_conflicts_with_subcommands = true)]
 #[command(after_help = "Examples:
   watchkeep audit --outcome refused --since 2026-11-01T00:00:00Z
   watchkeep audit --kind rule-group --name web
@@ -59,6 +58,7 @@ pub(super) struct AuditArgs {
     limit: usize,
     /// Write all records to this new file, with their hashes
     #[arg(long, value_name = "FILE")]
+    #[arg(conflicts_with_all = ["q", "actor", "verb", "kind", "name", "outcome", "since", "until", "limit"])]
     export: Option<PathBuf>,
 }
 

@@ -6,7 +6,7 @@ use super::{
     exit::{Exit, Outcome},
     output::{self, Format},
 };
-use clap::Args;
+use clap::{ArgGroup, Args};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -25,6 +25,7 @@ use serde_json::{Value, json};
 
 The exporter must exist: declare it for one host first, with
 `watchkeep monitor` or `watchkeep apply`.")]
+#[command(group = ArgGroup::new("hosts").args(["host", "matcher"]).multiple(true))]
 pub(super) struct DeployArgs {
     /// Name of the exporter
     exporter: String,
@@ -35,19 +36,19 @@ pub(super) struct DeployArgs {
     #[arg(long = "match", value_name = "MATCHER")]
     matcher: Vec<String>,
     /// Percent of the hosts that get it first
-    #[arg(long, value_name = "PERCENT", default_value_t = 5)]
+    #[arg(long, value_name = "PERCENT", default_value_t = 5, requires = "hosts")]
     canary: u8,
     /// Percent of the hosts of each further wave
-    #[arg(long, value_name = "PERCENT", default_value_t = 25)]
+    #[arg(long, value_name = "PERCENT", default_value_t = 25, requires = "hosts")]
     wave: u8,
     /// Continue while at most N hosts fail
-    #[arg(long, value_name = "N", default_value_t = 0)]
+    #[arg(long, value_name = "N", default_value_t = 0, requires = "hosts")]
     tolerate: usize,
     /// Leave out hosts that cannot run it
-    #[arg(long)]
+    #[arg(long, requires = "hosts")]
     leave_out: bool,
     /// Check the hosts, change nothing
-    #[arg(long)]
+    #[arg(long, requires = "hosts", conflicts_with_all = ["stop", "resume", "undo"])]
     dry_run: bool,
     /// Act on the rollout of its newer version instead
     #[arg(long, conflicts_with_all = ["host", "matcher", "dry_run"])]

@@ -4,6 +4,7 @@ use super::{
     Common,
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
+    umask,
 };
 use clap::Args;
 use serde_json::json;
@@ -28,7 +29,7 @@ pub(super) struct InstallArgs {
     #[arg(long, value_name = "FILE")]
     package: Option<PathBuf>,
     /// List of the parts of this program (SBOM), for the package
-    #[arg(long, value_name = "FILE", requires = "package")]
+    #[arg(long, value_name = "FILE", requires = "package", conflicts_with = "root")]
     sbom: Option<PathBuf>,
     /// Root folder of the machine, for making images
     #[arg(long, value_name = "DIR", default_value = "/", conflicts_with = "package")]
@@ -62,6 +63,7 @@ pub(super) fn install(common: &Common, args: &InstallArgs) -> Outcome {
         output::talk(&format!("wrote {}, a package of {} files", file.display(), parts.len()));
         return Ok(Exit::Done);
     }
+    umask::reset();
     let parts = package::parts(&command, Path::new(OWN), Layout::Machine);
     let placed = package::put(&args.root, &parts)?;
     let word = |outcome| match outcome {

@@ -43,6 +43,8 @@ mod support;
 pub mod terminal;
 mod token;
 mod topology;
+pub mod umask;
+mod unused_flags;
 pub mod up;
 mod upgrade;
 
@@ -251,10 +253,18 @@ pub fn main(programs: Programs) -> ExitCode {
     if let Some(code) = helper {
         return code;
     }
-    let mut cli = match Cli::from_arg_matches(&command().get_matches()) {
+    let mut command = command();
+    let matches = command.get_matches_mut();
+    if let Err(text) = unused_flags::check(&command, &matches) {
+        return finish(Err(Stop::Usage(text))).into();
+    }
+    // The tree of all commands is large, and a node runs for months.
+    drop(command);
+    let mut cli = match Cli::from_arg_matches(&matches) {
         Ok(cli) => cli,
         Err(error) => error.exit(),
     };
+    drop(matches);
     cli.common.token = std::env::var("WATCHKEEP_TOKEN").ok().filter(|token| !token.is_empty());
     finish(run(&cli.common, cli.command, programs)).into()
 }

@@ -92,7 +92,10 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     if let Some(service) = &args.remove {
         return stop(common, args, &client, &format!("{services}/{}", part(service)));
     }
-    if name == "windows" && args.addresses.is_empty() && args.set.is_empty() {
+    let lists = [&args.addresses, &args.host, &args.set, &args.secret_file];
+    let is_bare =
+        lists.iter().all(|it| it.is_empty()) && args.project.is_none() && args.name.is_none();
+    if name == "windows" && is_bare {
         return windows_line(common, &client);
     }
     if pack["needs_name"] == true && args.name.is_none() {

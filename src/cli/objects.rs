@@ -26,6 +26,7 @@ pub(super) struct GetArgs {
     #[arg(value_parser = kind)]
     kind: Kind,
     /// One object
+    #[arg(conflicts_with_all = ["q", "label", "project", "department"])]
     name: Option<String>,
     /// Words that the object must all contain
     #[arg(short, long, value_name = "WORDS")]
@@ -67,7 +68,7 @@ pub(super) struct HistoryArgs {
     /// Its name
     name: Option<String>,
     /// One revision
-    #[arg(long, value_name = "REVISION", conflicts_with = "kind")]
+    #[arg(long, value_name = "REVISION", conflicts_with_all = ["kind", "limit"])]
     revision: Option<String>,
     /// Newest changes to show
     #[arg(long, value_name = "N", default_value_t = 20)]

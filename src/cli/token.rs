@@ -73,10 +73,12 @@ struct NewArgs {
     role: Option<String>,
     /// Where an API token holds: a matcher over the dimensions of projects; may be
     /// repeated, all must hold [default: everywhere]
-    #[arg(long, value_name = "MATCHER", conflicts_with_all = ["formation", "uses"])]
+    #[arg(long, value_name = "MATCHER", requires = "name")]
+    #[arg(conflicts_with_all = ["formation", "uses", "address"])]
     scope: Vec<String>,
-    /// What it is for
-    #[arg(long, value_name = "TEXT", default_value = "")]
+    /// What an API token is for
+    #[arg(long, value_name = "TEXT", default_value = "", requires = "name")]
+    #[arg(conflicts_with_all = ["uses", "address"])]
     title: String,
     /// When it expires: RFC 3339 for API tokens [default: never], 30m or 24h from
     /// now for those of machines [default: 24h]

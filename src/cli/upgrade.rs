@@ -45,15 +45,16 @@ const SILENCE: Duration = Duration::from_secs(90);
 Exit code 3 when a rehearsal finds a problem.")]
 pub(super) struct UpgradeArgs {
     /// Watchkeep binary, or bundle of programs [default: show the last upgrade]
+    #[arg(group = "target")]
     file: Option<PathBuf>,
-    /// Only check the file, on every node
-    #[arg(long, requires = "file")]
+    /// Only check the file or the way back, on every node
+    #[arg(long, requires = "target", conflicts_with = "stop")]
     rehearse: bool,
     /// Also accept versions older than the present ones
-    #[arg(long, requires = "file")]
+    #[arg(long, requires = "file", conflicts_with_all = ["back", "stop"])]
     allow_older: bool,
     /// Return to the binary that ran before
-    #[arg(long, conflicts_with_all = ["file", "stop"])]
+    #[arg(long, group = "target", conflicts_with = "stop")]
     back: bool,
     /// Stop the upgrade: no further node gets the new binary
     #[arg(long, conflicts_with = "file")]
@@ -76,7 +77,7 @@ pub(super) fn run(common: &Common, args: &UpgradeArgs) -> Outcome {
                 }
                 json!({ "sha256": sha256, "rehearsal": args.rehearse })
             }
-            None if args.back => json!({ "back": true }),
+            None if args.back => json!({ "back": true, "rehearsal": args.rehearse }),
             None if args.stop => {
                 let answer = client.send(Method::DELETE, PATH, |request| request).await?;
                 return show(common, &answer.json().await?);

@@ -54,6 +54,7 @@ async fn an_upgrade_is_rehearsed_brings_programs_too_and_goes_back_after_a_kill(
     story.takes_a_bundle_of_programs().await;
     story.upgraded(&[&story.newer()]);
     story.is_whole().await;
+    story.a_rehearsal_of_the_way_back_changes_nothing().await;
     story.the_way_back_goes_on_after_a_kill().await;
 }
 
@@ -205,6 +206,14 @@ impl Story {
         let said = self.upgraded(&[&self.newer(), "--rehearse"]);
         assert!(said.contains("can run on every node"), "{said}");
         self.all_run(&sum_of(&program()));
+    }
+
+    async fn a_rehearsal_of_the_way_back_changes_nothing(&self) {
+        let said = self.upgraded(&["--back", "--rehearse"]);
+        assert!(said.contains("can run on every node"), "{said}");
+        self.all_run(&sum_of(Path::new(&self.newer())));
+        let state = self.state().await.unwrap();
+        assert!(state["back"].is_object(), "{state}");
     }
 
     async fn all_get_the_new_one_in_place(&self) {

@@ -82,8 +82,10 @@ pub(super) fn answer(deps: &Deps) -> Result<axum::Json<Upgrade>, Problem> {
         return Ok(axum::Json(Upgrade { plan: None, back: None }));
     };
     let level = deps.state().meta.feature_level;
-    let is_way_back =
-        |back: &&Build| plan.end.is_some() && back.level >= level && back.sha256 != plan.to.sha256;
+    let is_way_back = |back: &&Build| {
+        let runs_already = !plan.rehearsal && back.sha256 == plan.to.sha256;
+        plan.end.is_some() && back.level >= level && !runs_already
+    };
     let back = plan.back.as_ref().filter(is_way_back).map(UpgradeBuild::from);
     Ok(axum::Json(Upgrade { back, plan: Some(shown(deps, plan)?) }))
 }

@@ -118,7 +118,22 @@ pub(super) fn build(common: &Common, args: BuildArgs) -> Outcome {
     Ok(Exit::Done)
 }
 
+/// A flag that was given although it is for another origin.
+fn misplaced(args: &BuildArgs) -> Option<&'static str> {
+    let flags = [
+        ("--dir", args.dir.is_some() && args.from != From::Path),
+        ("--mirror", args.mirror.is_some() && args.from == From::Path),
+        ("--keyring", args.keyring.is_some() && args.from != From::Debian),
+        ("--suite", args.suite.is_some() && args.from != From::Debian),
+        ("--component-version", !args.component_version.is_empty() && args.from == From::Debian),
+    ];
+    flags.into_iter().find_map(|(flag, is_misplaced)| is_misplaced.then_some(flag))
+}
+
 fn request(args: BuildArgs) -> Result<Request, Stop> {
+    if let Some(flag) = misplaced(&args) {
+        return Err(Stop::Usage(format!("{flag} has no effect with this --from")));
+    }
     let versions = versions(&args.component_version)?;
     let arch = args.arch.unwrap_or_else(Arch::current);
     if arch == Arch::Any {

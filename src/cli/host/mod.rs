@@ -10,7 +10,7 @@ use super::{
     exit::{Exit, Outcome, Stop},
     output::{self, Format},
 };
-use clap::{Args, Subcommand};
+use clap::{ArgGroup, Args, Subcommand};
 use futures_util::StreamExt as _;
 use over_ssh::{Installation, Installed};
 use reqwest::Method;
@@ -47,6 +47,7 @@ enum HostCommand {
       one machine a line, as user@host or user@host:port; - reads standard input
   watchkeep host add
       prints the line that does the same where it is run")]
+#[command(group = ArgGroup::new("machines").args(["ssh", "from"]).multiple(true))]
 struct AddArgs {
     /// Machines to sign in to, as root or as a user who may use sudo without a
     /// password
@@ -56,10 +57,10 @@ struct AddArgs {
     #[arg(long, value_name = "FILE")]
     from: Option<PathBuf>,
     /// Sign in also where the machine's own key is not known yet, and remember it
-    #[arg(long)]
+    #[arg(long, requires = "machines")]
     accept_new_keys: bool,
     /// How many at once
-    #[arg(long, value_name = "N", default_value_t = 16)]
+    #[arg(long, value_name = "N", default_value_t = 16, requires = "machines")]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=200))]
     parallel: u16,
 }
