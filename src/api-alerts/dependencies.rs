@@ -1,14 +1,15 @@
 //! Dependencies, with the monitors that their names stand for.
 
-use super::maintenance::{NamedMonitor, visible_monitors};
+use super::maintenance::{NamedMonitor, visible};
 use serde::{Deserialize, Serialize};
 use watchkeep_access::Policy;
 use watchkeep_model::{
     Kind, Resource, dependency,
-    monitor::Monitors,
+    monitor::{self, Monitors},
     spec::{Dependency, RoleName},
 };
 use watchkeep_web::{
+    deps::Deps,
     error::Problem,
     extract::{Query, ScopedDeps},
     router::GuardedRouter,
@@ -41,12 +42,14 @@ pub(crate) struct DependencyState {
     name: String,
     /// Empty = all projects.
     project: String,
-    /// None = no monitor has its name, so the dependency does nothing.
+    /// None = no monitor has its name, so the dependency does nothing; or it is outside of your scope.
     parent: Option<NamedMonitor>,
     /// The monitors that it names as behind the parent.
     monitors: Vec<NamedMonitor>,
     /// Names that match no monitor.
     unmatched: Vec<String>,
+    /// It is outside of your scope, but concerns monitors in it. Then only those are named, and its name is empty.
+    outside_scope: bool,
 }
 
 /// Which monitors are behind which.
@@ -57,11 +60,13 @@ async fn observed_dependencies(
     Query(query): Query<DependencyQuery>,
 ) -> Result<axum::Json<DependencyStates>, Problem> {
     let list = move || {
-        let (state, all) = (deps.state(), visible_monitors(&deps));
-        let items = state.of(Kind::Dependency);
-        items
-            .filter_map(|object| describe(object, &all, query.monitor.as_deref()))
-            .collect::<Vec<_>>()
+        let (whole, seen) = (deps.whole(), deps.state());
+        let (all, wanted) = (monitor::all(&whole), query.monitor.as_deref());
+        let item = |object: &Resource| match seen.get(Kind::Dependency, object.name.as_str()) {
+            Some(_) => describe(object, &all, wanted),
+            None => redacted(object, &all, wanted, &deps),
+        };
+        whole.of(Kind::Dependency).filter_map(item).collect::<Vec<_>>()
     };
     let items = tokio::task::spawn_blocking(list).await;
     let items = items.map_err(|error| Problem::internal(error.to_string()))?;
@@ -86,5 +91,27 @@ fn describe(object: &Resource, all: &Monitors, wanted: Option<&str>) -> Option<D
         parent: parent.map(Into::into),
         monitors: all.select(project, &spec.monitors).into_iter().map(Into::into).collect(),
         unmatched: unmatched.into_iter().map(Into::into).collect(),
+        outside_scope: false,
+    })
+}
+
+/// The same for a dependency that the caller may not see. `None` if it has no effect on the caller's monitors.
+fn redacted(
+    object: &Resource,
+    all: &Monitors,
+    wanted: Option<&str>,
+    deps: &Deps,
+) -> Option<DependencyState> {
+    let spec: Dependency = object.spec_as().ok()?;
+    let parent = visible(deps, vec![dependency::parent(all, &spec)?]).pop();
+    let monitors = visible(deps, all.covered(spec.project.as_deref(), &spec.monitors));
+    let concerns = monitors.iter().chain(&parent).any(|it| wanted.is_none_or(|id| it.id == id));
+    concerns.then(|| DependencyState {
+        name: String::new(),
+        project: String::new(),
+        parent: parent.map(Into::into),
+        monitors: monitors.into_iter().map(Into::into).collect(),
+        unmatched: Vec::new(),
+        outside_scope: true,
     })
 }

@@ -13,7 +13,8 @@ use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
-    maintenance::{DeclaredMaintenance, Schedule, Window},
+    dependency::{Coverage, Graph},
+    maintenance::{DeclaredMaintenance, KEPT_MS, Schedule, Window},
     monitor::{self, Monitor, Monitors},
     resource::Declared,
     spec::{Maintenance, RoleName},
@@ -31,8 +32,6 @@ use watchkeep_web::{
 /// Deployment scripts leave many.
 const MAX_FINISHED: usize = 50;
 const PREVIEW_WINDOWS: usize = 3;
-/// Longer than any report looks back.
-const EARLY_ENDS_KEPT_MS: u64 = 400 * 86_400_000;
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
     router
@@ -70,8 +69,14 @@ impl From<Window> for TimeWindow {
 }
 
 /// The monitors that the caller may see.
-pub(super) fn visible_monitors(deps: &Deps) -> Monitors {
+fn visible_monitors(deps: &Deps) -> Monitors {
     monitor::all(&deps.whole()).filtered(|monitor| deps.seen.holds_labels(&monitor.labels))
+}
+
+/// Those of `monitors` that the caller may see.
+pub(super) fn visible<'m>(deps: &Deps, mut monitors: Vec<&'m Monitor>) -> Vec<&'m Monitor> {
+    monitors.retain(|monitor| deps.seen.holds_labels(&monitor.labels));
+    monitors
 }
 
 #[derive(Debug, Default, Deserialize, utoipa::IntoParams)]
@@ -110,8 +115,12 @@ pub(crate) struct MaintenanceState {
     repeats: bool,
     /// The monitors that it names.
     monitors: Vec<NamedMonitor>,
+    /// How many more it covers because they depend on these.
+    behind: usize,
     /// Names that match no monitor.
     unmatched: Vec<String>,
+    /// It is outside of your scope, but covers monitors in it. Then `monitors` lists those, and its texts are empty.
+    outside_scope: bool,
     /// A window is open, and every Alertmanager that responds has its silences.
     in_effect: bool,
     /// Who changed it last.
@@ -125,30 +134,59 @@ async fn observed_maintenances(
     ScopedDeps(deps): ScopedDeps,
     Query(query): Query<MaintenanceQuery>,
 ) -> Result<axum::Json<MaintenanceStates>, Problem> {
-    let has_any = deps.state().of(Kind::Maintenance).next().is_some();
+    let has_any = deps.whole().of(Kind::Maintenance).next().is_some();
     let held = if has_any { silences::ask_all(&deps).await } else { HeldBy::new() };
     let list = move || {
-        let (state, all, now) = (deps.state(), visible_monitors(&deps), now());
-        let covers = |maintenance: &DeclaredMaintenance<'_>| {
-            let wanted = query.monitor.as_ref();
-            wanted.is_none_or(|id| maintenance.covered(&all).iter().any(|it| it.id == *id))
+        let (whole, seen, now) = (deps.whole(), deps.state(), now());
+        let graph = Graph::of(&whole);
+        let is_seen = |it: &DeclaredMaintenance<'_>| {
+            seen.get(Kind::Maintenance, it.object.name.as_str()).is_some()
         };
-        let listed = listed(&state, &query, now).into_iter().filter(|(it, _)| covers(it));
-        listed.map(|(it, window)| describe(&it, window, &all, &held, now)).collect::<Vec<_>>()
+        let item = |(maintenance, window): (DeclaredMaintenance<'_>, Option<Window>)| {
+            let covered = visible(&deps, maintenance.covered(&graph));
+            if query.monitor.as_ref().is_some_and(|id| covered.iter().all(|it| it.id != *id)) {
+                return None;
+            }
+            let described = || describe(&maintenance, window, &graph, &held, now);
+            if is_seen(&maintenance) {
+                return Some(described());
+            }
+            (!covered.is_empty()).then(|| described().redacted(covered))
+        };
+        listed(&whole, &query, is_seen, now).into_iter().filter_map(item).collect::<Vec<_>>()
     };
     let items = tokio::task::spawn_blocking(list).await;
     let items = items.map_err(|error| Problem::internal(error.to_string()))?;
     Ok(axum::Json(MaintenanceStates { items }))
 }
 
-/// Each with its open or next window.
+impl MaintenanceState {
+    /// For a caller who may see only these of its monitors.
+    fn redacted(self, covered: Vec<&Monitor>) -> Self {
+        Self {
+            name: String::new(),
+            title: String::new(),
+            project: String::new(),
+            monitors: covered.into_iter().map(Into::into).collect(),
+            behind: 0,
+            unmatched: Vec::new(),
+            outside_scope: true,
+            by: String::new(),
+            ..self
+        }
+    }
+}
+
+/// Each with its open or next window. One that the caller may not see is found neither by name nor once finished.
 fn listed<'s>(
     state: &'s DeclaredState,
     query: &MaintenanceQuery,
+    is_seen: impl Fn(&DeclaredMaintenance<'_>) -> bool,
     now: UnixMs,
 ) -> Vec<(DeclaredMaintenance<'s>, Option<Window>)> {
-    let named = DeclaredMaintenance::all(state)
-        .filter(|it| query.name.as_deref().is_none_or(|name| name == it.object.name.as_str()));
+    let named = DeclaredMaintenance::all(state).filter(|it| {
+        query.name.as_deref().is_none_or(|name| name == it.object.name.as_str() && is_seen(it))
+    });
     let (mut listed, mut finished): (Vec<_>, Vec<_>) = named
         .map(|it| {
             let window = it.schedule.next(now);
@@ -157,6 +195,7 @@ fn listed<'s>(
         .partition(|(_, window)| window.is_some());
     listed.sort_by_key(|(_, window)| *window);
     if query.finished.as_deref() == Some("true") {
+        finished.retain(|(it, _)| is_seen(it));
         finished.sort_by_key(|(it, _)| std::cmp::Reverse(it.object.updated));
         listed.extend(finished.into_iter().take(MAX_FINISHED));
     }
@@ -166,15 +205,15 @@ fn listed<'s>(
 fn describe(
     maintenance: &DeclaredMaintenance<'_>,
     window: Option<Window>,
-    all: &Monitors,
+    graph: &Graph,
     held: &HeldBy,
     now: UnixMs,
 ) -> MaintenanceState {
-    let spec = &maintenance.spec;
+    let (spec, all) = (&maintenance.spec, graph.monitors());
     let (project, names) = (spec.project.as_deref(), &spec.monitors);
     let open = maintenance.schedule.windows(now, UnixMs(now.0 + 1)).last();
     let is_posted = |window: Window| {
-        let covered = maintenance.covered(all);
+        let covered = maintenance.covered(graph);
         let wanted = watchkeep_silence::maintenance::of_windows(maintenance, &covered, &[window]);
         !wanted.is_empty() && wanted.iter().all(|it| silences::missing(it, held, now).is_empty())
     };
@@ -190,7 +229,9 @@ fn describe(
         window: open.or(window).map(TimeWindow::from),
         repeats: spec.repeat.is_some(),
         monitors: all.select(project, names).into_iter().map(Into::into).collect(),
+        behind: graph.coverage(project, names).behind.len(),
         unmatched: all.unmatched(project, names).into_iter().map(Into::into).collect(),
+        outside_scope: false,
         in_effect: !held.is_empty() && open.is_some_and(is_posted),
         by: maintenance.object.by.clone(),
     }
@@ -210,8 +251,10 @@ pub(crate) struct MaintenanceDraft {
 pub(crate) struct MaintenancePreview {
     /// The open window and the next ones, up to three.
     windows: Vec<TimeWindow>,
-    /// How many monitors it covers, with the exporters and probes of machines.
+    /// How many monitors it covers, with the exporters and probes of machines, and with those behind.
     covered: usize,
+    /// How many of these are covered because they depend on another one.
+    behind: usize,
     /// Names that match no monitor.
     unmatched: Vec<String>,
     /// The project to save it with: the spec's, or else the one that its monitors are of. None = all projects.
@@ -240,9 +283,13 @@ async fn preview_maintenance(
     let meant = if may_cross { all.covered(None, names) } else { all.select(None, names) };
     let project = spec.project.as_deref().or_else(|| sole_project(&meant));
     let windows = schedule.windows(now(), UnixMs(u64::MAX)).take(PREVIEW_WINDOWS);
+    let graph = Graph::of(&deps.whole());
+    let Coverage { named, behind } = graph.coverage(project, names);
+    let [named, behind] = [named, behind].map(|monitors| visible(&deps, monitors).len());
     Ok(axum::Json(MaintenancePreview {
         windows: windows.map(TimeWindow::from).collect(),
-        covered: all.covered(project, names).len(),
+        covered: named + behind,
+        behind,
         unmatched: all.unmatched(project, names).into_iter().map(Into::into).collect(),
         project: project.map(str::to_owned),
     }))
@@ -272,8 +319,7 @@ async fn end_maintenance(
     if !schedule.next(now).is_some_and(|window| window.contains(now)) {
         return Ok(StatusCode::NO_CONTENT);
     }
-    spec.ended_early
-        .retain(|at| UnixMs::parse(at).is_ok_and(|at| now.since(at) < EARLY_ENDS_KEPT_MS));
+    spec.ended_early.retain(|at| UnixMs::parse(at).is_ok_and(|at| now.since(at) < KEPT_MS));
     spec.ended_early.push(now.to_string());
     let spec = serde_json::to_value(spec).map_err(|error| Problem::internal(error.to_string()))?;
     let declared = Declared { kind: Kind::Maintenance, name, labels: object.labels.clone(), spec };

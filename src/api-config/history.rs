@@ -12,7 +12,7 @@ use watchkeep_web::{
     deps::Deps,
     error::Problem,
     extract::{Path, Query, ScopedDeps},
-    history::visible,
+    history::{reason, visible},
     list,
     router::GuardedRouter,
     routes,
@@ -84,18 +84,19 @@ async fn history(
     let before = query.before.as_deref().or(query.cursor.as_deref());
     let before = before.map(revision).transpose()?;
     let filter = Filter::of(query, deps.sight(&identity))?;
-    let store = deps.store.clone();
     let page = move || -> Result<History, Problem> {
+        let store = &deps.store;
         let (entries, more) = match filter.one_object() {
             Some(key) => {
                 let entries = store.history(Some(&key), before, limit)?;
                 let more = entries.len() == limit;
                 (entries, more)
             }
-            None => store.history_where(before, limit, |entry| filter.takes(entry))?,
+            None => store.history_where(before, limit, |entry| filter.takes(entry, &deps))?,
         };
         let next = entries.last().filter(|_| more).map(|last| last.revision.to_string());
-        let items = entries.iter().filter(|entry| filter.takes(entry)).map(line).collect();
+        let taken = entries.iter().filter(|entry| filter.takes(entry, &deps));
+        let items = taken.map(|entry| line(entry, &deps)).collect();
         Ok(History { items, next })
     };
     let page = tokio::task::spawn_blocking(page)
@@ -142,20 +143,20 @@ impl Filter {
         Some(Key { kind: self.kind?, name: self.name.as_deref()?.parse().ok()? })
     }
 
-    fn takes(&self, entry: &HistoryEntry) -> bool {
+    fn takes(&self, entry: &HistoryEntry, deps: &Deps) -> bool {
         visible(entry, &self.sight)
             && self.kind.is_none_or(|kind| kind == entry.key.kind)
             && self.name.as_deref().is_none_or(|name| name == entry.key.name.as_str())
             && self.by.as_deref().is_none_or(|by| by == entry.actor)
-            && self.text.as_deref().is_none_or(|text| mentions(entry, text))
+            && self.text.as_deref().is_none_or(|text| mentions(entry, text, deps))
     }
 }
 
-fn mentions(entry: &HistoryEntry, text: &str) -> bool {
+fn mentions(entry: &HistoryEntry, text: &str, deps: &Deps) -> bool {
     let has = |part: &str| part.to_lowercase().contains(text);
     has(&entry.key.to_string())
         || has(&entry.actor)
-        || has(&entry.why)
+        || has(reason(entry, deps))
         || [&entry.before, &entry.after].into_iter().flatten().any(|it| has(&it.spec.to_string()))
 }
 
@@ -190,7 +191,10 @@ async fn one_revision(
         entries = between(&deps, &text, other)?;
         entries.retain(|entry| visible(entry, &sight));
     }
-    Ok(axum::Json(History { items: entries.iter().map(line).collect(), next: None }))
+    Ok(axum::Json(History {
+        items: entries.iter().map(|entry| line(entry, &deps)).collect(),
+        next: None,
+    }))
 }
 
 /// What differs between the states after two revisions: one entry for each object, with author
@@ -236,7 +240,7 @@ fn entries_of(deps: &Deps, text: &str) -> Result<Vec<HistoryEntry>, Problem> {
     if entries.is_empty() { Err(no_revision(text)) } else { Ok(entries) }
 }
 
-fn line(entry: &HistoryEntry) -> HistoryLine {
+fn line(entry: &HistoryEntry, deps: &Deps) -> HistoryLine {
     let action = match (&entry.before, &entry.after) {
         (None, _) => "create",
         (Some(_), Some(_)) => "update",
@@ -246,7 +250,7 @@ fn line(entry: &HistoryEntry) -> HistoryLine {
         revision: entry.revision.to_string(),
         at: entry.at.to_string(),
         actor: entry.actor.clone(),
-        why: entry.why.clone(),
+        why: reason(entry, deps).to_owned(),
         kind: entry.key.kind.to_string(),
         name: entry.key.name.to_string(),
         action: action.into(),

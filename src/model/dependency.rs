@@ -49,6 +49,22 @@ pub struct Parent<'m> {
     pub inhibited: Vec<&'m Monitor>,
 }
 
+/// The monitors that a maintenance covers.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Coverage<'m> {
+    /// Those that it names, and what runs on its machines.
+    pub named: Vec<&'m Monitor>,
+    /// Those that a parent among them would hold back, within the parent's project.
+    pub behind: Vec<&'m Monitor>,
+}
+
+impl<'m> Coverage<'m> {
+    #[must_use]
+    pub fn all(self) -> Vec<&'m Monitor> {
+        [self.named, self.behind].concat()
+    }
+}
+
 /// One dependency. Monitors are positions in [`Graph::all`].
 struct Edge {
     name: Name,
@@ -94,6 +110,27 @@ impl Graph {
             }
             Self { all, by_parent }
         })
+    }
+
+    #[must_use]
+    pub fn monitors(&self) -> &Monitors {
+        &self.all
+    }
+
+    /// What a maintenance of these names covers. With a `project`, only its own monitors.
+    #[must_use]
+    pub fn coverage(&self, project: Option<&str>, names: &[String]) -> Coverage<'_> {
+        let named = self.all.covered_positions(project, names);
+        let mut behind = BTreeSet::new();
+        for parent in named.iter().filter(|at| self.by_parent.contains_key(at)) {
+            let project = self.all.at(*parent).project();
+            let reached = self.reach(self.edges_of(*parent), true).into_iter();
+            behind.extend(reached.filter(|at| self.all.at(*at).project() == project));
+        }
+        Coverage {
+            named: named.iter().map(|at| self.all.at(*at)).collect(),
+            behind: behind.difference(&named).map(|at| self.all.at(*at)).collect(),
+        }
     }
 
     /// Whether the dependency of this name puts its parent behind itself.
@@ -195,6 +232,20 @@ mod tests {
         assert_eq!(summary(&state, "edge"), (2, "a edge vault".to_owned()));
         let state = site(&[(Some("shop"), "core", "edge vault"), (None, "edge", "a vault")]);
         assert_eq!(summary(&state, "core"), (2, "a core edge".to_owned()));
+    }
+
+    #[test]
+    fn a_maintenance_of_a_parent_covers_what_is_behind_it_in_its_project() {
+        let graph = Graph::of(&site(&[(None, "core", "edge"), (None, "edge", "a vault")]));
+        let behind = |project, names: &[&str]| {
+            let names: Vec<String> = names.iter().map(ToString::to_string).collect();
+            let behind = graph.coverage(project, &names).behind;
+            behind.iter().map(|it| it.name.as_str()).collect::<Vec<_>>().join(" ")
+        };
+        assert_eq!(behind(Some("shop"), &["core"]), "edge a");
+        assert_eq!(behind(None, &["core", "edge"]), "a");
+        assert_eq!(behind(None, &["a"]), "");
+        assert_eq!(behind(Some("bank"), &["core"]), "");
     }
 
     #[test]

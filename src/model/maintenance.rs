@@ -6,9 +6,10 @@
 use super::{
     Kind, Resource, UnixMs,
     cluster::DeclaredState,
+    dependency::Graph,
     duration::duration_ms,
     label::Labels,
-    monitor::{self, Monitor, Monitors},
+    monitor::{self, Monitor},
     spec::{Maintenance, Recurrence, Weekday},
     wall_clock,
 };
@@ -19,6 +20,8 @@ use jiff::{
 use std::collections::HashSet;
 
 const DAY_MS: u64 = 86_400_000;
+/// How long past windows are kept: longer than any report looks back.
+pub const KEPT_MS: u64 = 400 * DAY_MS;
 const MAX_DURATION_MS: u64 = 366 * DAY_MS;
 /// Every recurrence has a window within this time.
 const LONGEST_GAP_MS: u64 = 62 * DAY_MS;
@@ -154,9 +157,10 @@ impl<'s> DeclaredMaintenance<'s> {
         self.schedule.upcoming(at).take(count).collect()
     }
 
+    /// Its monitors, and those behind them.
     #[must_use]
-    pub fn covered<'m>(&self, all: &'m Monitors) -> Vec<&'m Monitor> {
-        all.covered(self.spec.project.as_deref(), &self.spec.monitors)
+    pub fn covered<'m>(&self, graph: &'m Graph) -> Vec<&'m Monitor> {
+        graph.coverage(self.spec.project.as_deref(), &self.spec.monitors).all()
     }
 }
 
@@ -172,8 +176,8 @@ impl<'s> OpenWindows<'s> {
     #[must_use]
     pub fn at(state: &'s DeclaredState, at: UnixMs) -> Self {
         let open = DeclaredMaintenance::all(state).filter_map(|maintenance| {
-            let (window, all) = (maintenance.open(at)?, monitor::all(state));
-            let ids = maintenance.covered(&all).into_iter().map(|it| it.id.clone()).collect();
+            let (window, graph) = (maintenance.open(at)?, Graph::of(state));
+            let ids = maintenance.covered(&graph).into_iter().map(|it| it.id.clone()).collect();
             Some((maintenance, window, ids))
         });
         Self { state, open: open.collect() }

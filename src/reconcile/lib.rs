@@ -22,6 +22,7 @@ pub mod dashboards;
 pub mod database;
 pub mod lease;
 pub mod ledger;
+pub mod muted_parents;
 pub mod other_replicas;
 pub mod plan;
 pub mod quarantine;

@@ -17,6 +17,7 @@ use watchkeep_pack::Packs;
 
 /// Below the two minutes that the packs' alerts wait.
 const FOR: &str = "1m";
+pub(super) const SEVERITY: &str = "critical";
 /// How long the alert outlasts the outage, so that the monitors behind it can recover.
 const RECOVERY_MINUTES: usize = 3;
 /// Prometheus sends a firing alert again with the first evaluation after this time.
@@ -25,7 +26,10 @@ const RESEND_SECONDS: u64 = 60;
 /// The matchers of one inhibition: source and target.
 pub(super) type Inhibition = (Vec<String>, Vec<String>);
 
-fn with_parents<T>(state: &DeclaredState, read: impl FnOnce(&[Parent<'_>]) -> T) -> Option<T> {
+pub(super) fn with_parents<T>(
+    state: &DeclaredState,
+    read: impl FnOnce(&[Parent<'_>]) -> T,
+) -> Option<T> {
     state.of(Kind::Dependency).next()?;
     let graph = Graph::of(state);
     let parents = graph.parents();
@@ -69,7 +73,7 @@ fn rule(
         "alert": ALERT,
         "expr": expr,
         "for": FOR,
-        "labels": {"severity": "critical", PARENT_LABEL: parent.monitor.id},
+        "labels": {"severity": SEVERITY, PARENT_LABEL: parent.monitor.id},
         "annotations": {"summary": summary(parent, language)},
     });
     if version >= (2, 42) {
@@ -87,7 +91,7 @@ fn is_above(upper: &Parent<'_>, lower: &Parent<'_>) -> bool {
     upper.monitor.id != *id && upper.inhibited.binary_search_by_key(&id, |it| &it.id).is_ok()
 }
 
-fn ancestors<'a, 'm>(
+pub(super) fn ancestors<'a, 'm>(
     parent: &'a Parent<'m>,
     all: &'a [Parent<'m>],
 ) -> impl Iterator<Item = &'a Parent<'m>> {
@@ -117,8 +121,9 @@ fn summary(parent: &Parent<'_>, language: Language) -> String {
     }
 }
 
-/// The source names the parent's project, so that no rule of another project can pose as it.
-pub(super) fn inhibitions(state: &DeclaredState) -> Vec<Inhibition> {
+/// The source names the parent's project, so that no rule of another project can pose as it. A silenced alert
+/// still inhibits, so a parent among `muted` gets no targets outside of its project.
+pub(super) fn inhibitions(state: &DeclaredState, muted: &BTreeSet<String>) -> Vec<Inhibition> {
     let of_parent = |parent: &Parent<'_>, all: &[Parent<'_>]| -> Vec<Inhibition> {
         let id = &parent.monitor.id;
         let source = texts([
@@ -134,7 +139,9 @@ pub(super) fn inhibitions(state: &DeclaredState) -> Vec<Inhibition> {
         );
         let op = if twins.op == Op::Equal { Op::NotEqual } else { Op::NotRegex };
         let spared = Matcher::new(PARENT_LABEL, op, twins.value);
-        let targets = matcher_sets(parent.inhibited.iter().copied()).into_iter();
+        let is_target =
+            |it: &&Monitor| !muted.contains(id) || it.project() == parent.monitor.project();
+        let targets = matcher_sets(parent.inhibited.iter().copied().filter(is_target)).into_iter();
         targets
             .map(|set| (source.clone(), texts(set.into_iter().chain([spared.clone()]))))
             .collect()

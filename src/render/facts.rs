@@ -26,6 +26,8 @@ pub struct NodeFacts {
     pub leads: BTreeSet<String>,
     /// The Prometheus, as components, of which everything that they have is in the object store, too.
     pub uploaded: BTreeSet<String>,
+    /// Ids of the parents whose alert reaches nobody by this machine's clock. They inhibit no other project.
+    pub muted_parents: BTreeSet<String>,
     /// User of the components; `None` = ours.
     pub run_as: Option<RunAs>,
     /// Certificate of role `component`, readable by the components' user.

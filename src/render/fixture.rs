@@ -33,6 +33,7 @@ pub fn facts() -> NodeFacts {
         alertmanagers: Vec::new(),
         leads: BTreeSet::new(),
         uploaded: BTreeSet::new(),
+        muted_parents: BTreeSet::new(),
         run_as: None,
         component_tls: CertificatePaths {
             cert: "/var/lib/watchkeep/tls/component.crt".into(),

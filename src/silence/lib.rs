@@ -16,6 +16,7 @@ pub mod declared;
 pub mod maintenance;
 pub mod plan;
 pub mod remote;
+mod retention;
 pub mod sync;
 
 pub use declared::DeclaredSilence;

@@ -5,11 +5,12 @@ use std::cell::LazyCell;
 use watchkeep_model::{
     UnixMs,
     cluster::DeclaredState,
+    dependency::Graph,
     fingerprint::Fingerprint,
     label::Labels,
     maintenance::{DeclaredMaintenance, Window},
     matcher::Matcher,
-    monitor::{self, Monitor, matcher_sets},
+    monitor::{Monitor, matcher_sets},
     spec::SilenceMatcher,
 };
 
@@ -19,14 +20,14 @@ const AHEAD: usize = 2;
 /// The silences for the open and the next windows of all maintenances.
 #[must_use]
 pub fn silences(state: &DeclaredState, now: UnixMs) -> Vec<DeclaredSilence> {
-    let all = LazyCell::new(|| monitor::all(state));
+    let graph = LazyCell::new(|| Graph::of(state));
     let mut silences = Vec::new();
     for maintenance in DeclaredMaintenance::all(state) {
         let mut windows = maintenance.upcoming(now, AHEAD);
         // Not `open`: the creation is stamped by another node's clock.
         windows.extend(maintenance.schedule.windows(now, UnixMs(now.0 + 1)).last());
         if !windows.is_empty() {
-            silences.extend(of_windows(&maintenance, &maintenance.covered(&all), &windows));
+            silences.extend(of_windows(&maintenance, &maintenance.covered(&graph), &windows));
         }
     }
     silences

@@ -5,6 +5,7 @@ use super::{
     DeclaredSilence, RemoteSilence, maintenance,
     plan::{Instance, MissingSilences, Step, plan},
     remote::{PATH, path_of},
+    retention,
 };
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
@@ -111,6 +112,9 @@ impl Syncer {
         let steps = plan(&wanted, &instances, lacking, now);
         for step in steps {
             self.take(step).await;
+        }
+        if let Err(error) = retention::sweep(&self.store, state, now).await {
+            tracing::warn!(error, "finished maintenances were not deleted");
         }
     }
 

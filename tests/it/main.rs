@@ -22,6 +22,7 @@ mod canary;
 #[path = "../chaos/mod.rs"]
 mod chaos;
 mod cluster;
+mod dependencies;
 mod directory;
 mod discovery;
 mod embedded;
@@ -72,4 +73,5 @@ mod supervise;
 mod tenants;
 mod thanos;
 mod throttle;
+mod umask;
 mod virtual_ip;

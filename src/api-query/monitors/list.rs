@@ -82,11 +82,18 @@ async fn list_monitors(
         owner: query.owner.clone(),
         environment: query.environment.clone(),
     };
-    let statuses = observation.statuses(alerts.as_ref().map(|all| &all.0[..]), now());
+    let alerts = alerts.as_ref().map(|all| &all.0[..]);
+    let statuses = observation.statuses(alerts, now());
     let Page { items, total, next, facets } =
         page(visible(&deps, &scope, statuses), &query, window)?;
-    let items =
-        response::monitors(&deps, &observation, &items, language::of_answer(&headers)).await;
+    let items = response::monitors(
+        &deps,
+        &observation,
+        &items,
+        alerts.unwrap_or_default(),
+        language::of_answer(&headers),
+    )
+    .await;
     let as_of = observation.scrapes.as_of.map(|at| at.to_string());
     Ok(Json(Monitors { page: Page { items, total, next, facets }, as_of }))
 }
@@ -104,10 +111,17 @@ async fn get_monitor(
     let (observation, alerts) =
         tokio::join!(observe(&front, &deps), alerts::everywhere(&front, &deps, false));
     let (observation, alerts) = (observation?, alerts.ok());
-    let statuses = observation.statuses(alerts.as_ref().map(|all| &all.0[..]), now());
+    let alerts = alerts.as_ref().map(|all| &all.0[..]);
+    let statuses = observation.statuses(alerts, now());
     let status = [find(&deps, statuses, &id)?];
-    let mut found =
-        response::monitors(&deps, &observation, &status, language::of_answer(&headers)).await;
+    let mut found = response::monitors(
+        &deps,
+        &observation,
+        &status,
+        alerts.unwrap_or_default(),
+        language::of_answer(&headers),
+    )
+    .await;
     found.pop().map(Json).ok_or_else(|| Problem::missing(format!("monitor {id}")))
 }
 

@@ -2,6 +2,7 @@
 
 mod availability;
 mod check;
+mod held_back;
 mod list;
 mod response;
 

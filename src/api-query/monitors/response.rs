@@ -1,5 +1,6 @@
 //! Monitors as the API shows them.
 
+use super::held_back::{HeldBackBy, ParentAlerts};
 use serde::Serialize;
 use std::time::Duration;
 use watchkeep_base::clock::now;
@@ -13,6 +14,7 @@ use watchkeep_health::{
     receivers,
 };
 use watchkeep_model::{
+    Kind,
     cluster::DeclaredState,
     label::Labels,
     language::Language,
@@ -79,6 +81,8 @@ pub(super) struct Monitor {
     /// Only of machines.
     usage: Option<MonitorUsage>,
     maintenance: Option<MonitorMaintenance>,
+    /// What keeps its alerts, or some of them, from being notified now.
+    held_back: Vec<HeldBackBy>,
 }
 
 /// The object that declares a monitor.
@@ -131,6 +135,7 @@ struct MonitorUsage {
 /// The maintenance that a monitor is in.
 #[derive(Debug, Serialize, utoipa::ToSchema)]
 struct MonitorMaintenance {
+    /// Empty if it is outside of your scope.
     name: String,
     /// RFC 3339.
     until: String,
@@ -141,6 +146,7 @@ pub(super) async fn monitors(
     deps: &Deps,
     observation: &Observation,
     statuses: &[Status<'_>],
+    alerts: &[KnownAlert],
     language: Language,
 ) -> Vec<Monitor> {
     let (state, replicas) = (deps.whole(), deps.replicas());
@@ -151,10 +157,13 @@ pub(super) async fn monitors(
     let (mut days, mut usage) = (days.into_iter(), usage.into_iter());
     let tree = routing::tree(&state).ok();
     let matching = tree.as_ref().and_then(|tree| Matching::of(tree).ok());
+    let (seen, parents) = (deps.state(), ParentAlerts::among(alerts));
     let item = |status: &Status<'_>| {
         let past = (days.next().unwrap_or_default(), usage.next().flatten());
         let notifies = matching.iter().flat_map(|it| notifies(&state, it, status)).collect();
-        Monitor { notifies, ..monitor(&state, status, past, language) }
+        let held_back = parents.held_back(status);
+        let maintenance = maintenance(&seen, status);
+        Monitor { notifies, maintenance, held_back, ..monitor(&state, status, past, language) }
     };
     statuses.into_iter().map(item).collect()
 }
@@ -220,11 +229,15 @@ fn monitor(
         availability: day.availability,
         day: buckets.collect(),
         usage: usage.map(|Usage { cpu, memory, disk }| MonitorUsage { cpu, memory, disk }),
-        maintenance: status.maintenance.map(|(name, until)| MonitorMaintenance {
-            name: name.to_owned(),
-            until: until.to_string(),
-        }),
+        maintenance: None,
+        held_back: Vec::new(),
     }
+}
+
+fn maintenance(seen: &DeclaredState, status: &Status<'_>) -> Option<MonitorMaintenance> {
+    let (name, until) = status.maintenance?;
+    let name = seen.get(Kind::Maintenance, name).map(|it| it.name.to_string()).unwrap_or_default();
+    Some(MonitorMaintenance { name, until: until.to_string() })
 }
 
 fn alert(alert: &KnownAlert) -> MonitorAlert {

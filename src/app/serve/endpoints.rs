@@ -83,6 +83,7 @@ impl Node {
             alertmanagers: self.options.components.alertmanagers.clone(),
             leads: BTreeSet::new(),
             uploaded: BTreeSet::new(),
+            muted_parents: BTreeSet::new(),
             run_as,
             component_tls,
             local_token_file: token_file,

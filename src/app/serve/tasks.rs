@@ -26,6 +26,7 @@ use watchkeep_reconcile::{
     dashboards,
     lease::Leases,
     ledger::Ledger,
+    muted_parents,
     other_replicas::OtherReplicas,
     secret_files::SecretFiles,
     singleton, uploads,
@@ -130,6 +131,7 @@ async fn unpacked(
             facts.take(builds);
             sender.send_replace(Some(Arc::new(facts)));
             let uploading = uploads::run(store.clone(), sender.clone(), shutdown.clone());
+            let muting = muted_parents::run(store.clone(), sender.clone(), shutdown.clone());
             let leading = singleton::run(leases, sender.clone(), shutdown.clone());
             let drawing = dashboards::run(store.clone(), sender.subscribe(), shutdown.clone());
             let facts = sender;
@@ -146,7 +148,7 @@ async fn unpacked(
                 incoming,
                 brought,
             };
-            tokio::join!(share.run(shutdown), leading, uploading, drawing);
+            tokio::join!(share.run(shutdown), leading, uploading, muting, drawing);
             Ok(())
         }
         Err(error) => {

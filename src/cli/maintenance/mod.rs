@@ -207,8 +207,16 @@ async fn create(client: &Client, scope: &Scope, mut spec: Maintenance) -> Result
     let fill =
         |request: reqwest::RequestBuilder| request.header("if-none-match", "*").json(&object);
     client.send(Method::PUT, &format!("/api/v1/maintenances/{}", part(&name)), fill).await?;
-    output::talk(&format!("from {from} until {until}; monitors covered: {}", preview["covered"]));
+    output::talk(&format!("from {from} until {until}; {}", coverage(&preview)));
     Ok(name)
+}
+
+fn coverage(preview: &Value) -> String {
+    let covered = &preview["covered"];
+    match preview["behind"].as_u64() {
+        None | Some(0) => format!("monitors covered: {covered}"),
+        Some(behind) => format!("monitors covered: {covered}, {behind} of them behind a parent"),
+    }
 }
 
 fn list(common: &Common, client: &Client, args: &ListArgs) -> Outcome {
@@ -231,9 +239,13 @@ fn row(item: &Value) -> Vec<String> {
     if monitors.len() > SHOWN {
         names.push(format!("+{}", monitors.len() - SHOWN));
     }
+    names.extend(item["behind"].as_u64().filter(|it| *it > 0).map(|it| format!("({it} behind)")));
+    let is_outside = item["outside_scope"] == true;
+    let title =
+        if is_outside { "(outside of your scope)".to_owned() } else { text(&item["title"]) };
     let window = &item["window"];
     let mut row =
         [&item["name"], &item["state"], &window["from"], &window["until"]].map(text).to_vec();
-    row.extend([names.join(" "), text(&item["title"])]);
+    row.extend([names.join(" "), title]);
     row
 }

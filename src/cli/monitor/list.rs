@@ -63,11 +63,20 @@ fn table(list: &Value) -> String {
             text("project"),
             availability,
             notifies,
-            text("reason"),
+            reason(monitor),
         ]
     };
     let rows: Vec<_> = list["items"].as_array().into_iter().flatten().map(row).collect();
     output::table(&["state", "name", "type", "project", "last day", "notifies", "reason"], &rows)
+}
+
+fn reason(monitor: &Value) -> String {
+    let reason = monitor["reason"].as_str().unwrap_or_default();
+    let kinds = monitor["held_back"].as_array().into_iter().flatten();
+    match kinds.filter_map(Value::as_str).collect::<Vec<_>>().join(", ") {
+        kinds if kinds.is_empty() => reason.to_owned(),
+        kinds => format!("{reason} (held back by: {kinds})"),
+    }
 }
 
 /// Rounded down, so that an outage never reads as 100 %.

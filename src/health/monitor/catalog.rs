@@ -5,6 +5,7 @@ use std::{collections::HashMap, sync::Arc};
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
+    dependency::Graph,
     label::Labels,
     maintenance::{Schedule, Window},
     monitor::{self, IDENTITY, Monitor},
@@ -43,7 +44,7 @@ pub struct Catalog {
 }
 
 impl Catalog {
-    /// Computed once for all states with the same monitors and maintenances.
+    /// Computed once for all states with the same monitors, maintenances and dependencies.
     #[must_use]
     pub fn cached(state: &DeclaredState) -> Arc<Self> {
         let kinds = [
@@ -53,6 +54,7 @@ impl Catalog {
             Kind::Job,
             Kind::Project,
             Kind::Maintenance,
+            Kind::Dependency,
             Kind::PackDefinition,
         ];
         state.cached(&kinds, |_| Self::of(state))
@@ -61,12 +63,13 @@ impl Catalog {
     #[must_use]
     pub fn of(state: &DeclaredState) -> Self {
         let (monitors, packs) = (monitor::all(state), Packs::of(state));
+        let graph = Graph::of(state);
         let mut schedules = Vec::new();
         let mut maintenances: HashMap<String, Vec<usize>> = HashMap::new();
         for object in state.of(Kind::Maintenance) {
             let Ok(spec) = object.spec_as::<Maintenance>() else { continue };
             let Ok(schedule) = Schedule::parse(&spec) else { continue };
-            for covered in monitors.covered(spec.project.as_deref(), &spec.monitors) {
+            for covered in graph.coverage(spec.project.as_deref(), &spec.monitors).all() {
                 maintenances.entry(covered.id.clone()).or_default().push(schedules.len());
             }
             let (name, created) = (object.name.to_string(), object.created);

@@ -1,6 +1,7 @@
 //! What of the heartbeats has come in on this node: whether its Alertmanager speaks, and of which
 //! Prometheus it says anything new. Counted by our own clock; those of others may be wrong.
 
+use super::evaluate::ALERTMANAGER;
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -49,6 +50,8 @@ pub(super) struct Arrivals {
 struct LastArrival {
     /// When Alertmanager spoke last.
     last: Option<Instant>,
+    /// Its process id then.
+    pid: Option<u32>,
     /// By source: its newest evaluation, and when that was news.
     beats: BTreeMap<String, (u64, Instant)>,
 }
@@ -106,6 +109,7 @@ impl Arrivals {
         }
         let mut heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
         heard.last = Some(now);
+        heard.pid = self.alertmanager_pid();
         for (source, at) in newest {
             match heard.beats.get_mut(&source) {
                 // Also an earlier one: a clock was put right.
@@ -129,6 +133,16 @@ impl Arrivals {
     /// There is no Alertmanager of ours to hear anything from.
     pub(super) fn leave_to_the_site(&self) {
         self.is_elsewhere.store(true, Ordering::Relaxed);
+    }
+
+    /// Whether an Alertmanager runs that has sent nothing since its start.
+    pub(super) fn awaits_first_webhook(&self) -> bool {
+        let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
+        self.alertmanager_pid().is_some_and(|pid| heard.pid != Some(pid))
+    }
+
+    fn alertmanager_pid(&self) -> Option<u32> {
+        self.programs.get()?.borrow().get(ALERTMANAGER)?.pid
     }
 
     /// As of `now`.
@@ -229,10 +243,17 @@ mod tests {
             ("alertmanager", ProcessState::Ready),
         ];
         let all = states.map(|(name, state)| (name.to_owned(), status(name, state)));
-        let (_sender, programs) = watch::channel(BTreeMap::from(all));
+        let (sender, programs) = watch::channel(BTreeMap::from(all));
         let arrivals = Arrivals::default();
         arrivals.follow(programs);
         let report = arrivals.report(arrivals.began);
         assert_eq!(report.on_their_way, ["prometheus_1".to_owned()].into());
+
+        for pid in [7, 8] {
+            sender.send_modify(|all| all.get_mut(ALERTMANAGER).unwrap().pid = Some(pid));
+            assert!(arrivals.awaits_first_webhook());
+            arrivals.take(&webhook(&[]), arrivals.began).unwrap();
+            assert!(!arrivals.awaits_first_webhook());
+        }
     }
 }

@@ -21,7 +21,7 @@ use watchkeep_model::shard::RULE;
 
 /// While a program starts or stops because somebody wants it: reading back what it had takes time.
 const LONGER_MS: u64 = 300_000;
-const ALERTMANAGER: &str = "alertmanager";
+pub(super) const ALERTMANAGER: &str = "alertmanager";
 
 fn missing_ms() -> u64 {
     u64::try_from(Timings::get().heartbeat_missing.as_millis()).unwrap_or(u64::MAX)

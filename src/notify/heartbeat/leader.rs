@@ -227,7 +227,7 @@ impl Watch {
         let others: Vec<NodeId> = others.map(|member| member.id).collect();
         let asked = join_all(others.iter().map(|node| self.report_of(*node))).await;
         let away_ms = memory.away_ms(&others, &asked);
-        let own = self.heartbeat.arrivals.report(Instant::now());
+        let own = self.heartbeat.report();
         let answered = others.into_iter().zip(asked).chain([(me, Some(own))]);
         let (elsewhere, reports): (Vec<_>, Vec<_>) = answered
             .filter_map(|(node, report)| Some((node, report?)))

@@ -41,7 +41,7 @@ use crate::{
     episodes::table::encode,
     metrics::Metrics,
 };
-use arrivals::Arrivals;
+use arrivals::{Arrivals, Report};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
@@ -55,7 +55,7 @@ use watchkeep_base::{shutdown::Shutdown, timings::Timings};
 use watchkeep_channel::Channels;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
 use watchkeep_model::{
-    NodeId,
+    Kind, NodeId,
     rpc::{Refusal, Service},
 };
 use watchkeep_observe::prometheus::Prometheus;
@@ -100,6 +100,17 @@ impl Heartbeat {
         self.arrivals.take(body, Instant::now())
     }
 
+    /// Where dependencies exist, a new Alertmanager holds back all webhooks on purpose, also the heartbeats. It counts
+    /// as starting until its first one.
+    fn report(&self) -> Report {
+        let mut report = self.arrivals.report(Instant::now());
+        let has_start_delay = self.teller.cluster.state().of(Kind::Dependency).next().is_some();
+        if has_start_delay && self.arrivals.awaits_first_webhook() {
+            report.on_their_way.insert(evaluate::ALERTMANAGER.to_owned());
+        }
+        report
+    }
+
     /// From now on it is known which programs of this node are on their way.
     pub(super) fn follow(&self, programs: Programs) {
         self.arrivals.follow(programs);
@@ -123,7 +134,7 @@ impl Service for Heartbeat {
             let ask: HeartbeatRequest = serde_json::from_slice(&body)
                 .map_err(|error| Refusal(format!("not a question: {error}")))?;
             Ok(match ask {
-                HeartbeatRequest::Report => encode(&heartbeat.arrivals.report(Instant::now())),
+                HeartbeatRequest::Report => encode(&heartbeat.report()),
                 HeartbeatRequest::Tell(errand) => encode(&heartbeat.teller.run(&errand).await),
             })
         })

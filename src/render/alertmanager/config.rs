@@ -131,11 +131,11 @@ fn inhibit_rules(context: &Context<'_>) -> Result<Vec<InhibitRule>, RenderError>
         target_matchers.push(heartbeat::spared());
         Ok(InhibitRule { source_matchers, target_matchers, equal })
     });
-    let of_dependencies = dependencies::inhibitions(context.state).into_iter().map(
-        |(source_matchers, target_matchers)| {
+    let of_dependencies = dependencies::inhibitions(context.state, &context.facts.muted_parents)
+        .into_iter()
+        .map(|(source_matchers, target_matchers)| {
             Ok(InhibitRule { source_matchers, target_matchers, equal: Vec::new() })
-        },
-    );
+        });
     rules.chain(of_dependencies).collect()
 }
 

@@ -8,6 +8,7 @@ use crate::{
     fixture, render,
 };
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind, NodeId, cluster::DeclaredState, label::Labels, matcher::Matcher, monitor,
 };
@@ -97,7 +98,7 @@ fn the_topmost_parent_fires_first_and_outlasts_those_behind_it() {
 
 #[test]
 fn a_parent_inhibits_its_own_alerts_and_all_behind_it_within_its_project() {
-    let rules = inhibitions(&site());
+    let rules = inhibitions(&site(), &BTreeSet::new());
     let holds = |matchers: &[String], labels: &Labels| {
         matchers.iter().all(|text| Matcher::parse(text).unwrap().test().unwrap().holds(labels))
     };

@@ -106,6 +106,7 @@ fn facts(home: &Path) -> NodeFacts {
         alertmanagers: Vec::new(),
         leads: BTreeSet::new(),
         uploaded: BTreeSet::new(),
+        muted_parents: BTreeSet::new(),
         run_as: None,
         component_tls: CertificatePaths { cert: file("cert"), key: file("key"), ca: file("ca") },
         local_token_file: file("token"),

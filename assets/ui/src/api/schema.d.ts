@@ -4850,6 +4850,8 @@ export interface components {
             monitors: components["schemas"]["NamedMonitor"][];
             /** @description Name of the object. */
             name: string;
+            /** @description It is outside of your scope, but concerns monitors in it. Then only those are named, and its name is empty. */
+            outside_scope: boolean;
             parent?: components["schemas"]["NamedMonitor"] | null;
             /** @description Empty = all projects. */
             project: string;
@@ -5101,6 +5103,11 @@ export interface components {
             /** @description When it does, in English. */
             words: string;
         };
+        /**
+         * @description A kind of thing that holds back notifications.
+         * @enum {string}
+         */
+        HeldBackBy: "maintenance" | "silence" | "dependency" | "inhibition";
         /** @description A page of the history, newest first. */
         History: {
             /** @description Newest first. */
@@ -5480,7 +5487,9 @@ export interface components {
         };
         /** @description What a maintenance would do. */
         MaintenancePreview: {
-            /** @description How many monitors it covers, with the exporters and probes of machines. */
+            /** @description How many of these are covered because they depend on another one. */
+            behind: number;
+            /** @description How many monitors it covers, with the exporters and probes of machines, and with those behind. */
             covered: number;
             /** @description The project to save it with: the spec's, or else the one that its monitors are of. None = all projects. */
             project?: string | null;
@@ -5491,6 +5500,8 @@ export interface components {
         };
         /** @description One maintenance. */
         MaintenanceState: {
+            /** @description How many more it covers because they depend on these. */
+            behind: number;
             /** @description Who changed it last. */
             by: string;
             /** @description A window is open, and every Alertmanager that responds has its silences. */
@@ -5499,6 +5510,8 @@ export interface components {
             monitors: components["schemas"]["NamedMonitor"][];
             /** @description Name of the object. */
             name: string;
+            /** @description It is outside of your scope, but covers monitors in it. Then `monitors` lists those, and its texts are empty. */
+            outside_scope: boolean;
             /** @description Empty = all projects. */
             project: string;
             /** @description It has a `repeat`. */
@@ -5622,6 +5635,8 @@ export interface components {
             day: components["schemas"]["MonitorBucket"][];
             /** @description Why the last scrape failed, in Prometheus' words. */
             error?: string | null;
+            /** @description What keeps its alerts, or some of them, from being notified now. */
+            held_back: components["schemas"]["HeldBackBy"][];
             /** @description Unique and stable. */
             id: string;
             /** @description The labels of all its series. */
@@ -5718,6 +5733,7 @@ export interface components {
         };
         /** @description The maintenance that a monitor is in. */
         MonitorMaintenance: {
+            /** @description Empty if it is outside of your scope. */
             name: string;
             /** @description RFC 3339. */
             until: string;
@@ -6233,6 +6249,8 @@ export interface components {
                 day: components["schemas"]["MonitorBucket"][];
                 /** @description Why the last scrape failed, in Prometheus' words. */
                 error?: string | null;
+                /** @description What keeps its alerts, or some of them, from being notified now. */
+                held_back: components["schemas"]["HeldBackBy"][];
                 /** @description Unique and stable. */
                 id: string;
                 /** @description The labels of all its series. */

@@ -104,7 +104,9 @@ async fn only_an_operator_for_all_projects_maintains_or_links_across_them() {
     site.put(Kind::Dependency, "wide", link(None)).await;
     for path in [LIST, "/api/v1/observed/dependencies"] {
         let list = site.bearer(&developer, "GET", path, Value::Null).await.json();
-        assert_eq!(list["items"].as_array().unwrap().len(), 1, "{list}");
+        let items = list["items"].as_array().unwrap().iter();
+        let items: Value = items.map(|it| json!([it["name"], it["outside_scope"]])).collect();
+        assert_eq!(items, json!([["own", false], ["", true]]));
     }
     let list = site.call(&olga, "GET", "/api/v1/observed/dependencies", Value::Null).await.json();
     assert_eq!(
@@ -113,4 +115,85 @@ async fn only_an_operator_for_all_projects_maintains_or_links_across_them() {
         "the shop's cannot name the bank's"
     );
     assert_eq!(list["items"][1]["monitors"][0]["name"], "web:22");
+}
+
+/// The shop's `app:80` is behind its `web:9100`, which is behind the bank's `switch:22`.
+async fn chained() -> (Site, String) {
+    let site = seeded().await;
+    for (name, project, address) in [("app", "shop", "app:80"), ("switch", "bank", "switch:22")] {
+        let target = json!({"job": "tcp", "project": project, "targets": [address]});
+        site.put(Kind::Target, name, target).await;
+    }
+    site.put(Kind::Dependency, "uplink", json!({"parent": "switch:22", "monitors": ["web:9100"]}))
+        .await;
+    let own = json!({"project": "shop", "parent": "web:9100", "monitors": ["app:80"]});
+    site.put(Kind::Dependency, "own", own).await;
+    let developer = made_token(&site, "dev", RoleName::Developer, &[MATCHER]).await;
+    (site, developer)
+}
+
+#[tokio::test]
+async fn a_confined_user_sees_what_covers_their_monitors_and_nothing_else_of_it() {
+    let (site, developer) = chained().await;
+    let get = async |path: &str| site.bearer(&developer, "GET", path, Value::Null).await.json();
+    let draft = json!({"spec": weekly(None)});
+    let preview =
+        site.bearer(&developer, "POST", "/api/v1/maintenances/preview", draft).await.json();
+    assert_eq!([&preview["covered"], &preview["behind"]], [2, 1], "{preview}");
+
+    let mut of_bank = weekly(Some("bank"));
+    of_bank["monitors"] = json!(["switch:22"]);
+    site.put(Kind::Maintenance, "of-bank", of_bank).await;
+    assert_eq!(get(LIST).await["items"], json!([]));
+    site.put(Kind::Maintenance, "wide", weekly(None)).await;
+    let app = get("/api/v1/monitors?q=app:80").await["items"][0].clone();
+    assert_eq!(
+        (&app["state"], &app["held_back"]),
+        (&json!("maintenance"), &json!(["maintenance"]))
+    );
+    let windows = get(&format!("{LIST}?monitor={}", app["id"].as_str().unwrap())).await;
+    assert_eq!(windows["items"][0]["state"], "active", "{windows}");
+    let links = get("/api/v1/observed/dependencies").await;
+    assert_eq!(links["items"][1]["monitors"][0]["name"], "web:9100", "{links}");
+    let shown = json!([app, windows, links]).to_string();
+    for hidden in ["wide", "Patch night", "bank", "switch", "uplink", "web:22"] {
+        assert!(!shown.contains(hidden), "{hidden}: {shown}");
+    }
+    assert_eq!(get(&format!("{LIST}?name=wide")).await["items"], json!([]));
+}
+
+#[tokio::test]
+async fn a_monitor_says_what_kind_of_thing_holds_its_alerts_back() {
+    let (site, developer) = chained().await;
+    let id = |n: u8| format!("{n:016x}");
+    let alert = |n: u8,
+                 name: &str,
+                 [project, job, instance]: [&str; 3],
+                 silences: &[&str],
+                 sources: &[u8]| {
+        let state = if silences.is_empty() && sources.is_empty() { "active" } else { "suppressed" };
+        let sources: Vec<String> = sources.iter().copied().map(id).collect();
+        json!({"fingerprint": id(n), "annotations": {}, "receivers": [],
+            "labels": {"alertname": name, "project": project, "job": job, "instance": instance},
+            "startsAt": "2026-01-01T00:00:00Z", "updatedAt": "2026-01-01T00:00:00Z",
+            "status": {"state": state, "silencedBy": silences, "inhibitedBy": sources}})
+    };
+    let (switch, web, app) =
+        (["bank", "tcp", "switch:22"], ["shop", "node", "web:9100"], ["shop", "tcp", "app:80"]);
+    let alerts = json!([
+        alert(1, "DependencyDown", switch, &[], &[]),
+        alert(2, "PortDown", switch, &[], &[1]),
+        alert(3, "HostDown", web, &[], &[1]),
+        alert(4, "PortDown", app, &["a"], &[]),
+        alert(5, "PortSlow", app, &[], &[3]),
+    ]);
+    site.cluster.component(1, "alertmanager", ProcessState::Ready, None);
+    site.cluster.answer(1, "alertmanager", "/api/v2/alerts", &alerts);
+    let own =
+        site.bearer(&developer, "GET", "/api/v1/monitors?sort=name", Value::Null).await.json();
+    assert_eq!(own["items"][0]["held_back"], json!(["silence", "inhibition"]), "{own}");
+    assert_eq!(own["items"][1]["held_back"], json!(["dependency"]), "{own}");
+    let vera = site.cookie("vera").await;
+    let parent = site.call(&vera, "GET", "/api/v1/monitors?q=switch", Value::Null).await.json();
+    assert_eq!(parent["items"][0]["held_back"], json!([]), "its own alert reports it");
 }

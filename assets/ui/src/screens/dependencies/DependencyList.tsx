@@ -30,8 +30,8 @@ export function DependencyList({ monitor }: { monitor?: { id: string } }) {
             {t(monitor ? "dependencies.none_here" : "dependencies.none")}
           </Text>
         ) : null}
-        {items?.map((item) => (
-          <Item key={item.name} dependency={item} />
+        {items?.map((item, position) => (
+          <Item key={item.name || position} dependency={item} />
         ))}
       </Stack>
     </Card>
@@ -39,15 +39,17 @@ export function DependencyList({ monitor }: { monitor?: { id: string } }) {
 }
 
 function Item({
-  dependency: { name, project, parent, monitors, unmatched },
+  dependency: { name, project, parent, monitors, unmatched, outside_scope },
 }: {
   dependency: ObservedDependency;
 }) {
   const { t, i18n } = useTranslation();
-  const may = useMayChangeThis("dependency", { project });
+  const may = useMayChangeThis("dependency", { project }) && !outside_scope;
   const [deleting, setDeleting] = useState(false);
-  const title = parent ? t("dependencies.behind", { parent: parent.name }) : t("dependencies.no_parent");
-  const names = nameList(monitors, i18n.language);
+  const title = parent
+    ? t("dependencies.behind", { parent: parent.name })
+    : t(outside_scope ? "dependencies.behind_other_project" : "dependencies.no_parent");
+  const names = nameList(monitors, i18n.language) || (outside_scope ? t("dependencies.other_projects") : "");
   return (
     <Group justify="space-between" align="flex-start" gap="xs" role="group" aria-label={title}>
       <Stack gap={2} miw={0} flex="1 1 220px">

@@ -17,7 +17,7 @@ it("a weekly maintenance takes two clicks, in the browser's zone and the project
   vi.stubGlobal("scrollTo", () => {});
   vi.stubGlobal("fetch", async (_: unknown, { method, body }: RequestInit) => {
     if (method === "PUT") saved.push(JSON.parse(String(body)));
-    return Response.json({ windows, covered: 3, unmatched: [], project: "shop" });
+    return Response.json({ windows, covered: 7, behind: 4, unmatched: [], project: "shop" });
   });
   const monitors = ["web-1", "web-2"].map((name) => ({ id: `host:${name}`, name, project: "shop" }));
   const onClose = vi.fn();
@@ -25,6 +25,7 @@ it("a weekly maintenance takes two clicks, in the browser's zone and the project
   fireEvent.click(await screen.findByLabelText("Weekly"));
   await screen.findByText(/Jan 5/);
   screen.getByText("It also covers 1 exporter or check of these machines.");
+  screen.getByText("It also covers 4 monitors that depend on them.");
   fireEvent.click(screen.getByRole("button", { name: "Schedule" }));
   await waitFor(() => expect(onClose).toHaveBeenCalled());
   const repeat = { weekdays: [expect.stringMatching(/day$/)] };

@@ -110,7 +110,7 @@ function Preview({ spec }: { spec: MaintenanceSpec }) {
   if (data === undefined) return null;
   // The previous windows stay on screen while a zone is being typed.
   const zone = zones().find((each) => each === spec.zone);
-  const more = data.covered - spec.monitors.length;
+  const more = data.covered - data.behind - spec.monitors.length;
   return (
     <div aria-live="polite">
       <Text size="sm" fw={600}>
@@ -124,6 +124,11 @@ function Preview({ spec }: { spec: MaintenanceSpec }) {
       {more > 0 ? (
         <Text size="xs" c="dimmed" mt={4}>
           {t("maintenance.also", { count: more })}
+        </Text>
+      ) : null}
+      {data.behind > 0 ? (
+        <Text size="sm" mt={4}>
+          {t("maintenance.behind", { count: data.behind })}
         </Text>
       ) : null}
     </div>

@@ -35,8 +35,8 @@ export function MaintenanceList({ monitor }: { monitor?: { id: string } }) {
             {t(monitor ? "maintenance.none_here" : "maintenance.none")}
           </Text>
         ) : null}
-        {items?.map((item) => (
-          <Item key={item.name} maintenance={item} />
+        {items?.map((item, position) => (
+          <Item key={item.name || position} maintenance={item} />
         ))}
       </Stack>
     </Card>
@@ -45,8 +45,8 @@ export function MaintenanceList({ monitor }: { monitor?: { id: string } }) {
 
 function Item({ maintenance }: { maintenance: ObservedMaintenance }) {
   const { t, i18n } = useTranslation();
-  const { name, project, state, window, repeats, monitors, unmatched } = maintenance;
-  const may = useMayChangeThis("maintenance", { project });
+  const { name, project, state, window, repeats, monitors, behind, unmatched, outside_scope } = maintenance;
+  const may = useMayChangeThis("maintenance", { project }) && !outside_scope;
   const { save, busy, error } = useSave();
   const [deleting, setDeleting] = useState(false);
   const names = nameList(monitors, i18n.language);
@@ -73,6 +73,11 @@ function Item({ maintenance }: { maintenance: ObservedMaintenance }) {
             {names}
           </Text>
         )}
+        {behind > 0 || outside_scope ? (
+          <Text size="xs" c="dimmed">
+            {outside_scope ? t("maintenance.outside_scope") : t("maintenance.behind", { count: behind })}
+          </Text>
+        ) : null}
         {unmatched.length > 0 ? (
           <Text size="xs" c="dimmed">
             {t("maintenance.unmatched", { names: unmatched.join(", ") })}

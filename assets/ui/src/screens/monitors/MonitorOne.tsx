@@ -169,6 +169,11 @@ function Status({ monitor, check }: { monitor: Monitor; check: CheckResult | und
       <div>
         <p className={style.sentence}>{reasonOf(monitor)}</p>
         {error && !reason.includes(error) ? <code className={style.error}>{error}</code> : null}
+        {monitor.held_back.map((kind) => (
+          <p key={kind} className={style.check}>
+            {t(`monitors.held_back.${kind}`)}
+          </p>
+        ))}
         <p role="status" className={style.check}>
           {check
             ? t(`monitors.result.${check.fresh ? (check.up ? "up" : "down") : "last"}`, {

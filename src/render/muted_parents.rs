@@ -1,0 +1,148 @@
+//! The parents whose alert would reach nobody at an instant, although other projects are behind them. Pure.
+
+use super::{
+    dependencies::{SEVERITY, ancestors, with_parents},
+    routing,
+};
+use std::collections::BTreeSet;
+use watchkeep_model::{
+    Kind, UnixMs,
+    cluster::DeclaredState,
+    dependency::{ALERT, PARENT_LABEL, Parent},
+    label::Labels,
+    maintenance::OpenWindows,
+    matcher::{Matcher, Op},
+    monitor::{IDENTITY, Monitor},
+    spec::{Silence, SilenceMatcher},
+};
+
+/// Their ids. An alert reaches nobody in a maintenance, under a silence, in muted hours, without a route, or while such
+/// an alert of its own project inhibits it.
+#[must_use]
+pub fn muted_parents(state: &DeclaredState, at: UnixMs) -> BTreeSet<String> {
+    if state.of(Kind::Dependency).all(|it| it.spec["project"].is_string()) {
+        return BTreeSet::new();
+    }
+    let Ok(tree) = routing::tree(state) else { return BTreeSet::new() };
+    let (windows, silences) = (OpenWindows::at(state, at), active_silences(state, at));
+    let is_muted = |parent: &Parent<'_>| {
+        let labels = alert_labels(parent.monitor);
+        windows.covering(&labels).is_some()
+            || silences.iter().any(|it| it.matchers.iter().all(|it| may_hold(it, &labels)))
+            || routing::explain(state, &tree, &labels, at).is_ok_and(|it| it.nobody())
+    };
+    let find = |all: &[Parent<'_>]| {
+        let is_affected = |parent: &&Parent<'_>| {
+            let is_own = |other: &Monitor| other.project() == parent.monitor.project();
+            let mut above = ancestors(parent, all).filter(|it| is_own(it.monitor));
+            !parent.inhibited.iter().all(|it| is_own(it))
+                && (is_muted(parent) || above.any(is_muted))
+        };
+        all.iter().filter(is_affected).map(|it| it.monitor.id.clone()).collect()
+    };
+    with_parents(state, find).unwrap_or_default()
+}
+
+fn alert_labels(parent: &Monitor) -> Labels {
+    let mut labels = parent.labels.clone();
+    let own = [("alertname", ALERT), ("severity", SEVERITY), (PARENT_LABEL, &parent.id)];
+    labels.extend(own.map(|(name, value)| (name.to_owned(), value.to_owned())));
+    labels
+}
+
+fn active_silences(state: &DeclaredState, at: UnixMs) -> Vec<Silence> {
+    let is_active = |it: &Silence| {
+        UnixMs::parse(&it.starts_at).is_ok_and(|start| start <= at)
+            && UnixMs::parse(&it.ends_at).is_ok_and(|end| at < end)
+    };
+    state.of(Kind::Silence).filter_map(|it| it.spec_as().ok()).filter(is_active).collect()
+}
+
+/// Relabelling and external labels add labels that are unknown here. A matcher on one counts as matching, since a
+/// second message is better than none.
+fn may_hold(matcher: &SilenceMatcher, labels: &Labels) -> bool {
+    let name = matcher.name.as_str();
+    let test =
+        Matcher::new(name, Op::of(matcher.is_equal, matcher.is_regex), &*matcher.value).test();
+    let is_known = labels.contains_key(name) || IDENTITY.contains(&name);
+    !is_known || test.is_ok_and(|test| test.holds(labels))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::dependencies::inhibitions;
+    use serde_json::{Value, json};
+    use watchkeep_model::{fixture, matcher, monitor};
+
+    /// The bank's `vault` and the shop's `web` are behind the shop's `edge`, which is behind its `core`.
+    fn site(kind: Kind, spec: Value) -> DeclaredState {
+        let mut state = fixture::empty();
+        fixture::put(&mut state, Kind::Receiver, "ops", json!({}));
+        let settings = json!({"alertmanager": {"default_receiver": "ops"}});
+        fixture::put(&mut state, Kind::Settings, "default", settings);
+        for (project, targets) in
+            [("shop", json!(["core", "edge", "web"])), ("bank", json!(["vault"]))]
+        {
+            fixture::put(&mut state, Kind::Project, project, json!({}));
+            let pings = json!({"job": "blackbox-icmp", "project": project, "targets": targets});
+            fixture::put(&mut state, Kind::Target, project, pings);
+        }
+        for (parent, monitors) in [("core", json!(["edge"])), ("edge", json!(["web", "vault"]))] {
+            fixture::put(
+                &mut state,
+                Kind::Dependency,
+                parent,
+                json!({"parent": parent, "monitors": monitors}),
+            );
+        }
+        fixture::put(&mut state, kind, "default", spec);
+        state
+    }
+
+    /// The parents whose alerts inhibit those of `child` at that hour.
+    fn inhibitors(state: &DeclaredState, child: &str, hour: u8) -> String {
+        let at = UnixMs::parse(&format!("2030-01-01T{hour}:30:00Z")).unwrap();
+        let (all, rules) = (monitor::all(state), inhibitions(state, &muted_parents(state, at)));
+        let holds = |texts: &[String], labels: &Labels| {
+            let matchers: Vec<_> = texts.iter().map(|it| Matcher::parse(it).unwrap()).collect();
+            matcher::all_hold(&matcher::tests(&matchers).unwrap(), labels)
+        };
+        let target = &all.iter().find(|it| it.name == child).unwrap().labels;
+        let inhibits = |parent: &&Monitor| {
+            rules.iter().any(|rule| holds(&rule.0, &alert_labels(parent)) && holds(&rule.1, target))
+        };
+        all.iter().filter(inhibits).map(|it| it.name.as_str()).collect::<Vec<_>>().join(" ")
+    }
+
+    #[test]
+    fn a_parent_whose_alert_reaches_nobody_inhibits_only_its_own_project() {
+        let window = |name: &str| {
+            let spec = json!({"project": "shop", "monitors": [name], "starts": "2030-01-01T11:00", "duration": "1h"});
+            (Kind::Maintenance, spec)
+        };
+        let silence = |name: &str, value: &str| {
+            let matchers =
+                json!([{"name": "project", "value": "shop"}, {"name": name, "value": value}]);
+            let spec = json!({"matchers": matchers, "comment": "work",
+                "startsAt": "2030-01-01T11:00:00Z", "endsAt": "2030-01-01T12:00:00Z"});
+            (Kind::Silence, spec)
+        };
+        for ((kind, spec), during) in [
+            (window("web"), "core edge"),
+            (window("edge"), "core"),
+            (window("core"), ""),
+            (silence("alertname", "DiskFull"), "core edge"),
+            (silence("exporter", "redis"), "core edge"),
+            (silence("instance", "edge"), "core"),
+            (silence("instance", "core"), ""),
+            (silence("added_by_relabelling", "yes"), ""),
+        ] {
+            let state = site(kind, spec.clone());
+            let by_hour = [10, 11, 12].map(|hour| inhibitors(&state, "vault", hour));
+            assert_eq!(by_hour, ["core edge", during, "core edge"], "{spec}");
+            assert_eq!(inhibitors(&state, "web", 11), "core edge", "{spec}");
+        }
+        assert_eq!(inhibitors(&site(Kind::Settings, json!({})), "vault", 10), "", "no route");
+    }
+}
