@@ -128,7 +128,8 @@ manual:
 
     The second line shows the address, as does the job's page. Put it into a file that only the job can read, one line
     for each node that it may call. `watchkeep run` then reports the start, the exit code and the last 10,000 bytes of
-    output, which everybody in the project can read. The command runs even if no node responds.
+    output, which everybody in the project can read. The command runs even if no node responds; its end is
+    then retried for 40 seconds.
 
     ```
     watchkeep run --address-file /etc/backup.address --ca ca.pem -- /usr/local/bin/backup
@@ -149,8 +150,17 @@ manual:
     | `/fail`, `/1` to `/255` | a failure |
     | `/log` | a note |
 
-    Addresses by name (`/KEY/SLUG`) are not supported, and `rid` is ignored. A node takes 120 reports a minute from one
-    job. A report that was due while the cluster was down or had no quorum counts as received.
+    Addresses by name (`/KEY/SLUG`) are not supported. A node takes 120 reports a minute from one job.
+
+    Runs that may overlap need an id, the same in the start and the end: `?rid=UUID`, or up to 64 letters, digits and
+    hyphens. `watchkeep run` sends one. A run that hangs then makes the job late, even if others succeed meanwhile. That
+    lasts until it ends, another run ends after its deadline, or an end without an id is reported.
+
+    A failure counts even if a success follows at once. The job stays down for two scrape intervals, one evaluation
+    interval and the group wait: 55 seconds by default.
+
+    If the cluster is down or has no quorum while a report is expected, the deadline is extended by that time. The job is
+    *Unknown* until it reports, and late if it has not by then.
 
     | if it does not work | what to do |
     | --- | --- |
@@ -170,7 +180,7 @@ manual:
 
     集群的第一个任务需要由运维人员添加，因为它同时声明告警规则。请用这条命令或在门户中添加：在此之前以 YAML 应用的 `job` 只显示状态，没有告警规则。
 
-    第二行命令和任务的页面都会显示这个地址。请把它写入只有该任务能读取的文件，每个可调用的节点一行。之后 `watchkeep run` 会报告开始时间、退出码和最后 10,000 字节的输出，项目中的所有人都能看到这些输出。即使没有节点响应，命令也会照常运行。
+    第二行命令和任务的页面都会显示这个地址。请把它写入只有该任务能读取的文件，每个可调用的节点一行。之后 `watchkeep run` 会报告开始时间、退出码和最后 10,000 字节的输出，项目中的所有人都能看到这些输出。即使没有节点响应，命令也会照常运行；结束报告会重试 40 秒。
 
     ```
     watchkeep run --address-file /etc/backup.address --ca ca.pem -- /usr/local/bin/backup
@@ -191,7 +201,13 @@ manual:
     | `/fail`、`/1` 至 `/255` | 失败 |
     | `/log` | 一条备注 |
 
-    不支持按名称的地址（`/KEY/SLUG`），`rid` 会被忽略。每个节点每分钟最多接受同一任务的 120 次报告。集群停机或失去法定人数期间到期的报告视为已收到。
+    不支持按名称的地址（`/KEY/SLUG`）。每个节点每分钟最多接受同一任务的 120 次报告。
+
+    可能重叠的运行需要一个 ID，开始和结束时使用同一个：`?rid=UUID`，或最多 64 个字母、数字和连字符。`watchkeep run` 会自动发送。这样，即使其他运行成功，挂起的运行也会使任务超时，直到它结束、另一次运行在它的期限之后结束，或收到不带 ID 的结束报告。
+
+    即使随后立即成功，每次失败也都会计入。任务会保持故障状态两个采集间隔、一个评估间隔再加上分组等待时间，默认共 55 秒。
+
+    如果集群在等待报告期间停机或失去法定人数，期限会按这段时间顺延。任务在再次报告之前显示为*未知*，到期仍未报告则为超时。
 
     | 遇到的问题 | 处理方法 |
     | --- | --- |

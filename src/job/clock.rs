@@ -1,9 +1,9 @@
 //! The time by which jobs are judged. The leader writes it to the store, so it stands still while no report can be
 //! stored, and a gap in it is an outage.
 
-use crate::{read, report};
+use crate::{read, sweep};
 use serde::{Deserialize, Serialize};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use watchkeep_base::{clock::now, shutdown::Shutdown};
 use watchkeep_model::{Kind, UnixMs, maintenance::Window};
 use watchkeep_store::{
@@ -16,16 +16,15 @@ const TICK: Duration = Duration::from_secs(10);
 /// A report waits longer than this for a new leader, so a shorter gap has lost none.
 const OUTAGE_MS: u64 = 20_000;
 const MAX_OUTAGES: usize = 100;
-/// Rows of deleted jobs are looked for at every so many ticks.
+/// The rows of all jobs are swept at every so many ticks.
 const SWEEP_TICKS: u64 = 60;
-const MAX_ROWS: usize = 1_000_000;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Clock {
     /// Level 5.
     pub(crate) now: UnixMs,
     /// Start and end, the oldest first. Level 5.
-    outages: Vec<(UnixMs, UnixMs)>,
+    pub(crate) outages: Vec<(UnixMs, UnixMs)>,
 }
 
 impl Clock {
@@ -41,6 +40,11 @@ impl Clock {
     /// of the `first_job` stands for the tick before the first.
     fn advanced(mut self, now: UnixMs, started: UnixMs, first_job: UnixMs) -> Self {
         let last = if self.now.0 > 0 { self.now } else { first_job };
+        // What a clock that was ahead has written is cut at the present.
+        self.outages.retain_mut(|(start, end)| {
+            *end = now.min(*end);
+            start < end
+        });
         if now.since(last) > OUTAGE_MS || started > last {
             self.outages.push((last, now));
             self.outages.drain(..self.outages.len().saturating_sub(MAX_OUTAGES));
@@ -51,12 +55,15 @@ impl Clock {
 
 /// Runs on every node until `shutdown`, and writes on the leader while there are jobs.
 pub async fn run(store: Store, shutdown: Shutdown) {
-    let started = now();
+    let since_start = Instant::now();
     for count in 0_u64.. {
         tokio::select! {
             () = shutdown.cancelled() => return,
             () = tokio::time::sleep(TICK) => {}
         }
+        // From the monotonic clock, since the wall clock may have been wrong at the start.
+        let uptime_ms = u64::try_from(since_start.elapsed().as_millis()).unwrap_or(u64::MAX);
+        let started = UnixMs(now().0.saturating_sub(uptime_ms));
         if store.raft().borrow().is_leader
             && let Err(error) = tick(&store, started, count % SWEEP_TICKS == 0).await
         {
@@ -72,31 +79,22 @@ async fn tick(store: &Store, started: UnixMs, sweeps: bool) -> anyhow::Result<()
     if !has_jobs && revision.is_none() {
         return Ok(());
     }
-    let mut changes = if sweeps || !has_jobs { orphans(store)? } else { Vec::new() };
-    changes.push(if let Some(first_job) = first_job {
-        let clock = Clock::read(store)?.advanced(now(), started, first_job);
-        Change::PutRow(Space::Job, ROW.into(), serde_json::to_vec(&clock)?.into())
-    } else {
-        Change::DeleteRow(Space::Job, ROW.into())
-    });
-    let unchanged = vec![Precondition::Row(Space::Job, ROW.into(), revision)];
-    store.write(Command::new("system", "the clock of jobs", unchanged, changes)?, TICK).await?;
-    Ok(())
-}
-
-/// Deletes the rows of jobs that are gone.
-fn orphans(store: &Store) -> Result<Vec<Change>, StoreError> {
-    // The rows first: a job that has one was declared before.
-    let rows = store.rows(Space::Job, report::PREFIX.as_bytes(), MAX_ROWS)?;
-    let state = store.state();
-    let is_gone = |key: &[u8]| {
-        let job = str::from_utf8(key)
-            .ok()
-            .and_then(|key| key.strip_prefix(report::PREFIX)?.split('/').next());
-        job.is_some_and(|job| state.get(Kind::Job, job).is_none())
+    let (clock, now) = (Clock::read(store)?, now());
+    let change = match first_job {
+        Some(first_job) => {
+            let advanced = clock.clone().advanced(now, started, first_job);
+            Change::PutRow(Space::Job, ROW.into(), serde_json::to_vec(&advanced)?.into())
+        }
+        None => Change::DeleteRow(Space::Job, ROW.into()),
     };
-    let gone = rows.into_iter().filter(|(key, ..)| is_gone(key));
-    Ok(gone.map(|(key, ..)| Change::DeleteRow(Space::Job, key)).collect())
+    let unchanged = vec![Precondition::Row(Space::Job, ROW.into(), revision)];
+    store
+        .write(Command::new("system", "the clock of jobs", unchanged, vec![change])?, TICK)
+        .await?;
+    if sweeps || !has_jobs || clock.now > now {
+        sweep::run(store, now).await?;
+    }
+    Ok(())
 }
 
 #[cfg(test)]
@@ -112,6 +110,16 @@ mod tests {
         assert_eq!(outages(115_000, 1), []);
         assert_eq!(outages(125_000, 1), [(UnixMs(100_000), UnixMs(125_000))]);
         assert_eq!(outages(112_000, 102_000), [(UnixMs(100_000), UnixMs(112_000))]);
+    }
+
+    #[test]
+    fn a_clock_that_was_ahead_leaves_no_outage_in_the_future() {
+        const AHEAD: u64 = 8 * 3_600_000;
+        let tick = |clock: Clock, now| clock.advanced(UnixMs(now), UnixMs(1), UnixMs(1));
+        let clock = Clock { now: UnixMs(100_000), outages: Vec::new() };
+        let clock =
+            [AHEAD + 110_000, AHEAD + 150_000, 160_000, 170_000].into_iter().fold(clock, tick);
+        assert_eq!(clock.outages, [(UnixMs(100_000), UnixMs(160_000))]);
     }
 
     #[test]

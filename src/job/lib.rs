@@ -6,15 +6,20 @@
 //!
 //! Lateness is decided here and not in a rule, since only the cluster knows when it could not take reports (`clock`).
 //!
-//! Invariant: a report that was due during an outage makes no job late. `api-hosts` and `push` store the reports
-//! and read the state; `app` runs the clock and serves the metrics.
+//! Invariant: an outage extends a deadline by its length, and excuses no report. `api-hosts` and `push` store the
+//! reports and read the state; `app` runs the clock and serves the metrics.
 
 mod clock;
 mod report;
+mod runs;
 mod state;
+mod sweep;
+#[cfg(test)]
+mod tests;
 
 pub use clock::run as run_clock;
 pub use report::{Event, MAX_OUTPUT_BYTES, Report, changes, key as row_key};
+pub use runs::{RunId, run_changes};
 pub use state::{JobState, metrics};
 
 use serde::de::DeserializeOwned;

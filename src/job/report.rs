@@ -32,7 +32,7 @@ impl Event {
     }
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
     /// Level 5.
     pub at: UnixMs,
@@ -43,6 +43,42 @@ pub struct Report {
     /// How many series a sender had in remote write. Level 5.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub series: Option<usize>,
+    /// The id of its run. Level 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub run: Option<String>,
+    /// Of a run with an id, in the report of its end. Level 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub duration_ms: Option<u64>,
+}
+
+impl Report {
+    pub(crate) fn at(at: UnixMs) -> Self {
+        Self { at, ..Self::default() }
+    }
+
+    pub(crate) fn put(&self, job: &str, row: &str) -> serde_json::Result<Change> {
+        Ok(Change::PutRow(Space::Job, key(job, row).into(), serde_json::to_vec(self)?.into()))
+    }
+
+    /// Stores it as the latest of its kind.
+    pub(crate) fn changes(self, job: &str, event: Event) -> serde_json::Result<Vec<Change>> {
+        let brief = |report: &Self| Self { output: String::new(), ..report.clone() };
+        match event {
+            Event::Start => vec![brief(&self).put(job, "start")],
+            Event::Log => vec![self.put(job, "log")],
+            Event::Push(series) => vec![Self { series, ..brief(&self) }.put(job, "end")],
+            Event::End(exit_code) => {
+                let report = Self { exit_code, ..self };
+                let outcome = match exit_code {
+                    0 => brief(&report).put(job, "success"),
+                    _ => brief(&report).put(job, "failure"),
+                };
+                vec![report.put(job, "end"), outcome]
+            }
+        }
+        .into_iter()
+        .collect()
+    }
 }
 
 /// Rows with such a key are deleted with their job.
@@ -51,6 +87,8 @@ pub fn key(job: &str, row: &str) -> String {
     format!("{PREFIX}{job}/{row}")
 }
 
+/// For a sender, which has no runs.
+///
 /// # Errors
 /// Never in practice: the type serialises.
 pub fn changes(
@@ -59,19 +97,5 @@ pub fn changes(
     at: UnixMs,
     output: &str,
 ) -> serde_json::Result<Vec<Change>> {
-    let series = if let Event::Push(series) = event { series } else { None };
-    let put = |row: &str, exit_code, output: &str| {
-        let value =
-            serde_json::to_vec(&Report { at, exit_code, output: output.to_owned(), series })?;
-        Ok(Change::PutRow(Space::Job, key(job, row).into(), value.into()))
-    };
-    match event {
-        Event::Start => vec![put("start", 0, "")],
-        Event::Log => vec![put("log", 0, output)],
-        Event::End(0) => vec![put("end", 0, output), put("success", 0, "")],
-        Event::Push(_) => vec![put("end", 0, "")],
-        Event::End(code) => vec![put("end", code, output)],
-    }
-    .into_iter()
-    .collect()
+    Report { output: output.to_owned(), ..Report::at(at) }.changes(job, event)
 }

@@ -1,26 +1,60 @@
 //! The state of one job, and its metrics.
 
-use crate::{
-    clock::Clock,
-    read,
-    report::{Report, key},
-};
+use crate::{clock::Clock, report::Report, runs::Rows};
 use std::fmt::Write as _;
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, Resource, UnixMs,
-    job::{EXIT_CODE, LATE, Runs, Schedule, Timing, UP, scrape_name},
+    cluster::DeclaredState,
+    duration::duration_ms,
+    job::{EXIT_CODE, LATE, REPORT_LOST, Runs, Schedule, Timing, UP, scrape_name},
+    spec::Settings,
 };
 use watchkeep_store::{Store, StoreError};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JobState {
     pub timing: Timing,
+    /// Of the oldest run that has not ended.
     pub running_since: Option<UnixMs>,
     pub last: Option<Report>,
-    /// Of the last run, if it reported its start and no other has begun.
+    /// Of the last run, if it reported its start.
     pub duration_ms: Option<u64>,
     pub last_success: Option<UnixMs>,
+    pub last_failure: Option<Report>,
     pub log: Option<Report>,
+    /// Of the last run, or of a failure just before it; 0 if there is none.
+    pub(crate) exit_code: u8,
+}
+
+/// What the reports of a job are judged by.
+pub(crate) struct Criteria {
+    pub(crate) schedule: Schedule,
+    pub(crate) clock: Clock,
+    /// A failed or hung run counts for at least so long, whatever follows it.
+    pub(crate) hold_ms: u64,
+}
+
+struct HoldMs(u64);
+
+impl Criteria {
+    /// `None` if the schedule cannot be read.
+    pub(crate) fn read(store: &Store, job: &Resource) -> Result<Option<Self>, StoreError> {
+        let schedule = job.spec_as().ok().and_then(|spec| Schedule::parse(&spec).ok());
+        let Some(schedule) = schedule else { return Ok(None) };
+        let state = store.state();
+        let hold_ms = state.cached(&[Kind::Settings], |_: Option<&HoldMs>| hold(&state)).0;
+        Ok(Some(Self { schedule, clock: Clock::read(store)?, hold_ms }))
+    }
+}
+
+/// Long enough to be scraped twice, evaluated and sent: only then is it in history and availability.
+fn hold(state: &DeclaredState) -> HoldMs {
+    let settings = state.of(Kind::Settings).find_map(|it| it.spec_as::<Settings>().ok());
+    let Settings { prometheus, alertmanager, .. } = settings.unwrap_or_default();
+    let ms = |text: &str| duration_ms(text).unwrap_or(0);
+    let evaluated = 2 * ms(&prometheus.scrape_interval) + ms(&prometheus.evaluation_interval);
+    HoldMs(evaluated + ms(&alertmanager.group_wait))
 }
 
 impl JobState {
@@ -29,36 +63,55 @@ impl JobState {
     /// # Errors
     /// The store cannot be read.
     pub fn read(store: &Store, job: &Resource) -> Result<Option<Self>, StoreError> {
-        let schedule = job.spec_as().ok().and_then(|spec| Schedule::parse(&spec).ok());
-        let Some(schedule) = schedule else { return Ok(None) };
         // The clock first: a report that comes in between then makes the job no later.
-        let clock = Clock::read(store)?;
-        // Older ones are of a deleted job with the same name.
-        let row = |row: &str| {
-            let report: Option<Report> = read(store, &key(job.name.as_str(), row))?;
-            Ok::<_, StoreError>(report.filter(|it| it.at >= job.created))
-        };
-        let (start, last) = (row("start")?.map(|it| it.at), row("end")?);
-        let last_end = last.as_ref().map_or(job.created, |it| it.at);
-        let running_since = start.filter(|at| *at > last_end);
-        Ok(Some(Self {
-            timing: schedule.timing(Runs { last_end, running_since }, &clock.outages(), clock.now),
-            running_since,
-            duration_ms: start.filter(|at| *at <= last_end).map(|at| last_end.since(at)),
-            last,
-            last_success: row("success")?.map(|it| it.at),
-            log: row("log")?,
-        }))
+        let Some(criteria) = Criteria::read(store, job)? else { return Ok(None) };
+        Ok(Some(Self::of(Rows::read(store, job)?, &criteria, now())))
     }
 
-    fn metrics(&self) -> String {
-        let exit_code = self.last.as_ref().map(|it| u64::from(it.exit_code));
+    pub(crate) fn of(rows: Rows, criteria: &Criteria, now: UnixMs) -> Self {
+        let Criteria { schedule, clock, hold_ms } = criteria;
+        let last_end = rows.end.as_ref().map_or(rows.declared, |it| it.at);
+        let running_since = rows.running_since(criteria);
+        let recent = rows.failure.iter().filter(|it| now.0.abs_diff(it.at.0) < *hold_ms);
+        let exit_code = rows.end.iter().chain(recent).map(|it| it.exit_code).find(|it| *it > 0);
+        Self {
+            timing: schedule.timing(Runs { last_end, running_since }, &clock.outages(), clock.now),
+            running_since,
+            duration_ms: rows.duration_ms(),
+            exit_code: exit_code.unwrap_or(0),
+            last: rows.end,
+            last_success: rows.success.map(|it| it.at),
+            last_failure: rows.failure,
+            log: rows.log,
+        }
+    }
+
+    /// Neither failed nor late, but an outage of the cluster may have lost a report.
+    #[must_use]
+    pub const fn is_unknown(&self) -> bool {
+        self.timing.report_may_be_lost && !self.timing.is_late && self.exit_code == 0
+    }
+
+    pub(crate) fn metrics(&self) -> String {
         let is_late = self.timing.is_late;
-        let is_up = if is_late { Some(false) } else { exit_code.map(|code| code == 0) };
+        let is_up = if is_late || self.exit_code > 0 {
+            Some(false)
+        } else {
+            (self.last.is_some() && !self.is_unknown()).then_some(true)
+        };
         let values = [
             (UP, "Whether the last run succeeded, and none is overdue.", is_up.map(u64::from)),
             (LATE, "Whether a report is overdue.", Some(is_late.into())),
-            (EXIT_CODE, "Exit code of the last run.", Some(exit_code.unwrap_or(0))),
+            (
+                EXIT_CODE,
+                "Exit code of the last run, or of a failure just before it.",
+                Some(self.exit_code.into()),
+            ),
+            (
+                REPORT_LOST,
+                "Whether an outage of the cluster may have lost its report.",
+                Some(self.is_unknown().into()),
+            ),
             (
                 "watchkeep_job_running",
                 "Whether a run has begun and not ended.",

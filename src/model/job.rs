@@ -16,10 +16,12 @@ use jiff::{civil::DateTime, tz::TimeZone};
 
 /// The label `job` of their series, and the name of their scrape pool.
 pub const POOL: &str = "watchkeep:jobs";
-/// 1 after a successful run, 0 while it is late or has failed; missing until it first reports or is late.
+/// 1 after a successful run, 0 while it is late or has failed; missing while neither is known.
 pub const UP: &str = "watchkeep_job_up";
 pub const LATE: &str = "watchkeep_job_late";
 pub const EXIT_CODE: &str = "watchkeep_job_exit_code";
+/// 1 while it is unknown because an outage of the cluster may have lost its report.
+pub const REPORT_LOST: &str = "watchkeep_job_report_lost";
 
 /// The same two for senders, the jobs that push metrics. Their pool honours the labels of what was pushed.
 pub const SENDER_POOL: &str = "watchkeep:senders";
@@ -90,14 +92,34 @@ enum Recurrence {
 pub struct Runs {
     /// Of the last run, or else when the job was declared.
     pub last_end: UnixMs,
-    /// Of a run that has not ended.
+    /// Of the oldest run that has not ended.
     pub running_since: Option<UnixMs>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Timing {
     pub due: UnixMs,
+    /// It is late after this time.
+    pub deadline: UnixMs,
     pub is_late: bool,
+    /// The cluster had an outage while a report was expected, and none has come since.
+    pub report_may_be_lost: bool,
+}
+
+/// A report that has not come yet.
+#[derive(Clone, Copy)]
+struct Expected {
+    /// The report before it, which shows that the cluster worked then.
+    since: UnixMs,
+    earliest: UnixMs,
+    /// The grace time begins here.
+    due: UnixMs,
+}
+
+impl Expected {
+    const fn end_of_run(start: UnixMs) -> Self {
+        Self { since: start, earliest: start, due: start }
+    }
 }
 
 impl Schedule {
@@ -125,25 +147,41 @@ impl Schedule {
         self.grace_ms
     }
 
-    /// As of `now`. In `outages`, oldest first, the cluster could store no reports: one that was due then is taken
-    /// to have come.
+    /// As of `now`. In `outages`, oldest first, the cluster could store no reports.
     #[must_use]
     pub fn timing(&self, runs: Runs, outages: &[Window], now: UnixMs) -> Timing {
-        let deadline = |from: UnixMs| UnixMs(from.0.saturating_add(self.grace_ms));
-        let earliest = |due: UnixMs| match self.recurrence {
-            Recurrence::Period(_) => due.0.saturating_sub(self.grace_ms),
-            Recurrence::Cron(..) => due.0.saturating_sub(SKEW_MS),
+        let due = self.next(runs.last_end);
+        let early_ms = match self.recurrence {
+            Recurrence::Period(_) => self.grace_ms,
+            Recurrence::Cron(..) => SKEW_MS,
         };
-        let (mut due, mut started) = (self.next(runs.last_end), runs.running_since);
-        for outage in outages.iter().filter(|outage| outage.end > runs.last_end) {
-            let hides_end =
-                started.is_some_and(|at| outage.start <= deadline(at) && outage.end >= at);
-            if hides_end || outage.start <= deadline(due) && outage.end.0 >= earliest(due) {
-                due = self.next(outage.end);
-                started = started.filter(|_| !hides_end);
+        let earliest = UnixMs(due.0.saturating_sub(early_ms));
+        let next_run = Expected { since: runs.last_end, earliest, due };
+        let (mut deadline, mut report_may_be_lost) = (NEVER, false);
+        for expected in runs.running_since.map(Expected::end_of_run).into_iter().chain([next_run]) {
+            let extended = self.deadline(expected, outages);
+            deadline = deadline.min(extended);
+            report_may_be_lost |= extended != self.deadline(expected, &[]);
+        }
+        Timing { due, deadline, is_late: deadline < now, report_may_be_lost }
+    }
+
+    /// By when a run has to end.
+    #[must_use]
+    pub fn run_deadline(&self, start: UnixMs, outages: &[Window]) -> UnixMs {
+        self.deadline(Expected::end_of_run(start), outages)
+    }
+
+    /// Each outage in which the report could have come extends the grace time by its length.
+    fn deadline(&self, expected: Expected, outages: &[Window]) -> UnixMs {
+        let mut deadline = expected.due.0.saturating_add(self.grace_ms);
+        for outage in outages {
+            if outage.start.0 <= deadline && outage.end >= expected.earliest {
+                let length = outage.end.0.saturating_sub(outage.start.max(expected.since).0);
+                deadline = deadline.saturating_add(length);
             }
         }
-        Timing { due, is_late: started.into_iter().chain([due]).any(|from| deadline(from) < now) }
+        UnixMs(deadline)
     }
 
     /// When it is due after a run that ended at `after`.
@@ -240,22 +278,33 @@ mod tests {
     }
 
     #[test]
-    fn an_outage_excuses_only_the_report_that_it_may_have_lost() {
+    fn an_outage_extends_a_deadline_by_its_length_and_excuses_nothing() {
         let nightly = parse("0 2 * * *", "").unwrap();
-        let is_late = |runs, (start, end), now| {
-            nightly.timing(runs, &[Window { start: at(start), end: at(end) }], at(now)).is_late
+        let after = |runs, outages: &[(&str, &str)]| {
+            let outages: Vec<Window> =
+                outages.iter().map(|it| Window { start: at(it.0), end: at(it.1) }).collect();
+            let timing = nightly.timing(runs, &outages, at("02-01T00:00"));
+            assert!(timing.is_late && timing.due == at("01-02T02:00"), "{timing:?}");
+            (timing.deadline, timing.report_may_be_lost)
         };
         let runs = ended("01-01T02:10");
-        assert!(!is_late(runs, ("01-02T02:05", "01-02T02:15"), "01-03T03:00"));
-        assert!(
-            is_late(runs, ("01-02T02:05", "01-02T02:15"), "01-03T03:01"),
-            "the next run counts"
-        );
-        assert!(!is_late(runs, ("01-01T20:00", "01-09T20:00"), "01-10T03:00"));
-        assert!(is_late(runs, ("01-01T20:00", "01-01T22:00"), "01-02T03:01"), "nothing was due");
-        assert!(is_late(runs, ("01-02T04:00", "01-02T05:00"), "01-02T05:01"), "it was late before");
+        let restart = ("01-02T02:05", "01-02T02:15");
+        assert_eq!(after(runs, &[restart]), (at("01-02T03:10"), true));
+        let second = ("01-02T03:05", "01-02T03:07");
+        assert_eq!(after(runs, &[restart, second]), (at("01-02T03:12"), true));
+        assert_eq!(after(runs, &[("01-01T20:00", "01-09T20:00")]), (at("01-10T03:00"), true));
+        let unaffected = (at("01-02T03:00"), false);
+        assert_eq!(after(runs, &[("01-01T20:00", "01-01T22:00")]), unaffected, "nothing was due");
+        assert_eq!(after(runs, &[second]), unaffected, "it was late before");
         let running = Runs { running_since: Some(at("01-01T09:00")), ..runs };
-        assert!(!is_late(running, ("01-01T09:10", "01-01T09:20"), "01-01T12:00"));
+        assert_eq!(after(running, &[("01-01T09:10", "01-01T09:20")]), (at("01-01T10:10"), true));
+    }
+
+    #[test]
+    fn an_outage_before_the_last_report_has_lost_nothing() {
+        let outage = Window { start: at("01-01T01:50"), end: at("01-01T02:00") };
+        let timing = parse("10m", "").unwrap().timing(ended("01-01T02:00"), &[outage], outage.end);
+        assert_eq!((timing.deadline, timing.report_may_be_lost), (at("01-01T03:10"), false));
     }
 
     #[test]

@@ -7,11 +7,14 @@ use crate::harness::{
     wait::{always, eventually},
 };
 use serde_json::{Value, json};
-use std::{fs, process::Output, time::Duration};
-use tokio::process::Command;
+use std::{
+    fs,
+    process::{Output, Stdio},
+    time::Duration,
+};
+use tokio::{io::AsyncReadExt as _, process::Command};
 use watchkeep_base::clock::now;
 use watchkeep_demo::inbox::Inbox;
-use watchkeep_model::UnixMs;
 
 const ADDRESS: &str = "127.0.83.1";
 
@@ -60,7 +63,7 @@ async fn messages_are(inbox: &Inbox, expected: &[&str]) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_job_that_fails_or_never_reports_alerts_and_an_outage_makes_none_late() {
+async fn a_job_that_fails_or_never_reports_alerts_and_a_restart_hides_neither() {
     let dir = home();
     let inbox = Inbox::start(format!("{ADDRESS}:0").parse().unwrap()).await.unwrap();
     let mut plan = Plan::new(&dir.path().join("n1"), ADDRESS);
@@ -111,24 +114,44 @@ async fn a_job_that_fails_or_never_reports_alerts_and_an_outage_makes_none_late(
     ];
     messages_are(&inbox, &all).await;
 
-    // Its run falls into an outage: the command works, and the lost report is not held against it.
-    node.put(&token, "jobs/often", json!({"project": "shop", "schedule": "15s", "grace": "15s"}))
+    // The node is down when one job is due and another fails.
+    node.put(&token, "jobs/often", json!({"project": "shop", "schedule": "10s", "grace": "20s"}))
         .await;
-    let due = UnixMs::parse(status(&node, "often").await["due"].as_str().unwrap()).unwrap();
+    assert_eq!(cli(&node, "run --job often -- true", &[]).await.stderr, b"");
     let plan = node.stop();
-    let unreported = Command::new(program()).args(by_file.split(' ')).output().await.unwrap();
-    assert!(
-        unreported.status.success()
-            && String::from_utf8_lossy(&unreported.stderr).contains("not reported")
-    );
+    let mut failing = Command::new(program())
+        .args(["run", "--job", "backup", "--data-dir"])
+        .arg(plan.data())
+        .args(["--", "sh", "-c", "echo; exit 4"])
+        .stdout(Stdio::piped())
+        .kill_on_drop(true)
+        .spawn()
+        .unwrap();
+    failing.stdout.as_mut().unwrap().read_u8().await.unwrap();
     let node = plan.start();
-    eventually("the next run to be due", PATIENCE, || async {
-        let (_, status) =
-            node.call(&token, "GET", "/api/v1/jobs/often/status", Value::Null).await?;
-        assert_ne!(status["late"], true, "{status} at {}", now());
-        let next = status["due"].as_str().and_then(|it| UnixMs::parse(it).ok());
-        if next.is_some_and(|next| next > due) { Ok(()) } else { Err(status.to_string()) }
-    })
+    assert_eq!(failing.wait().await.unwrap().code(), Some(4));
+    assert_eq!(status(&node, "backup").await["last"]["exit_code"], 4);
+    let lost = "Its report may have been lost while the cluster was down";
+    monitor_is(&node, &token, "often", "unknown", lost).await;
+    monitor_is(&node, &token, "often", "down", "Has not reported in time").await;
+
+    for command in ["false", "true"] {
+        cli(&node, "run --job silent --", &[command]).await;
+    }
+    eventually(
+        "a failure to be notified although a success followed at once",
+        PATIENCE,
+        || async {
+            let is_it = |alert: &Value| {
+                alert["labels"]["alertname"] == "JobFailed"
+                    && alert["labels"]["instance"] == "silent"
+            };
+            let messages = inbox.messages(0);
+            let mut alerts =
+                messages.iter().filter_map(|it| it.body["data"]["alerts"].as_array()).flatten();
+            if alerts.any(is_it) { Ok(()) } else { Err(format!("{messages:?}")) }
+        },
+    )
     .await;
     assert!(!node.plan.log().contains(address.rsplit('/').next().unwrap()));
 }
@@ -165,10 +188,15 @@ async fn a_cluster_without_quorum_makes_no_job_late() {
     })
     .await;
     let _nodes = stopped.map(Plan::start);
-    eventually("the next run to be due", PATIENCE, || async {
+    eventually("its deadline to be extended", PATIENCE, || async {
         let status = status("often").await?;
-        assert_eq!(status["late"], false, "{status} at {}", now());
-        if status["due"] == due { Err(status.to_string()) } else { Ok(()) }
+        assert_eq!(
+            (&status["late"], &status["due"]),
+            (&json!(false), &due),
+            "{status} at {}",
+            now()
+        );
+        if status["report_may_be_lost"] == true { Ok(()) } else { Err(status.to_string()) }
     })
     .await;
 }

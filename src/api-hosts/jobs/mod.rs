@@ -35,15 +35,21 @@ struct JobStatus {
     token: Option<String>,
     /// When the next run is due, without the grace time.
     due: String,
+    /// When it becomes late: the end of the grace time, extended by outages of the cluster.
+    deadline: String,
     /// A report is overdue.
     late: bool,
-    /// Of a run that has not ended.
+    /// It has neither failed nor is it late, but an outage of the cluster may have lost its report.
+    report_may_be_lost: bool,
+    /// Of the oldest run that has not ended.
     running_since: Option<String>,
     /// The last run that ended.
     last: Option<JobReport>,
     /// How long that took, if it reported its start.
     duration_ms: Option<u64>,
     last_success: Option<String>,
+    /// The last run that failed, without its output.
+    last_failure: Option<JobReport>,
     /// The last note, sent to `/log`. Of a sender: why its last refused push was refused.
     log: Option<JobReport>,
 }
@@ -86,11 +92,14 @@ async fn job_status(
         sender,
         token: key.filter(|_| sender),
         due: state.timing.due.to_string(),
+        deadline: state.timing.deadline.to_string(),
         late: state.timing.is_late,
+        report_may_be_lost: state.is_unknown(),
         running_since: state.running_since.map(|at| at.to_string()),
         last: state.last.map(JobReport::from),
         duration_ms: state.duration_ms,
         last_success: state.last_success.map(|at| at.to_string()),
+        last_failure: state.last_failure.map(JobReport::from),
         log: state.log.map(JobReport::from),
     }))
 }

@@ -1,5 +1,6 @@
 //! `watchkeep job` and `watchkeep run`.
 
+mod report;
 mod run;
 
 pub(super) use run::{RunArgs, run};
@@ -38,7 +39,9 @@ pub(super) fn show(common: &Common, args: &JobArgs) -> Outcome {
 
 fn text(status: &Value) -> String {
     let last = &status["last"];
-    let ended = last["at"].as_str().map(|at| format!("{at}, exit code {}", last["exit_code"]));
+    let ended =
+        |run: &Value| Some(format!("{}, exit code {}", run["at"].as_str()?, run["exit_code"]));
+    let lost = "a report may have been lost while the cluster was down";
     let late = if status["late"] == true { " (late)" } else { "" };
     let field = |name: &str| status[name].as_str().map(str::to_owned);
     if status["sender"] == true {
@@ -47,9 +50,12 @@ fn text(status: &Value) -> String {
     let facts = [
         ("address", field("address")),
         ("due", field("due").map(|due| due + late)),
+        ("late after", field("deadline")),
+        ("unknown", (status["report_may_be_lost"] == true).then(|| lost.to_owned())),
         ("running since", field("running_since")),
-        ("last run", Some(ended.unwrap_or_else(|| "none yet".to_owned()))),
+        ("last run", Some(ended(last).unwrap_or_else(|| "none yet".to_owned()))),
         ("last success", field("last_success")),
+        ("last failure", ended(&status["last_failure"]).filter(|_| last["exit_code"] == 0)),
     ];
     let lines = facts.into_iter().filter_map(|(name, value)| Some(format!("{name:<14}{}", value?)));
     // Whoever has the address writes this text, which must not steer the terminal.

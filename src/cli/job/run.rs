@@ -1,14 +1,8 @@
 //! `watchkeep run`: runs a command as if by itself, and reports it. Trouble with a report is only a warning.
 
-use crate::{
-    Common,
-    client::{self, Client},
-    exit::{Outcome, Stop},
-    output,
-};
-use anyhow::{Context as _, anyhow};
+use super::report::Reporter;
+use crate::{Common, client, exit::Outcome, output};
 use clap::Args;
-use reqwest::Method;
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     cell::RefCell,
@@ -16,7 +10,7 @@ use std::{
     ffi::OsString,
     io::{self, Write},
     os::unix::process::ExitStatusExt as _,
-    path::{Path, PathBuf},
+    path::PathBuf,
     process::Stdio,
     time::Duration,
 };
@@ -26,13 +20,9 @@ use tokio::{
     signal::unix::{SignalKind, signal},
     time::timeout,
 };
-use watchkeep_base::text_file;
 
 /// As much as a node keeps.
 const OUTPUT_BYTES: usize = 10_000;
-const START_TIMEOUT: Duration = Duration::from_secs(5);
-/// Longer than a node waits for a quorum.
-const END_TIMEOUT: Duration = Duration::from_secs(40);
 /// A daemon that the command has started may keep its output open for ever.
 const DRAIN: Duration = Duration::from_secs(1);
 /// As a shell says it.
@@ -48,10 +38,10 @@ command's.")]
 pub(crate) struct RunArgs {
     /// Name of the job; needs the node's socket, a login or a token
     #[arg(long, value_name = "NAME", required_unless_present = "address_file")]
-    job: Option<String>,
+    pub(super) job: Option<String>,
     /// File with the job's address instead, one line for each node
     #[arg(long, value_name = "FILE", conflicts_with = "job")]
-    address_file: Option<PathBuf>,
+    pub(super) address_file: Option<PathBuf>,
     /// The program and its arguments
     #[arg(last = true, required = true, value_name = "COMMAND")]
     command: Vec<OsString>,
@@ -60,59 +50,40 @@ pub(crate) struct RunArgs {
 pub(crate) fn run(common: &Common, args: &RunArgs) -> Outcome {
     let code = client::run(async {
         let tail = RefCell::new(VecDeque::new());
-        report(common, args, "start", Vec::new(), START_TIMEOUT).await;
-        let code = execute(&args.command, &tail).await.unwrap_or_else(|error| {
+        let reporter = Reporter::new(common, args);
+        let is_start_pending = reporter.start().await;
+        let mut execution = std::pin::pin!(execute(&args.command, &tail));
+        let executed = tokio::select! {
+            biased;
+            executed = &mut execution => executed,
+            () = reporter.retry_start(), if is_start_pending => execution.await,
+        };
+        let code = executed.unwrap_or_else(|error| {
             let message = format!("{}: {error}", args.command[0].display());
             output::talk(&message);
             tail.borrow_mut().extend(message.bytes());
             CANNOT_START
         });
-        report(common, args, &code.to_string(), tail.take().into(), END_TIMEOUT).await;
+        let output = Vec::from(tail.take());
+        tokio::select! {
+            () = reporter.end(code, &output) => {}
+            Ok(()) = interrupted() => {
+                output::talk("warning: the end of the job was not reported: interrupted");
+            }
+        }
         Ok(code)
     })?;
     std::process::exit(code.into())
 }
 
-async fn report(common: &Common, args: &RunArgs, event: &str, body: Vec<u8>, limit: Duration) {
-    let send = async {
-        let (client, key) = match (&args.address_file, &args.job) {
-            (Some(file), _) => from_file(common, file)?,
-            (None, name) => from_name(common, name.as_deref().unwrap_or_default()).await?,
-        };
-        let path = format!("/ping/{key}/{event}");
-        client.send(Method::POST, &path, |request| request.body(body.clone())).await
-    };
-    let reason = match timeout(limit, send).await {
-        Ok(Ok(_)) => return,
-        Ok(Err(Stop::Failed(error))) => format!("{error:#}"),
-        Ok(Err(Stop::Usage(text))) => text,
-        Err(_) => format!("no response within {} s", limit.as_secs()),
-    };
-    let what = if event == "start" { "start" } else { "end" };
-    output::talk(&format!("warning: the {what} of the job was not reported: {reason}"));
-}
-
-async fn from_name(common: &Common, name: &str) -> Result<(Client, String), Stop> {
-    let client = Client::new(common)?;
-    let status = super::status(&client, name).await?;
-    let key = status["address"].as_str().and_then(|it| it.rsplit('/').next()).map(str::to_owned);
-    Ok((client, key.context("reporting takes the right to change the job")?))
-}
-
-fn from_file(common: &Common, file: &Path) -> Result<(Client, String), Stop> {
-    let text = text_file::read(file).with_context(|| format!("reading {}", file.display()))?;
-    let addresses: Option<Vec<_>> =
-        text.split_whitespace().map(|it| it.rsplit_once("/ping/")).collect();
-    let Some([(_, key), ..]) = addresses.as_deref() else {
-        return Err(anyhow!(
-            "{} must hold addresses like https://NODE:8420/ping/…",
-            file.display()
-        )
-        .into());
-    };
-    let key = key.trim_end_matches('/').to_owned();
-    let servers = addresses.iter().flatten().map(|(server, _)| (*server).to_owned()).collect();
-    Ok((Client::nobody(servers, &client::pin(common.ca.as_deref(), None)?)?, key))
+/// Once the command has run, these signals no longer end this process by themselves.
+async fn interrupted() -> io::Result<()> {
+    let (mut terminate, mut interrupt) =
+        (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
+    tokio::select! {
+        _ = terminate.recv() => Ok(()),
+        _ = interrupt.recv() => Ok(()),
+    }
 }
 
 /// Returns the exit code, which is 128 + the signal for a command that was killed.

@@ -46,7 +46,8 @@ impl Signals {
             up_metrics(&packs).into_iter().map(|metric| (metric.to_owned(), metric.to_owned()));
         let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION]
             .map(|metric| (metric.to_owned(), format!("{metric} and {PROBE_SUCCESS} == 0")));
-        let of_jobs = [job::LATE, job::EXIT_CODE].map(|it| (it.to_owned(), format!("{it} > 0")));
+        let of_jobs = [job::LATE, job::EXIT_CODE, job::REPORT_LOST]
+            .map(|it| (it.to_owned(), format!("{it} > 0")));
         // In other jobs, the exporter often counts every program that has ever run.
         let processes = packs.iter().filter_map(|pack| {
             let metric = pack.monitor.program_label.as_ref().and(pack.monitor.up.clone())?;
@@ -93,6 +94,11 @@ impl Signals {
         if let Some(success) = get(PROBE_SUCCESS) {
             let is_up = success > 0.0;
             return Some(Signal { pack: None, is_up, failure: (!is_up).then(|| failure(&get)) });
+        }
+        if get(job::REPORT_LOST).is_some() {
+            let pack = packs.iter().find(|it| it.monitor.up.as_deref() == Some(job::UP));
+            let failure = Some(ProbeFailure::JobReportLost);
+            return Some(Signal { pack: pack.map(|it| &**it), is_up: false, failure });
         }
         let of_pack = packs.iter().find_map(|pack| {
             let is_up = get(pack.monitor.up.as_deref()?)? > 0.0;

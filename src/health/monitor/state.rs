@@ -40,6 +40,8 @@ pub enum ProbeFailure {
     JobLate,
     /// The exit code.
     JobFailed(f64),
+    /// Perhaps, in an outage of the cluster.
+    JobReportLost,
 }
 
 /// Why a monitor is in its state.
@@ -62,7 +64,10 @@ impl Reason<'_> {
     #[must_use]
     pub const fn state(&self) -> State {
         match self {
-            Self::NoPrometheus | Self::NotChecked | Self::ProberUnreachable => State::Unknown,
+            Self::NoPrometheus
+            | Self::NotChecked
+            | Self::ProberUnreachable
+            | Self::ProbeFailed(ProbeFailure::JobReportLost) => State::Unknown,
             Self::ScrapeFailed | Self::ProbeFailed(_) | Self::ServerUnreachable => State::Down,
             Self::Alert(_) => State::Degraded,
             Self::AlertsUnknown | Self::Responding => State::Up,

@@ -32,6 +32,10 @@ impl Status<'_> {
             Reason::ProbeFailed(ProbeFailure::JobLate) => {
                 ("Has not reported in time", "没有按时报告")
             }
+            Reason::ProbeFailed(ProbeFailure::JobReportLost) => (
+                "Its report may have been lost while the cluster was down",
+                "它的报告可能在集群停机期间丢失",
+            ),
             Reason::ProbeFailed(ProbeFailure::JobFailed(code)) => {
                 return pick((
                     &format!("Failed with exit code {code}"),

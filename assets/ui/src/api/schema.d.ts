@@ -5254,6 +5254,8 @@ export interface components {
         JobStatus: {
             /** @description What the job calls; only for who may change the job. Every node takes it. */
             address?: string | null;
+            /** @description When it becomes late: the end of the grace time, extended by outages of the cluster. */
+            deadline: string;
             /** @description When the next run is due, without the grace time. */
             due: string;
             /**
@@ -5262,11 +5264,14 @@ export interface components {
              */
             duration_ms?: number | null;
             last?: components["schemas"]["JobReport"] | null;
+            last_failure?: components["schemas"]["JobReport"] | null;
             last_success?: string | null;
             /** @description A report is overdue. */
             late: boolean;
             log?: components["schemas"]["JobReport"] | null;
-            /** @description Of a run that has not ended. */
+            /** @description It has neither failed nor is it late, but an outage of the cluster may have lost its report. */
+            report_may_be_lost: boolean;
+            /** @description Of the oldest run that has not ended. */
             running_since?: string | null;
             /** @description It pushes metrics: below `address`, to `/write` or `/metrics/job/NAME`. */
             sender: boolean;
@@ -25848,7 +25853,10 @@ export interface operations {
     };
     ping: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Id of the run, such as a UUID: the same in its start and its end */
+                rid?: string;
+            };
             header?: never;
             path: {
                 /** @description From the job's `address` */
@@ -25889,7 +25897,10 @@ export interface operations {
     };
     post_ping: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Id of the run, such as a UUID: the same in its start and its end */
+                rid?: string;
+            };
             header?: never;
             path: {
                 /** @description From the job's `address` */
@@ -25944,7 +25955,10 @@ export interface operations {
     };
     ping_event: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Id of the run, such as a UUID: the same in its start and its end */
+                rid?: string;
+            };
             header?: never;
             path: {
                 /** @description From the job's `address` */
@@ -25987,7 +26001,10 @@ export interface operations {
     };
     post_ping_event: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Id of the run, such as a UUID: the same in its start and its end */
+                rid?: string;
+            };
             header?: never;
             path: {
                 /** @description From the job's `address` */

@@ -79,6 +79,35 @@ async fn a_run_lasts_from_its_start_to_its_failure() {
 }
 
 #[tokio::test]
+async fn a_good_run_hides_neither_a_hung_one_nor_a_failure() {
+    let site = site().await;
+    let olga = site.cookie("olga").await;
+    site.put(Kind::Project, "shop", json!({})).await;
+    site.put(Kind::Job, "backup", json!({"project": "shop", "schedule": "1d"})).await;
+    let status =
+        async || site.call(&olga, "GET", "/api/v1/jobs/backup/status", Value::Null).await.json();
+    let address = status().await["address"].as_str().unwrap().to_owned();
+    let report = async |ending: &str| {
+        let request =
+            Request::post(format!("{}{ending}", &address[address.find("/ping/").unwrap()..]));
+        assert_eq!(send(&site.router, request.body(Body::empty()).unwrap()).await.status, 200);
+        status().await
+    };
+    let hung = report("/start?rid=hung").await["running_since"].clone();
+    assert!(hung.is_string());
+    report("/7?rid=bad").await;
+    report("/start?create=1&rid=GOOD").await;
+    let after = report("?rid=good").await;
+    assert!(after["running_since"] == hung && after["duration_ms"].is_u64(), "{after}");
+    assert_eq!(
+        (&after["last"]["exit_code"], &after["last_failure"]["exit_code"]),
+        (&json!(0), &json!(7))
+    );
+    assert_eq!(report("/0?rid=hung").await["running_since"], Value::Null);
+    assert!(report("/start?rid=../end&rid=").await["last"].is_object(), "an id names no other row");
+}
+
+#[tokio::test]
 async fn a_tenant_writes_only_the_jobs_of_its_project() {
     let tenants = Tenants::new().await;
     let job = |project: &str| json!({"project": project, "schedule": "1h"});

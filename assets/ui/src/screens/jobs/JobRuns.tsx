@@ -18,7 +18,8 @@ import { SenderPushes } from "./SenderPushes";
 export default function JobRuns({ name, paused }: { name: string; paused: boolean }) {
   const { t, i18n } = useTranslation();
   const query = useQuery({ ...jobStatus(name), enabled: !paused });
-  const { address, due, running_since, last, duration_ms, last_success, log } = query.data ?? {};
+  const { address, due, deadline, running_since, last, duration_ms, last_success, last_failure, log } =
+    query.data ?? {};
   const time = (at: string | null | undefined) => (at ? clock(at, i18n.language) : undefined);
   const facts: [string, ReactNode][] = [
     [t("jobs.running_since"), time(running_since)],
@@ -26,7 +27,9 @@ export default function JobRuns({ name, paused }: { name: string; paused: boolea
     [t("jobs.exit_code"), last?.exit_code],
     [t("jobs.duration"), duration_ms == null ? undefined : duration(duration_ms / 1000, i18n.language)],
     [t("jobs.last_success"), last?.exit_code ? time(last_success) : undefined],
+    [t("jobs.last_failure"), last?.exit_code ? undefined : time(last_failure?.at)],
     [t("jobs.due"), time(due)],
+    [t("jobs.deadline"), time(deadline)],
   ];
   return (
     <Card title={t(query.data?.sender ? "jobs.pushes" : "jobs.runs")}>
@@ -35,6 +38,7 @@ export default function JobRuns({ name, paused }: { name: string; paused: boolea
       {query.data?.sender ? <SenderPushes status={query.data} /> : null}
       {query.data && !query.data.sender ? (
         <Stack gap="sm">
+          {query.data.report_may_be_lost ? <Text size="sm">{t("jobs.lost")}</Text> : null}
           <Facts facts={facts.filter(([, value]) => value !== undefined)} />
           <Output label={t("jobs.output")} text={last?.output} />
           <Output label={t("jobs.log")} text={log?.output} />

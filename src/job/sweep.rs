@@ -1,0 +1,56 @@
+//! Deletes the rows of jobs that are gone, and moves what a clock that was ahead has dated to the present.
+
+use crate::{
+    report::{PREFIX, Report, key},
+    runs::declared_row,
+};
+use std::time::Duration;
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState};
+use watchkeep_store::{
+    Store,
+    command::{Change, Command, Precondition, Space},
+};
+
+const MAX_ROWS: usize = 1_000_000;
+const WRITE_DEADLINE: Duration = Duration::from_secs(10);
+/// The clocks of the nodes may differ by so much.
+const SKEW_MS: u64 = 60_000;
+
+pub(crate) async fn run(store: &Store, now: UnixMs) -> anyhow::Result<()> {
+    // The rows first: a job that has one was declared before.
+    let rows = store.rows(Space::Job, PREFIX.as_bytes(), MAX_ROWS)?;
+    let state = store.state();
+    let (mut unchanged, mut changes) = (Vec::new(), Vec::new());
+    for (key, revision, value) in &rows {
+        if let Some(change) = correction(&state, key, value, now) {
+            unchanged.push(Precondition::Row(Space::Job, key.clone(), Some(*revision)));
+            changes.push(change);
+        }
+    }
+    for job in state.of(Kind::Job).filter(|job| job.created.since(now) > SKEW_MS) {
+        let (name, row) = (job.name.as_str(), declared_row(job));
+        if store.row(Space::Job, key(name, &row).as_bytes())?.is_none() {
+            changes.push(Report::at(now).put(name, &row)?);
+        }
+    }
+    if !changes.is_empty() {
+        let command = Command::new("system", "sweeping the reports of jobs", unchanged, changes)?;
+        store.write(command, WRITE_DEADLINE).await?;
+    }
+    Ok(())
+}
+
+pub(crate) fn correction(
+    state: &DeclaredState,
+    key: &[u8],
+    value: &[u8],
+    now: UnixMs,
+) -> Option<Change> {
+    let (job, row) = str::from_utf8(key).ok()?.strip_prefix(PREFIX)?.split_once('/')?;
+    if state.get(Kind::Job, job).is_none() {
+        return Some(Change::DeleteRow(Space::Job, key.to_vec().into()));
+    }
+    // The groups of a sender are no reports, and do not parse.
+    let report: Report = serde_json::from_slice(value).ok()?;
+    (report.at.since(now) > SKEW_MS).then(|| Report { at: now, ..report }.put(job, row).ok())?
+}
