@@ -38,24 +38,24 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "{{ $labels.exporter }} on {{ $labels.instance }}: {{ with printf `watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
-              zh: "{{ $labels.instance }} 上的 {{ $labels.exporter }}：{{ with printf `watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
+              en: "{{ $labels.exporter }} on {{ $labels.instance }}: {{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
+              zh: "{{ $labels.instance }} 上的 {{ $labels.exporter }}：{{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
         - alert: CheckWarning
           expr: watchkeep_check_state{job="agent_check"} == 1
           for: 3m
           labels: {severity: warning}
           annotations:
             summary:
-              en: "{{ $labels.exporter }} on {{ $labels.instance }}: {{ with printf `watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
-              zh: "{{ $labels.instance }} 上的 {{ $labels.exporter }}：{{ with printf `watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
+              en: "{{ $labels.exporter }} on {{ $labels.instance }}: {{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
+              zh: "{{ $labels.instance }} 上的 {{ $labels.exporter }}：{{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
         - alert: CheckUnknown
           expr: watchkeep_check_state{job="agent_check"} == 3
           for: 3m
           labels: {severity: warning}
           annotations:
             summary:
-              en: "{{ $labels.exporter }} on {{ $labels.instance }} has no result: {{ with printf `watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
-              zh: "{{ $labels.instance }} 上的 {{ $labels.exporter }} 没有结果：{{ with printf `watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
+              en: "{{ $labels.exporter }} on {{ $labels.instance }} has no result: {{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
+              zh: "{{ $labels.instance }} 上的 {{ $labels.exporter }} 没有结果：{{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
   - kind: dashboard
     name: check
     spec:
@@ -96,6 +96,13 @@ shared:
           fieldConfig: {defaults: {unit: short, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{exporter}} {{instance}}', expr: 'increase(watchkeep_check_log_matches_total{instance=~"$instance"}[$__rate_interval])'}
+
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 11
+    patches:
+      - old: 'watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter |'
+        new: 'watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter |'
 
 tests:
   - name: each state has its alert, with the check's text

@@ -33,16 +33,16 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "The container engine on {{ $labels.instance }} does not respond: {{ with printf `watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
-              zh: "{{ $labels.instance }} 上的容器引擎没有响应：{{ with printf `watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
+              en: "The container engine on {{ $labels.instance }} does not respond: {{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
+              zh: "{{ $labels.instance }} 上的容器引擎没有响应：{{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
         - alert: ContainersNotRead
           expr: watchkeep_check_state{job="agent_containers"} == 3
           for: 3m
           labels: {severity: warning}
           annotations:
             summary:
-              en: "The containers on {{ $labels.instance }} are not read: {{ with printf `watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
-              zh: "无法读取 {{ $labels.instance }} 上的容器：{{ with printf `watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
+              en: "The containers on {{ $labels.instance }} are not read: {{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
+              zh: "无法读取 {{ $labels.instance }} 上的容器：{{ with printf `watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter | query }}{{ . | first | label `text` }}{{ end }}"
         - alert: ContainerStopped
           expr: container_stopped{job="agent_containers"} == 1
           for: 2m
@@ -121,6 +121,13 @@ shared:
           fieldConfig: {defaults: {unit: none, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{name}} {{instance}}', expr: 'container_restarts_total{job="agent_containers",instance=~"$instance"}'}
+
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 11
+    patches:
+      - old: 'watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter |'
+        new: 'watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter |'
 
 tests:
   - name: each rule fires

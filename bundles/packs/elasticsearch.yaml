@@ -87,7 +87,7 @@ shared:
           # Without an elected master, a node responds, but not with the cluster's health.
           expr: >-
             elasticsearch_scrape_success{collector="cluster-info"} == 1
-            unless on (instance, exporter) elasticsearch_cluster_health_status
+            unless on (project, instance, exporter) elasticsearch_cluster_health_status
           for: 5m
           labels: {severity: critical}
           annotations:
@@ -193,6 +193,13 @@ shared:
           fieldConfig: {defaults: {unit: percentunit, min: 0}}
           targets:
             - {refId: A, legendFormat: '{{instance}} {{mount}}', expr: '1 - elasticsearch_filesystem_data_available_bytes{project=~"$project",instance=~"$instance"} / elasticsearch_filesystem_data_size_bytes'}
+
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 11
+    patches:
+      - old: 'on (instance, exporter)'
+        new: 'on (project, instance, exporter)'
 
 tests:
   - name: a healthy node

@@ -67,7 +67,7 @@ shared:
             summary: {en: "MongoDB on {{ $labels.instance }} cannot be reached", zh: "{{ $labels.instance }} 上的 MongoDB 无法连接"}
         - alert: MongodbNotRead
           # Anybody may ping it.
-          expr: mongodb_up{job="mongodb_exporter"} == 1 unless on (instance, exporter) mongodb_ss_uptime
+          expr: mongodb_up{job="mongodb_exporter"} == 1 unless on (project, instance, exporter) mongodb_ss_uptime
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -77,7 +77,7 @@ shared:
         - alert: MongodbNoPrimary
           expr: >-
             count without (member_idx, member_state, rs_state) (mongodb_rs_members_health)
-            unless on (instance, exporter) mongodb_rs_members_health{member_state="PRIMARY"} == 1
+            unless on (project, instance, exporter) mongodb_rs_members_health{member_state="PRIMARY"} == 1
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -95,7 +95,7 @@ shared:
               zh: "{{ $labels.instance }} 上的主节点无法连接 {{ $labels.member_idx }}"
         - alert: MongodbReplicationLag
           expr: >-
-            (mongodb_rs_members_optimeDate{rs_state="1",member_state="PRIMARY"}
+            (max without (member_idx, member_state) (mongodb_rs_members_optimeDate{member_state="PRIMARY",rs_state="1"})
             - ignoring (member_idx, member_state) group_right () mongodb_rs_members_optimeDate{member_state="SECONDARY"}) / 1000 > 60
           for: 5m
           labels: {severity: warning}
@@ -172,6 +172,15 @@ shared:
           fieldConfig: {defaults: {unit: ms, min: 0}}
           targets:
             - {refId: A, legendFormat: '{{member_idx}}', expr: 'mongodb_rs_members_optimeDate{rs_state="1",member_state="PRIMARY",project=~"$project",instance=~"$instance"} - ignoring (member_idx, member_state) group_right () mongodb_rs_members_optimeDate{member_state="SECONDARY"}'}
+
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 11
+    patches:
+      - old: 'on (instance, exporter)'
+        new: 'on (project, instance, exporter)'
+      - old: '(mongodb_rs_members_optimeDate{rs_state="1",member_state="PRIMARY"}'
+        new: '(max without (member_idx, member_state) (mongodb_rs_members_optimeDate{member_state="PRIMARY",rs_state="1"})'
 
 tests:
   - name: a healthy primary with an arbiter, and a server without replication

@@ -27,7 +27,7 @@ own:
           # A machine that is down has no metrics to tell it by. So it is known by the jobs that hosts and pasted lists
           # get, by its metrics of the last day, and after that day by this alert. Nodes have WatchkeepNodeDown.
           expr: &host_down >-
-            up{job!="watchkeep"} == 0 and on (job, instance) (
+            up{job!="watchkeep"} == 0 and on (project, job, instance) (
             up{job=~"node|node_exporter"}
             or last_over_time(node_uname_info{job!~"node|node_exporter"}[1d])
             or last_over_time(ALERTS{alertname="HostDown", job!~"node|node_exporter"}[1d])
@@ -113,6 +113,10 @@ updates:
           en: "The processors of {{ $labels.instance }} are {{ $value | humanize }}% busy"
           zh: "{{ $labels.instance }} 的 CPU 使用率为 {{ $value | humanize }}%"
         new: *host_cpu_busy
+  - edition: 11
+    patches:
+      - old: 'and on (job, instance) ('
+        new: 'and on (project, job, instance) ('
 
 tests:
   - name: nothing fires where all is well
@@ -202,10 +206,11 @@ manual:
     # Linux machines
 
     Every [host](hosts.md) is measured from the moment it enrols; its graphs are on its page, and all
-    together on the dashboard *Machines*. This pack adds the alerts:
+    together on the dashboard *Machines*. These alerts [come with the first machine](monitor.md#alerts-come-with-the-monitors).
+    The first command adds them where they are missing; the second sets other numbers, unless you have edited the rules:
 
     ```
-    watchkeep monitor node
+    watchkeep monitor node --add-alerts
     watchkeep monitor node --set disk=5 --set memory=8
     ```
 
@@ -220,10 +225,10 @@ manual:
   zh: |
     # Linux 主机
 
-    每台[主机](hosts.md)接入后就会开始采集，图表在主机自己的页面和 *主机* 仪表盘上。这个监控包会添加相应的告警：
+    每台[主机](hosts.md)接入后就会开始采集，图表在主机自己的页面和 *主机* 仪表盘上。这些告警会[随第一台主机添加](monitor.md#告警随监控项添加)。第一条命令在告警缺失时添加它们；如果规则未被修改过，第二条命令可以设置其他数值：
 
     ```
-    watchkeep monitor node
+    watchkeep monitor node --add-alerts
     watchkeep monitor node --set disk=5 --set memory=8
     ```
 

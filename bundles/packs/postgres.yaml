@@ -96,7 +96,7 @@ shared:
             max without (server, slot_name, state, pid)
             (max_over_time(pg_stat_replication_pg_wal_lsn_diff{application_name!~"pg_.+_sync_.+"}[1h]))
             unless max without (server, slot_name, state, pid) (pg_stat_replication_pg_wal_lsn_diff)
-            and on (instance, exporter) pg_up == 1
+            and on (project, instance, exporter) pg_up == 1
           for: 5m
           labels: {severity: critical}
           annotations:
@@ -243,6 +243,13 @@ shared:
           fieldConfig: {defaults: {unit: s, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'max by (instance) (pg_replication_lag_seconds{project=~"$project",instance=~"$instance"} and pg_replication_is_replica == 1)'}
+
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 11
+    patches:
+      - old: 'on (instance, exporter)'
+        new: 'on (project, instance, exporter)'
 
 tests:
   - name: nothing fires where all is well

@@ -36,12 +36,13 @@ shared:
       rules:
         - alert: ProcessGone
           # The exporter knows only what it has seen: nothing of what did not come back with the machine.
+          # The machine may belong to another project than its programs.
           expr: >-
             namedprocess_namegroup_num_procs == 0
             or last_over_time(namedprocess_namegroup_num_procs[1d]) * 0
             unless namedprocess_namegroup_num_procs
-            and on (instance, exporter) up{job="process_exporter"} == 1
-            and on (instance) (time() - node_boot_time_seconds < 86400)
+            and on (project, instance, exporter) up{job="process_exporter"} == 1
+            and on (instance) (time() - node_boot_time_seconds{project=~".*"} < 86400)
           for: 2m
           labels: {severity: critical}
           annotations:
@@ -124,6 +125,15 @@ shared:
           fieldConfig: {defaults: {unit: none, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{instance}} {{groupname}}', expr: 'sum by (instance, groupname) (namedprocess_namegroup_open_filedesc{project=~"$project",instance=~"$instance"})'}
+
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 11
+    patches:
+      - old: 'on (instance, exporter)'
+        new: 'on (project, instance, exporter)'
+      - old: '(time() - node_boot_time_seconds < 86400)'
+        new: '(time() - node_boot_time_seconds{project=~".*"} < 86400)'
 
 tests:
   - name: nothing fires where all is well

@@ -73,7 +73,7 @@ shared:
           # A cache that makes room by itself is full by design.
           expr: >-
             redis_memory_used_bytes / (redis_memory_max_bytes > 0) > 0.9
-            and on (instance, exporter) redis_instance_info{maxmemory_policy="noeviction"}
+            and on (project, instance, exporter) redis_instance_info{maxmemory_policy="noeviction"}
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -203,6 +203,13 @@ shared:
           fieldConfig: {defaults: {unit: none, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (redis_connected_clients{project=~"$project",instance=~"$instance"})'}
+
+# For clusters that declared this pack with an earlier release.
+updates:
+  - edition: 11
+    patches:
+      - old: 'on (instance, exporter)'
+        new: 'on (project, instance, exporter)'
 
 tests:
   - name: nothing fires where all is well

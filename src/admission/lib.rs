@@ -21,6 +21,7 @@ pub mod code;
 pub mod document;
 pub mod field_error;
 pub mod kept_fault;
+pub mod pack_alerts;
 pub mod packs;
 pub mod plan;
 pub mod programs;

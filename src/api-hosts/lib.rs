@@ -10,6 +10,7 @@ mod http_sd;
 mod install;
 mod install_windows;
 mod jobs;
+mod pack_alerts;
 mod pack_list;
 mod pack_update;
 mod packs;
@@ -31,6 +32,7 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         install::routes,
         install_windows::routes,
         jobs::routes,
+        pack_alerts::routes,
         pack_list::routes,
         pack_update::routes,
         packs::routes,

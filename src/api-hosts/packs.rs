@@ -12,7 +12,10 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{
-    Delete, Expect, Put, Request, authorize::may_touch, packs::OfferedPacks,
+    Delete, Expect, Put, Request,
+    authorize::may_touch,
+    pack_alerts::{self, Record},
+    packs::OfferedPacks,
 };
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
@@ -24,7 +27,9 @@ use watchkeep_model::{
     resource::{Declared, Key},
 };
 use watchkeep_notify::secret::SecretError;
-use watchkeep_pack::{self as pack, Declaration, InputValue, PACK, Pack, SERVICE};
+use watchkeep_pack::{
+    self as pack, Declaration, InputValue, MONITOR_KINDS, PACK, Pack, Packs, SERVICE,
+};
 use watchkeep_protocol::problem::ProblemItem;
 use watchkeep_store::command::Change;
 use watchkeep_web::{
@@ -32,7 +37,7 @@ use watchkeep_web::{
     apply::{self, Applied},
     change::{self, Author},
     context::INDEX,
-    deps::Deps,
+    deps::{Deps, WRITE_DEADLINE},
     error::Problem,
     extract::{Path, Query, ScopedDeps, SecretJson, flag},
     preferences,
@@ -49,10 +54,10 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct MonitorQuery {
     /// `true`: says what would happen, writes nothing.
-    dry_run: Option<String>,
+    pub(super) dry_run: Option<String>,
     /// `en` or `zh`, for texts of alerts and graphs; else the account's, else the browser's.
     #[param(value_type = Option<String>)]
-    language: Option<Language>,
+    pub(super) language: Option<Language>,
 }
 
 /// A form that is filled in. Never printed.
@@ -108,6 +113,10 @@ async fn monitor(
     let labels = [(PACK.to_owned(), pack.name.to_string())].into();
     let definition = offered.undeclared(pack.name.as_str()).cloned();
     declaration.shared.extend(definition.map(|it| Declared { labels, ..it }));
+    if !dry_run {
+        // The leader may just have added the pack's alerts.
+        deps.store.barrier(WRITE_DEADLINE).await?;
+    }
     refuse_second_copy(&deps.state(), pack, &service)?;
     let mut batch = author.request(&format!("monitors {service}"));
     if !dry_run {
@@ -116,18 +125,27 @@ async fn monitor(
     }
     let shared = shared(&deps.whole(), pack, declaration.shared, identity)?;
     let unknown = unknown_hosts(&deps.whole(), &declaration.own);
-    let own = declaration.own.into_iter().map(Put::new);
-    let own = own.map(|put| Put { expect: Expect::Absent, ..put });
+    let own = declaration.own.into_iter().map(|it| own_put(&deps.whole(), pack, it));
     batch.puts = own.chain(shared).collect();
+    let has_no_alerts = pack_alerts::withhold(&deps.store, pack, &mut batch.puts)?;
+    if batch.puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
+        batch.rows.push(Record::Added.put(pack));
+    }
     if !unknown.is_empty() {
         // Authorization comes first: only who may declare the exporter learns which hosts exist.
         change::foresee(&deps, &author, batch).await?;
         return Err(Problem::invalid(unknown));
     }
-    let outcome = match dry_run {
+    let mut outcome = match dry_run {
         true => change::foresee(&deps, &author, batch).await?,
         false => change::submit(&deps, &author, batch).await?,
     };
+    outcome.warnings.extend(has_no_alerts.then(|| {
+        let pack = &pack.name;
+        format!(
+            "the alerts of {pack} are not set up: `watchkeep monitor {pack} --add-alerts` adds them"
+        )
+    }));
     let index = outcome.written.as_ref().map(|written| written.index.to_string());
     let applied = apply::applied(&deps, dry_run, index.clone(), outcome).await?;
     let answer = axum::Json(MonitorOutcome { service: service.to_string(), applied });
@@ -142,6 +160,25 @@ pub(super) fn find<'p>(offered: &'p OfferedPacks, name: &str) -> Result<&'p Pack
         let shown: String = name.chars().take(80).collect();
         Problem::missing(format!("pack `{shown}`"))
     })
+}
+
+/// An object of a new service must be new. The exception are a pack's alerts with their defaults, which the leader adds
+/// by itself at any moment: the form replaces them.
+fn own_put(state: &DeclaredState, pack: &Pack, declared: Declared) -> Put {
+    let is_it = |it: &Declared| it.kind == declared.kind && it.name == declared.name;
+    let defaults = [Language::En, Language::Zh].into_iter().filter_map(|it| pack.alerts(it).ok());
+    let defaults: Vec<Declared> = defaults.flatten().filter(is_it).collect();
+    let is_default = |stored: &Resource| {
+        defaults
+            .iter()
+            .any(|it| it.labels == stored.labels && it.spec["rules"] == stored.spec["rules"])
+    };
+    let expect = match state.get(declared.kind, declared.name.as_str()) {
+        None if !defaults.is_empty() => Expect::Any,
+        Some(stored) if is_default(stored) => Expect::Revision(stored.revision),
+        _ => Expect::Absent,
+    };
+    Put { expect, ..Put::new(declared) }
 }
 
 /// The same rules under another name would send every alert twice.
@@ -237,7 +274,10 @@ fn shared(
     for declared in shared {
         let key = Key { kind: declared.kind, name: declared.name.clone() };
         let Some(there) = state.get(key.kind, key.name.as_str()) else {
-            puts.push(Put { expect: Expect::Absent, ..Put::new(declared) });
+            // The leader may add the same alerts at this moment.
+            let is_alerts = matches!(key.kind, Kind::RuleGroup | Kind::Inhibition);
+            let expect = if is_alerts { Expect::Any } else { Expect::Absent };
+            puts.push(Put { expect, ..Put::new(declared) });
             continue;
         };
         if there.labels.get(PACK).map(String::as_str) != Some(pack.name.as_str()) {
@@ -265,7 +305,7 @@ pub(crate) struct StopQuery {
     dry_run: Option<String>,
 }
 
-/// Stop monitoring something: all that was declared for it goes, and with the last one of a pack what they
+/// Stop monitoring something: all that was declared for it goes, and with the last monitor of a pack what they
 /// shared.
 #[utoipa::path(delete, path = "/api/v1/packs/{pack}/services/{service}", tag = "packs",
     params(("pack" = String, Path, description = "Name of the pack"),
@@ -283,7 +323,7 @@ async fn stop_monitoring(
     let (parts, _) = request.into_parts();
     let author = Author::of(identity, &parts)?;
     // Whoever has just declared it may have done so on another node.
-    deps.store.barrier(watchkeep_web::deps::WRITE_DEADLINE).await?;
+    deps.store.barrier(WRITE_DEADLINE).await?;
     let offered = OfferedPacks::read(&deps.store)?;
     let pack = find(&offered, &pack)?;
     let seen = services(&deps.state());
@@ -295,15 +335,18 @@ async fn stop_monitoring(
     let state = deps.whole();
     let mut going: BTreeSet<Key> = own.iter().cloned().collect();
     let of_pack = services(&state).remove(pack.name.as_str()).unwrap_or_default();
-    if of_pack.len() == 1 {
+    let is_last = !has_other_monitors(&state, &offered.packs, pack, &going);
+    if of_pack.len() == 1 && (is_last || pack.is_single()) {
         let left = unused(&state, pack, &going);
         going.extend(
             left.into_iter().filter(|key| may_touch(&state, key, &author.identity).is_ok()),
         );
     }
+    let takes_rules = going.iter().any(|key| key.kind == Kind::RuleGroup);
     let deletes = going.into_iter().map(|key| Delete { key, expect: Expect::Any }).collect();
     let why = format!("no longer monitors {service}");
-    let request = Request { deletes, ..author.request(&why) };
+    let mut request = Request { deletes, ..author.request(&why) };
+    request.rows.extend((is_last && takes_rules).then(|| Record::remove(pack)));
     if dry_run {
         let outcome = change::foresee(&deps, &author, request).await?;
         let applied = apply::applied(&deps, true, None, outcome).await?;
@@ -316,6 +359,18 @@ async fn stop_monitoring(
         }
         None => StatusCode::NO_CONTENT.into_response(),
     })
+}
+
+/// Whether the pack has monitors beside `going`, however they were declared.
+fn has_other_monitors(
+    state: &DeclaredState,
+    packs: &Packs,
+    pack: &Pack,
+    going: &BTreeSet<Key>,
+) -> bool {
+    let objects = MONITOR_KINDS.into_iter().flat_map(|kind| state.of(kind));
+    let staying = objects.filter(|object| !going.contains(&object.key()));
+    packs.in_use(staying.map(|it| (it.kind, &*it.spec))).contains_key(pack.name.as_str())
 }
 
 /// What the services of a pack shared and nobody refers to once `going` are gone.

@@ -13,6 +13,8 @@ use watchkeep_api_cluster::status::has_quorum;
 use watchkeep_backup::schedule::Schedule;
 use watchkeep_base::clock::now;
 use watchkeep_discovery::rows::HELD;
+use watchkeep_health::failing_rules::FailingRules;
+use watchkeep_model::label::Labels;
 use watchkeep_notify as notify;
 use watchkeep_store::Store;
 use watchkeep_telemetry::metrics::{Family, Metrics, configs, processes, refusals, to_f64};
@@ -45,6 +47,8 @@ pub fn of(
     });
     let lists = store.clone();
     metrics.view(move || vec![held_lists(&lists)]);
+    let groups = store.clone();
+    metrics.view(move || vec![failing_groups(&groups)]);
     let backups = store.clone();
     metrics.view(move || backup_age(&backups));
     let (_, timed) = source.parts();
@@ -128,6 +132,31 @@ fn held_lists(store: &Store) -> Family {
         help: "1 for each list that leaves out too much and changes nothing until somebody lets it pass",
         counter: false,
         samples: held.map(|fault| (vec![("list", fault.object)], 1.0)).collect(),
+    }
+}
+
+/// `WatchkeepRulesFailing` turns the labels `group_…` into the dimensions of its alert.
+fn failing_groups(store: &Store) -> Family {
+    const LABELS: [&str; 6] = [
+        "group_department",
+        "group_project",
+        "group_owner",
+        "group_system",
+        "group_module",
+        "group_environment",
+    ];
+    let sample = |(group, project): (&str, Labels)| {
+        let label =
+            |name: &'static str| Some((name, project.get(name.strip_prefix("group_")?)?.clone()));
+        let labels = LABELS.into_iter().filter_map(label).chain([("rule_group", group.to_owned())]);
+        (labels.collect(), 1.0)
+    };
+    let failing = FailingRules::read(store);
+    Family {
+        name: "watchkeep_rule_group_failing",
+        help: "1 for each rule group that has begun to fail to evaluate",
+        counter: false,
+        samples: failing.alerting(&store.state()).into_iter().map(sample).collect(),
     }
 }
 

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use tokio::task::JoinSet;
 use watchkeep_base::shutdown::Shutdown;
-use watchkeep_health::Replicas;
+use watchkeep_health::{Replicas, failing_rules};
 use watchkeep_model::NodeId;
 use watchkeep_observe::{metadata::Metadata, prometheus::Prometheus, rules::Watcher};
 use watchkeep_peer::cluster::Cluster;
 use watchkeep_store::Store;
 
-/// Both run until the end.
+/// They run until the end.
 pub(super) fn start(
     cluster: Arc<dyn Cluster>,
     node: NodeId,
@@ -20,6 +20,8 @@ pub(super) fn start(
     let prometheus: Arc<dyn Prometheus> = Arc::new(Replicas { cluster, me: node });
     let metadata = Metadata::default();
     tasks.spawn(metadata.clone().follow(prometheus.clone(), shutdown.clone()));
+    let failing = failing_rules::Watcher { store: store.clone(), prometheus: prometheus.clone() };
+    tasks.spawn(failing.run(shutdown.clone()));
     tasks.spawn(Watcher { node, store, prometheus }.run(shutdown.clone()));
     metadata
 }

@@ -35,7 +35,7 @@ use tokio::{
     task::JoinSet,
 };
 use watchkeep_access as access;
-use watchkeep_admission::Admission;
+use watchkeep_admission::{Admission, pack_alerts};
 use watchkeep_backup::copies::{Copies, LocalCopies};
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_bundle::{Item, Trust};
@@ -263,6 +263,7 @@ impl Node {
         tasks.spawn(puller.run(self.shutdown.clone()));
         let finder = Finder { store: self.store.clone(), admission: admission.clone() };
         tasks.spawn(finder.run(self.shutdown.clone()));
+        tasks.spawn(pack_alerts::Keeper(admission.clone()).run(self.shutdown.clone()));
         let settler = Settler { store: self.store.clone(), fleet: Arc::new(view.clone()) };
         tasks.spawn(settler.run(self.shutdown.clone()));
         let summaries = Summaries {

@@ -63,6 +63,10 @@ pub(super) struct MonitorArgs {
     #[arg(long, value_name = "NAME", requires = "pack")]
     #[arg(conflicts_with_all = ["addresses", "host", "project", "set", "secret_file", "name"])]
     remove: Option<String>,
+    /// Add the missing alerts for what is monitored already
+    #[arg(long, requires = "pack")]
+    #[arg(conflicts_with_all = ["addresses", "host", "project", "set", "secret_file", "name", "remove"])]
+    add_alerts: bool,
 }
 
 #[derive(Debug, Subcommand)]
@@ -91,6 +95,9 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     let services = format!("{PACKS}/{}/services", part(name));
     if let Some(service) = &args.remove {
         return stop(common, args, &client, &format!("{services}/{}", part(service)));
+    }
+    if args.add_alerts {
+        return add_alerts(common, args, &client, &format!("{PACKS}/{}/alerts", part(name)));
     }
     let lists = [&args.addresses, &args.host, &args.set, &args.secret_file];
     let is_bare =
@@ -133,6 +140,22 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
         output::talk(&format!("`watchkeep job {service}` shows its addresses and its token"));
     }
     Ok(Exit::Done)
+}
+
+fn add_alerts(common: &Common, args: &MonitorArgs, client: &Client, path: &str) -> Outcome {
+    let fill = |request: reqwest::RequestBuilder| {
+        request
+            .header("accept-language", manual::locale().as_str())
+            .query(&[("dry_run", args.dry_run)])
+    };
+    let applied: Value =
+        client::run(async { Ok(client.send(Method::POST, path, fill).await?.json().await?) })?;
+    apply::print(common, &applied, args.dry_run)?;
+    if applied["changes"].as_array().is_some_and(Vec::is_empty) && applied["errors"][0].is_null() {
+        output::talk("no alert of this pack is missing");
+    }
+    let has_errors = applied["errors"].as_array().is_some_and(|errors| !errors.is_empty());
+    Ok(if has_errors { Exit::Problems } else { Exit::Done })
 }
 
 fn windows_line(common: &Common, client: &Client) -> Outcome {

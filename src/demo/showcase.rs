@@ -64,7 +64,10 @@ impl Demo {
     pub(super) async fn declare_showcase(&self, api: &Api) -> Result<(), DemoError> {
         let documents = documents(self.options.network, self.inbox.addr)?;
         api.post("/api/v1/apply", &documents.into()).await?;
-        api.post("/api/v1/packs/node/services", &json!({})).await?;
+        // The leader would add them, too, but perhaps only after the demo has said that it is ready.
+        for pack in ["node", "endpoint"] {
+            api.post(&format!("/api/v1/packs/{pack}/services"), &json!({})).await?;
+        }
         let values = json!({"targets": [self.website()], "project": WEBSITE_PROJECT});
         api.post("/api/v1/packs/http/services", &json!({"name": "shop", "values": values})).await?;
         Ok(())

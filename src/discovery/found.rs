@@ -10,7 +10,7 @@ use std::{
     collections::BTreeMap,
     time::{Duration, Instant},
 };
-use watchkeep_admission::{Admission, Expect, Put, Request};
+use watchkeep_admission::{Admission, Expect, Put, Request, pack_alerts};
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{
     Kind, Name, Resource, cluster::DeclaredState, host::StoredHost, language::Language,
@@ -138,7 +138,10 @@ impl Finder {
     ) -> Result<(), Failure> {
         let (key, pack, state) = (key(&host.name, &found), found.pack.clone(), self.store.state());
         let puts = match declare(host, found, language, &state) {
-            Ok(Some(puts)) => Ok(puts),
+            Ok(Some(mut puts)) => {
+                pack_alerts::withhold(&self.store, &pack, &mut puts)?;
+                Ok(puts)
+            }
             Ok(None) => return Ok(()),
             Err(error) => Err(error.to_string()),
         };

@@ -19,6 +19,7 @@ pub mod count;
 pub mod counts;
 pub mod daily;
 pub mod declared;
+pub mod failing_rules;
 pub mod monitor;
 pub mod past_alert;
 pub mod pending;

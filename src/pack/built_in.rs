@@ -17,7 +17,7 @@ macro_rules! files {
 static FILES: &[(&str, &[u8])] = &files!(
     "node" "windows" "http" "job" "push" "tcp" "icmp" "dns" "certificate" "mysqld" "postgres"
     "redis" "mongodb" "elasticsearch" "nginx" "apache" "haproxy" "rabbitmq" "kafka" "java" "process"
-    "systemd" "check" "containers" "snmp"
+    "systemd" "check" "containers" "snmp" "endpoint"
 );
 
 /// Name and text of each.

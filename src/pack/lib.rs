@@ -16,6 +16,7 @@
 //!
 //! Pure. `web` declares with it, `cli` prints its pages.
 
+mod alerts;
 pub mod built_in;
 mod check;
 mod coverage;
@@ -23,17 +24,21 @@ mod declare;
 mod fill;
 mod find;
 mod form;
+mod isolation;
 mod merge;
 mod monitor;
+mod outage;
 mod packs;
 mod update;
 mod upgrade;
 
+pub use alerts::{ENDPOINT, MONITOR_KINDS};
 pub use coverage::Coverage;
 pub use declare::{Declaration, PACK, SERVICE};
 pub use find::{DetectedService, Product, found, is_packaged};
 pub use form::{Field, FieldError, FieldKind, FormValues, InputValue};
 pub use monitor::{MonitorSpec, MonitorType};
+pub use outage::{MonitorSeries, Outage, PROBE_SUCCESS};
 pub use packs::Packs;
 pub use update::Update;
 pub use upgrade::Upgrade;

@@ -31,8 +31,9 @@ fn every_file_is_a_pack_that_is_called_like_it() {
         let pack = pack.unwrap_or_else(|error| panic!("{name}: {error}"));
         assert_eq!(pack.name.as_str(), name);
         assert_eq!(pack.problems(&Packs::default()), [], "{name}");
-        let job = pack.job().unwrap_or("node");
-        assert_eq!(Packs::default().of_job(job).unwrap().name, pack.name);
+        let job = pack.job().unwrap_or(name);
+        let target = serde_json::json!({"job": job});
+        assert_eq!(Packs::default().of_object(Kind::Target, &target).unwrap().name, pack.name);
     }
     let folder = watchkeep_base::testing::repository_path("bundles/packs");
     let files = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());

@@ -1,11 +1,11 @@
 //! What a newer release changes in the objects that a pack has declared. People edit these objects, so a text is
 //! replaced only where it is still the one that came with the pack.
 
-use super::{PACK, Pack};
+use super::Pack;
 use serde::Deserialize;
 use serde_json::Value;
 use watchkeep_model::{
-    Kind, Resource, cluster::DeclaredState, language::Language, name::NameError, resource::Declared,
+    Resource, cluster::DeclaredState, language::Language, name::NameError, resource::Declared,
 };
 
 /// The changes of one release. A cluster gets them once, so what an admin removes afterwards stays removed.
@@ -20,6 +20,16 @@ pub struct Update {
     /// Expressions and annotations of rules that have changed.
     #[serde(default)]
     replaces: Vec<Replacement>,
+    /// Parts of such texts. They are replaced in rules that people have edited, too, so they suit fixes of security.
+    #[serde(default)]
+    patches: Vec<Patch>,
+}
+
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Patch {
+    old: String,
+    new: String,
 }
 
 /// Each side is a text, or one for each language.
@@ -42,9 +52,7 @@ impl Pack {
         language: Language,
     ) -> Result<Vec<Declared>, NameError> {
         let updates = || self.updates.iter().filter(|update| update.edition > edition);
-        let is_own =
-            |it: &&Resource| it.labels.get(PACK).is_some_and(|it| it == self.name.as_str());
-        let groups: Vec<&Resource> = state.of(Kind::RuleGroup).filter(is_own).collect();
+        let groups: Vec<&Resource> = self.rule_groups(state).collect();
         if groups.is_empty() {
             return Ok(Vec::new());
         }
@@ -57,8 +65,12 @@ impl Pack {
             let mut spec = (*group.spec).clone();
             for Replacement { old, new } in updates().flat_map(|update| &update.replaces) {
                 for language in [Language::En, Language::Zh] {
-                    replace(&mut spec, &language.spoken(old), &language.spoken(new));
+                    let (old, new) = (language.spoken(old), language.spoken(new));
+                    edit(&mut spec, &|text| new.as_str().filter(|_| old == text).map(Into::into));
                 }
+            }
+            for Patch { old, new } in updates().flat_map(|update| &update.patches) {
+                edit(&mut spec, &|text| Some(text.replace(old, new)));
             }
             if spec != *group.spec {
                 let (name, labels) = (group.name.clone(), group.labels.clone());
@@ -69,11 +81,16 @@ impl Pack {
     }
 }
 
-fn replace(value: &mut Value, old: &Value, new: &Value) {
+/// Changes each text for which `change` returns another.
+fn edit(value: &mut Value, change: &dyn Fn(&str) -> Option<String>) {
     match value {
-        Value::Array(items) => items.iter_mut().for_each(|item| replace(item, old, new)),
-        Value::Object(fields) => fields.values_mut().for_each(|field| replace(field, old, new)),
-        text if text == old => text.clone_from(new),
+        Value::Array(items) => items.iter_mut().for_each(|item| edit(item, change)),
+        Value::Object(fields) => fields.values_mut().for_each(|field| edit(field, change)),
+        Value::String(text) => {
+            if let Some(changed) = change(text) {
+                *text = changed;
+            }
+        }
         _ => {}
     }
 }

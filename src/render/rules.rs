@@ -1,8 +1,12 @@
 //! Rule groups as Prometheus' rule files: one file a group, named like it.
 
 use super::{
-    Build, Context, File, PROMETHEUS, RenderError, cross_target::Groups, parts::Parts, spec,
-    thanos, thresholds::Thresholds, yaml,
+    Build, Context, File, PROMETHEUS, RenderError,
+    cross_target::Groups,
+    parts::Parts,
+    spec, thanos,
+    thresholds::{Thresholds, link},
+    yaml,
 };
 use promql_parser::parser::value::ValueType;
 use serde::Serialize;
@@ -11,7 +15,7 @@ use sha2::{Digest, Sha256};
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_model::{
     Kind, Resource,
-    label::Labels,
+    label::{Labels, is_label_name},
     matcher::Matcher,
     promql, re2,
     shard::Spread,
@@ -149,6 +153,8 @@ pub(super) fn file(
     }
     if is_test {
         group.rules.iter_mut().for_each(|rule| select_test_series(rule, &group.project));
+    } else if group.project.is_empty() || group.read_all_projects {
+        group.rules.iter_mut().for_each(|rule| drop_duplicate_alerts(rule, &group.labels));
     }
     if version < (3, 0) {
         for rule in &mut group.rules {
@@ -187,6 +193,21 @@ fn label_own_results(rule: &mut Rule, project: &str, dimensions: &Labels) {
         rule.expr =
             format!("label_replace({}\n, \"{name}\", {value}, \"project\", {own})", rule.expr);
     }
+}
+
+/// Prometheus fails a whole rule if two results differ only in labels that the rule overwrites, so any project could
+/// switch off a shared rule with two series. `topk` keeps one of them, and changes no label or value of any result.
+fn drop_duplicate_alerts(rule: &mut Rule, of_group: &Labels) {
+    let has_series =
+        || promql::read(&rule.expr).is_ok_and(|it| it.value_type() == ValueType::Vector);
+    if rule.alert.is_none() || !has_series() {
+        return;
+    }
+    let mut labels = of_group.clone();
+    labels.extend(rule.labels.clone());
+    // A template may give each result a value of its own.
+    labels.retain(|name, value| is_label_name(name) && !value.contains("{{"));
+    rule.expr = link::one_for_each_alert(&rule.expr, labels.keys());
 }
 
 /// Input series of a test that name no project count as those of the group's project.

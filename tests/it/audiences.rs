@@ -104,6 +104,7 @@ impl Site {
         ] {
             self.node.put(&self.token, name, spec).await;
         }
+        self.node.delete_alerts_of_pack(&self.token, "node").await;
     }
 
     async fn list_form_and_command_line_agree(&self) {

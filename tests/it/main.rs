@@ -58,6 +58,7 @@ mod remote;
 mod replicas;
 mod road;
 mod rolling;
+mod rule_coverage;
 mod safety;
 mod scope;
 mod service;

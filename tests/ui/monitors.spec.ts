@@ -24,7 +24,7 @@ cleanUp(async (api) => {
   }
 });
 
-test("a website is watched, and every page says that it is down once it is stopped", async ({ page, place }) => {
+test("a website is watched, and every page says that it is down once it is stopped", async ({ page, api, place }) => {
   const server = createServer((_, response) => response.end("open")).unref();
   const host = hostAt(place, 60);
   await new Promise<void>((listening) => server.listen(0, host, listening));
@@ -81,6 +81,17 @@ test("a website is watched, and every page says that it is down once it is stopp
     await expect(state.getByRole("status")).toContainText("The check failed");
     await expectAccessible(page, { withLayout: true });
     await picture(page, "monitor-down");
+  });
+
+  await test.step("without its rules it says so, and one click sets them up", async () => {
+    expect((await api.delete("/api/v1/rule-groups/blackbox-http")).ok()).toBe(true);
+    await page.reload();
+    const missing = page.getByText("No alert is set up", { exact: true });
+    await expect(missing).toBeVisible();
+    await expectAccessible(page);
+    await picture(page, "monitor-no-alert");
+    await page.getByRole("button", { name: "Set up alerts" }).click();
+    await expect(missing).toHaveCount(0);
   });
 
   await test.step("an edit is saved at once, and a removal is reviewed in sentences", async () => {

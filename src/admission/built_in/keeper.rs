@@ -4,6 +4,7 @@
 //! killed, the objects and the note of what was delivered agree.
 
 use super::{EDITION, GROUP, ORIGIN, merge::merged, shipped};
+use crate::pack_alerts;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -24,6 +25,11 @@ use watchkeep_store::{
 
 /// Row of [`Space::Cluster`] with what was delivered. Binaries that do not know it leave it alone.
 const ROW: &[u8] = b"built_in_rules";
+/// Row of [`Space::Cluster`] with the names of the rule groups that were there before failing groups raised an alert.
+/// They raise none until they have been evaluated without an error.
+pub const UNPROVEN_GROUPS: &str = "unproven_rule_groups";
+/// From this edition on, monitors bring their alerts and failing groups raise one.
+const AUTOMATIC_ALERTS: u32 = 11;
 /// Between two looks.
 const LOOK: Duration = Duration::from_secs(1);
 const DEADLINE: Duration = Duration::from_secs(5);
@@ -37,6 +43,14 @@ struct Delivered {
     edition: u32,
     /// The spec of the group in that edition. Level 2.
     group: Value,
+}
+
+/// Whether the cluster has what this release brings.
+#[must_use]
+pub fn is_delivered(store: &Store) -> bool {
+    let row = store.row(Space::Cluster, ROW).ok().flatten();
+    let delivered = row.and_then(|(_, row)| serde_json::from_slice::<Delivered>(&row).ok());
+    delivered.is_some_and(|it| it.edition >= EDITION)
 }
 
 /// Delivers until everything is.
@@ -78,11 +92,13 @@ impl Keeper {
         if delivered.as_ref().is_some_and(|it| it.edition >= EDITION) {
             return Ok(true);
         }
-        let state = self.store.state();
         // Not formed yet, or another node's to do.
-        if state.members.is_empty() || !self.store.raft().borrow().is_leader {
+        if self.store.state().members.is_empty() || !self.store.raft().borrow().is_leader {
             return Ok(false);
         }
+        // A new leader may not have applied all monitors and groups yet.
+        self.store.barrier(DEADLINE).await?;
+        let state = self.store.state();
         let mut command = command(&state, delivered.as_ref())?;
         let judged = (Bytes::from_static(ROW), row.map(|it| it.0));
         command.preconditions.push(Precondition::Row(Space::Cluster, judged.0, judged.1));
@@ -120,6 +136,12 @@ fn command(state: &DeclaredState, before: Option<&Delivered>) -> anyhow::Result<
     if !changes.is_empty() {
         let note = Note { why: why.clone(), ..Note::done(at, ACTOR, Verb::Change) };
         changes.push((&note).into());
+    }
+    if before.is_some_and(|before| before.edition < AUTOMATIC_ALERTS) {
+        changes.extend(pack_alerts::offer_for_existing(state));
+        let groups: Vec<&Name> = state.of(Kind::RuleGroup).map(|group| &group.name).collect();
+        let groups = serde_json::to_vec(&groups)?;
+        changes.push(Change::PutRow(Space::Cluster, UNPROVEN_GROUPS.into(), groups.into()));
     }
     let delivered = Delivered { edition: EDITION, group: serde_json::to_value(shipped())? };
     let row = serde_json::to_vec(&delivered)?;

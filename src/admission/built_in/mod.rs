@@ -9,7 +9,7 @@
 mod keeper;
 mod merge;
 
-pub use keeper::Keeper;
+pub use keeper::{Keeper, UNPROVEN_GROUPS, is_delivered};
 
 use serde::Deserialize;
 use std::sync::LazyLock;
@@ -22,7 +22,7 @@ pub const ORIGIN: (&str, &str) = ("origin", "watchkeep");
 
 /// Grows with every change of [`RULES`] and every update of a pack: an older release in the cluster takes nothing
 /// back.
-const EDITION: u32 = 10;
+const EDITION: u32 = 11;
 const RULES: &str = include_str!("rules.yml");
 
 /// What became of a rule that came with the product.

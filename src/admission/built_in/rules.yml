@@ -29,7 +29,7 @@ groups:
         # A node that is down has an alert of its own.
         expr: >-
           up{job="watchkeep", component=~"prometheus|alertmanager"} == 0
-          unless on (instance) up{job="watchkeep", component="watchkeep"} == 0
+          unless on (instance, project) up{job="watchkeep", component="watchkeep"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -44,7 +44,7 @@ groups:
         expr: >-
           up{exporter!=""} == 0 unless (
           up{exporter!=""} and on (instance, project) ALERTS{alertname="HostDown"}
-          unless on (instance, exporter) ALERTS{alertname="WatchkeepExporterDown", alertstate="firing"}
+          unless on (instance, exporter, project) ALERTS{alertname="WatchkeepExporterDown", alertstate="firing"}
           )
         for: 2m
         labels: {severity: warning}
@@ -65,9 +65,30 @@ groups:
             Nothing was changed, and what is monitored stays so. Look at the system that the list comes
             from. If it is right, let it pass: `watchkeep status` says how.
 
+      - alert: WatchkeepRulesFailing
+        # All nodes know of it. The series name the group's project in labels of their own, since they would otherwise
+        # show that project the nodes' addresses. The alert goes on while no node can be scraped.
+        expr: >-
+          max by (job, rule_group, project, department, owner, system, module, environment) (
+          label_join(label_join(label_join(label_join(label_join(label_join(
+          watchkeep_rule_group_failing{job="watchkeep", project=""},
+          "project", "", "group_project"), "department", "", "group_department"), "owner", "", "group_owner"),
+          "system", "", "group_system"), "module", "", "group_module"), "environment", "", "group_environment")
+          or (
+          ALERTS{job="watchkeep", alertname="WatchkeepRulesFailing", alertstate="firing"}
+          unless on () up{job="watchkeep", component="watchkeep", project=""} == 1
+          )) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A rule of group {{ $labels.rule_group }} fails to evaluate"
+          description: >-
+            That rule raises no alerts, whatever happens. `watchkeep status` and the page Rules show which
+            rule it is, and the error.
+
       - alert: WatchkeepBackupOverdue
         # All nodes know of it; one that is cut off knows less.
-        expr: min by (job) (watchkeep_backup_overdue_seconds{job="watchkeep"}) > 0
+        expr: min by (job, project) (watchkeep_backup_overdue_seconds{job="watchkeep"}) > 0
         for: 30m
         labels: {severity: warning}
         annotations:

@@ -250,3 +250,21 @@ tests:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 20m
         exp_samples: [{labels: '{alertname="WatchkeepCredentialsRefused"}', value: 1}]
+
+  - name: a failing group is one alert of its project, which outlasts a restart of all nodes
+    interval: 30s
+    input_series:
+      - {series: 'up{job="watchkeep",component="watchkeep",node="a",instance="a"}', values: 1x5 0x1 1x5}
+      - {series: 'watchkeep_rule_group_failing{job="watchkeep",node="a",rule_group="cart",group_project="shop",group_owner="ann"}', values: 1x5 stale _ 1x1 stale}
+      - {series: 'watchkeep_rule_group_failing{job="watchkeep",node="b",rule_group="cart",group_project="shop",group_owner="ann"}', values: 1x5 stale}
+      - {series: 'watchkeep_rule_group_failing{job="watchkeep",node="a",rule_group="node"}', values: 1x3 stale}
+    promql_expr_test:
+      - expr: count by (rule_group, project, owner) (ALERTS{alertname="WatchkeepRulesFailing",alertstate="firing"})
+        eval_time: 90s
+        exp_samples:
+          - {labels: '{rule_group="cart",project="shop",owner="ann"}', value: 1}
+          - {labels: '{rule_group="node"}', value: 1}
+      - expr: count_over_time(ALERTS{alertname="WatchkeepRulesFailing",alertstate="firing",rule_group="cart"}[10m]) == bool 8
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="WatchkeepRulesFailing",alertstate="firing",job="watchkeep",severity="critical",rule_group="cart",project="shop",owner="ann"}', value: 1}

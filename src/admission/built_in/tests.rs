@@ -16,7 +16,7 @@ const DEADLINE: Duration = testing::PATIENCE;
 #[test]
 fn a_change_of_the_rules_comes_with_a_new_edition() {
     let hash = data_encoding::HEXLOWER.encode(&Sha256::digest(RULES)[..8]);
-    let known = (10, "fe1f68090f4308c4");
+    let known = (11, "d0b8e487c78fa308");
     assert_eq!((EDITION, hash.as_str()), known, "count EDITION up and write the new hash here");
 }
 
@@ -196,6 +196,33 @@ async fn a_pack_of_an_earlier_release_is_updated_once_and_keeps_what_was_changed
     let later = pack.updated(&site.store.state(), 8, Language::En).unwrap();
     assert!(later.is_empty(), "a later edition brings back nothing that was removed");
     site.store.close().await.unwrap();
+}
+
+#[test]
+fn stored_rules_of_packs_keep_to_their_project_after_an_upgrade_even_if_they_were_edited() {
+    let query = |matchers: &str, values: &str| {
+        format!("Mine: {{{{ printf `watchkeep_check_text{{{matchers}}}` {values} | query }}}}")
+    };
+    let (matchers, values) = ("instance=%q,exporter=%q", "$labels.instance $labels.exporter");
+    let scoped = query(&format!("project=%q,{matchers}"), &format!("$labels.project {values}"));
+    let join = |labels: &str| format!("mongodb_up == 7 unless on ({labels}) mongodb_ss_uptime");
+    for (pack, old, new) in [
+        ("check", query(matchers, values), scoped),
+        ("mongodb", join("instance, exporter"), join("project, instance, exporter")),
+    ] {
+        let spec =
+            |text: &str| json!({"rules": [{"expr": text, "annotations": {"summary": text}}]});
+        let mut state = fixture::empty();
+        state.suppose(&watchkeep_model::resource::Declared {
+            kind: Kind::RuleGroup,
+            name: pack.parse().unwrap(),
+            labels: [("pack".to_owned(), pack.to_owned())].into(),
+            spec: spec(&old),
+        });
+        let updated =
+            watchkeep_pack::built_in::get(pack).unwrap().updated(&state, 10, Language::En);
+        assert_eq!(updated.unwrap()[0].spec, spec(&new));
+    }
 }
 
 #[test]

@@ -4,6 +4,7 @@ use super::{DownloadLine, FaultLine, NodeLine, reach, replicas};
 use crate::{backups, regions};
 use watchkeep_admission::kept_fault;
 use watchkeep_base::clock::now;
+use watchkeep_health::failing_rules::FailingRules;
 use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
@@ -30,6 +31,7 @@ pub(super) fn of(
     faults.extend(backups::fault(deps).as_ref().map(line));
     faults.extend(divergence_faults(seen));
     faults.extend(kept_faults(deps));
+    faults.extend(FailingRules::read(&deps.store).faults(state).iter().map(line));
     faults.extend(regions::faults(deps));
     let templates = failing_template::faults(&deps.store, state).unwrap_or_default();
     faults.extend(templates.iter().map(line));

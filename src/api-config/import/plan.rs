@@ -194,8 +194,12 @@ impl ImportPlan {
         }
         let names: Vec<&str> = self.files.iter().map(|file| file.file.as_str()).take(3).collect();
         let why = format!("imported {}", names.join(", "));
-        let outcome =
-            change::submit(deps, author, Request { puts, ..author.request(&why) }).await?;
+        let mut request = Request { puts, ..author.request(&why) };
+        request.rows.extend(watchkeep_admission::pack_alerts::offer_for_import(
+            &deps.store,
+            &request.puts,
+        )?);
+        let outcome = change::submit(deps, author, request).await?;
         Ok(outcome.written.map(|written| written.index.to_string()))
     }
 }

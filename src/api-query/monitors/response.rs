@@ -2,12 +2,12 @@
 
 use super::held_back::{HeldBackBy, ParentAlerts};
 use serde::Serialize;
-use std::time::Duration;
+use std::{collections::HashSet, time::Duration};
 use watchkeep_base::clock::now;
 use watchkeep_health::{
     alert::KnownAlert,
     monitor::{
-        Observation, Status,
+        Observation, Rules, Status, WatchingRule,
         history::{Day, History},
         load::Usage,
     },
@@ -72,8 +72,12 @@ pub(super) struct Monitor {
     last_scrape: Option<String>,
     /// The worst first.
     alerts: Vec<MonitorAlert>,
-    /// Who gets a critical alert about it; empty = nobody.
+    /// Names of the alerts that report it down; empty = no alert is set up.
+    down_alerts: Vec<String>,
+    /// Who gets those alerts; empty = nobody.
     notifies: Vec<MonitorReceiver>,
+    /// While no alert is set up: the pack whose alerts would report it down, for `POST /api/v1/packs/{pack}/alerts`.
+    offered_pack: Option<String>,
     /// Share of the last day's checks that found it up, without those in maintenance; none without checks.
     availability: Option<f64>,
     /// The last day in half hours, the oldest first; empty if Prometheus does not respond.
@@ -158,12 +162,20 @@ pub(super) async fn monitors(
     let tree = routing::tree(&state).ok();
     let matching = tree.as_ref().and_then(|tree| Matching::of(tree).ok());
     let (seen, parents) = (deps.state(), ParentAlerts::among(alerts));
+    let rules = Rules::of(state.clone());
     let item = |status: &Status<'_>| {
         let past = (days.next().unwrap_or_default(), usage.next().flatten());
-        let notifies = matching.iter().flat_map(|it| notifies(&state, it, status)).collect();
-        let held_back = parents.held_back(status);
-        let maintenance = maintenance(&seen, status);
-        Monitor { notifies, maintenance, held_back, ..monitor(&state, status, past, language) }
+        let mut down = rules.reporting_down(status);
+        down.retain(|rule| !rule.never);
+        let offered = down.is_empty().then(|| rules.offered_pack(status)).flatten();
+        Monitor {
+            notifies: matching.iter().flat_map(|it| notifies(&state, it, &down)).collect(),
+            down_alerts: down.into_iter().map(|rule| rule.alert).collect(),
+            offered_pack: offered.map(|pack| pack.name.to_string()),
+            maintenance: maintenance(&seen, status),
+            held_back: parents.held_back(status),
+            ..monitor(&state, status, past, language)
+        }
     };
     statuses.into_iter().map(item).collect()
 }
@@ -179,12 +191,11 @@ async fn optional<T>(query: impl Future<Output = Result<Vec<T>, String>>) -> Vec
 fn notifies(
     state: &DeclaredState,
     matching: &Matching<'_>,
-    status: &Status<'_>,
+    rules: &[WatchingRule],
 ) -> Vec<MonitorReceiver> {
-    let mut labels = status.labels().clone();
-    labels.insert("severity".to_owned(), "critical".to_owned());
-    labels.extend(status.pack.map(|pack| ("alertname".to_owned(), pack.monitor.alert.clone())));
-    let names = matching.possible_receivers(&labels, &|_| false).into_iter();
+    let mut seen = HashSet::new();
+    let names =
+        rules.iter().flat_map(|rule| rule.receivers(matching)).filter(|it| seen.insert(*it));
     let receiver = |name: &str| MonitorReceiver {
         receiver: name.to_owned(),
         title: receivers::title(state, name),
@@ -225,7 +236,9 @@ fn monitor(
         error: status.scrape.and_then(|scrape| scrape.error.clone()),
         last_scrape: status.scrape.and_then(|scrape| scrape.last_scrape.clone()),
         alerts: status.alerts.iter().copied().map(alert).collect(),
+        down_alerts: Vec::new(),
         notifies: Vec::new(),
+        offered_pack: None,
         availability: day.availability,
         day: buckets.collect(),
         usage: usage.map(|Usage { cpu, memory, disk }| MonitorUsage { cpu, memory, disk }),

@@ -8,6 +8,7 @@ use crate::{
 };
 use clap::Args;
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// Flags of `monitor list`.
 #[derive(Debug, Args)]
@@ -39,7 +40,10 @@ pub(super) fn run(common: &Common, args: &ListArgs) -> Outcome {
     let list = client::run(client.all("/api/v1/monitors", &query))?;
     match common.output {
         Format::Json => output::json(&list)?,
-        Format::Table if list["total"] != 0 => output::line(&table(&list))?,
+        Format::Table if list["total"] != 0 => {
+            output::line(&table(&list))?;
+            offers(&list).iter().for_each(|line| output::talk(line));
+        }
         Format::Table if query.is_empty() => {
             output::talk("nothing is monitored yet; `watchkeep monitor` shows what can be");
         }
@@ -53,8 +57,11 @@ fn table(list: &Value) -> String {
         let text = |field: &str| monitor[field].as_str().unwrap_or_default().to_owned();
         let receivers = monitor["notifies"].as_array().into_iter().flatten();
         let receivers: Vec<&str> = receivers.filter_map(|it| it["title"].as_str()).collect();
-        let notifies =
-            if receivers.is_empty() { "nobody".to_owned() } else { receivers.join(", ") };
+        let notifies = match monitor["down_alerts"].as_array() {
+            Some(alerts) if alerts.is_empty() => "No alert is set up".to_owned(),
+            _ if receivers.is_empty() => "nobody".to_owned(),
+            _ => receivers.join(", "),
+        };
         let availability = monitor["availability"].as_f64().map(percent).unwrap_or_default();
         vec![
             text("state"),
@@ -77,6 +84,14 @@ fn reason(monitor: &Value) -> String {
         kinds if kinds.is_empty() => reason.to_owned(),
         kinds => format!("{reason} (held back by: {kinds})"),
     }
+}
+
+/// The commands that set up the missing alerts.
+fn offers(list: &Value) -> Vec<String> {
+    let monitors = list["items"].as_array().into_iter().flatten();
+    let packs: BTreeSet<&str> = monitors.filter_map(|it| it["offered_pack"].as_str()).collect();
+    let line = |pack| format!("`watchkeep monitor {pack} --add-alerts` sets up missing alerts");
+    packs.into_iter().map(line).collect()
 }
 
 /// Rounded down, so that an outage never reads as 100 %.

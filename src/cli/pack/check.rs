@@ -44,6 +44,8 @@ pub(super) fn run(common: &Common, args: &CheckArgs) -> Outcome {
             Ok(definition) => {
                 let pack = Pack::from_spec(&definition.name, &definition.spec)
                     .context("reading the pack")?;
+                let in_file = |problem| format!("{}: {problem}", file.display());
+                problems.extend(pack.isolation_problems().into_iter().map(in_file));
                 match test(&pack, &args.promtool) {
                     Ok(()) => passed += pack.tests.len(),
                     Err(error) => problems.push(format!("{}: {error:#}", file.display())),

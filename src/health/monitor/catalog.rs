@@ -123,6 +123,11 @@ impl Entry {
         self.public_labels.as_ref().unwrap_or(&self.monitor.labels)
     }
 
+    /// Whether a declared `blackbox_exporter` probes it, which is known before the first scrape.
+    pub(super) fn is_asked_by_prober(&self) -> bool {
+        self.scrape_job == "blackbox_exporter" && !self.monitor.label("via").is_empty()
+    }
+
     /// After the job's relabelling, once Prometheus has reported it.
     pub(super) fn series_labels<'a>(&'a self, scrape: Option<&'a ObservedScrape>) -> &'a Labels {
         scrape.map_or(self.labels(), |scrape| &scrape.labels)

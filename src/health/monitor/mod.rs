@@ -10,6 +10,7 @@
 mod catalog;
 pub mod history;
 pub mod load;
+mod rules;
 mod samples;
 mod signals;
 mod state;
@@ -18,6 +19,7 @@ mod tests;
 mod words;
 
 pub use catalog::{Catalog, Entry};
+pub use rules::{Rules, WatchingRule};
 pub use signals::Signals;
 pub use state::{ProbeFailure, Reason, State};
 pub use watchkeep_pack::MonitorType;
@@ -27,11 +29,10 @@ use crate::{
     count::severity,
     targets::{ObservedScrape, ObservedScrapes},
 };
-use signals::PROBE_SUCCESS;
 use state::Facts;
 use std::{collections::HashMap, sync::Arc};
 use watchkeep_model::{Kind, UnixMs, label::Labels};
-use watchkeep_pack::Pack;
+use watchkeep_pack::{PROBE_SUCCESS, Pack};
 
 /// All that the states of monitors are decided from.
 #[derive(Clone)]
@@ -89,8 +90,8 @@ impl Observation {
             let seen = signal.or_else(|| self.past_signals.of(entry, labels, packs));
             let pack = entry.pack.as_deref().or_else(|| seen?.pack);
             let of_pack = pack.and_then(|pack| pack.monitor.up.as_deref());
-            let up_metric =
-                of_pack.or_else(|| seen.filter(|it| it.pack.is_none()).map(|_| PROBE_SUCCESS));
+            let is_probed = seen.is_some_and(|it| it.pack.is_none()) || entry.is_asked_by_prober();
+            let up_metric = of_pack.or_else(|| is_probed.then_some(PROBE_SUCCESS));
             // A program that has not come back after a reboot has no signal, but its alert fires.
             let has_down_alert =
                 |pack: &Pack| own.iter().any(|it| it.name == pack.monitor.alert && degrades(it));

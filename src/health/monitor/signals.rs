@@ -9,13 +9,11 @@ use std::{collections::BTreeSet, time::Duration};
 use watchkeep_model::{
     cluster::DeclaredState, job, label::Labels, monitor::MACHINE_JOBS, spec::HOST_EXPORTER,
 };
-use watchkeep_pack::{Pack, Packs};
+use watchkeep_pack::{PROBE_SUCCESS, Pack, Packs};
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Every `node_exporter` has it. As for `HostDown`, a target that had it within a day is a machine.
 const MACHINE: &str = "node_uname_info";
-/// What every probe of `blackbox_exporter` reports.
-pub(super) const PROBE_SUCCESS: &str = "probe_success";
 const STATUS: &str = "probe_http_status_code";
 const REGEX: &str = "probe_failed_due_to_regex";
 const CEL: &str = "probe_failed_due_to_cel";

@@ -312,6 +312,17 @@ pub(super) const PAGES: &[Page] = &[
         "对规则组的任何修改都会把它限制在项目内，例如 `read_all_projects: false`。如果需要读取所有项目，请设置 `read_all_projects: true`，结果将保留其序列所属的项目。",
     ),
     p(
+        "WK-1048",
+        "A rule fails to evaluate",
+        "Prometheus cannot evaluate a rule of this group, so the rule raises no alerts and records nothing. The alert `WatchkeepRulesFailing` notifies the group's project, or the default receiver for a shared group. A group that has been failing since before the upgrade to 0.4.0 raises no alert.",
+        "The message has the error of Prometheus. Correct or disable the rule under *Rules*. A usual cause is a join in which several series match one.",
+    )
+    .zh(
+        "规则求值失败",
+        "Prometheus 无法对这个规则组中的一条规则求值，因此该规则不会产生告警，也不会记录数据。告警 `WatchkeepRulesFailing` 会通知规则组所属的项目；共享规则组则通知默认接收人。从升级到 0.4.0 之前就一直失败的规则组不会产生告警。",
+        "提示中有 Prometheus 的错误信息。请在 *规则* 页面修正或停用该规则。常见原因是关联运算中有多条序列匹配到同一条。",
+    ),
+    p(
         "WK-1050",
         "Not supported yet",
         "The imported file has a part that Watchkeep does not support. It is left out; the rest can be imported.",

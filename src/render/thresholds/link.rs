@@ -17,18 +17,34 @@ pub(super) fn mark(expression: &str) -> String {
     format!("vector(0) > 1 or ({expression}) or vector(0) > 1")
 }
 
+/// How [`one_for_each_alert`] begins, goes on after its labels, and ends in a link.
+const TOPK: [&str; 3] = ["topk+without+%28alertname", "%29+%281%2C+", "%29"];
+
+/// Of the results of `expression` that differ only in `alertname` and these labels, one.
+pub(crate) fn one_for_each_alert<'l>(
+    expression: &str,
+    labels: impl Iterator<Item = &'l String>,
+) -> String {
+    let labels: Vec<&str> = ["alertname"].into_iter().chain(labels.map(String::as_str)).collect();
+    // The line break ends a comment.
+    let end = if expression.contains('#') { "\n" } else { "" };
+    format!("topk without ({}) (1, {expression}{end})", labels.join(", "))
+}
+
 /// A link, or a JSON text with links, with the rules' own expressions in the place of the rendered ones.
 #[must_use]
 pub fn without_thresholds(text: &str) -> Cow<'_, str> {
-    if !text.contains(START) {
+    if !text.contains(START) && !text.contains(TOPK[0]) {
         return Cow::Borrowed(text);
     }
     let (mut result, mut rest) = (String::new(), text);
     while let Some(place) = expression_in(rest) {
         let rendered = &rest[place.clone()];
         let own = rendered.split_once(START).and_then(|(_, rest)| rest.split_once(END));
+        let inside_topk =
+            || rendered.strip_prefix(TOPK[0])?.split_once(TOPK[1])?.1.strip_suffix(TOPK[2]);
         result.push_str(&rest[..place.start]);
-        result.push_str(own.map_or(rendered, |(own, _)| own));
+        result.push_str(own.map(|(own, _)| own).or_else(inside_topk).unwrap_or(rendered));
         rest = &rest[place.end..];
     }
     Cow::Owned(result + rest)
@@ -65,5 +81,9 @@ mod tests {
         };
         assert_eq!(without_thresholds(&json(&rendered)), json("a+%3C+10"));
         assert_eq!(without_thresholds(&format!("?g0.expr={rendered}&b")), "?g0.expr=a+%3C+10&b");
+        for inner in ["a+%3C+10", &rendered] {
+            let shared = format!("topk+without+%28alertname%2C+severity%29+%281%2C+{inner}%29");
+            assert_eq!(without_thresholds(&json(&shared)), json("a+%3C+10"));
+        }
     }
 }

@@ -137,7 +137,7 @@ pub struct Thresholds {
 
 impl Thresholds {
     /// The kinds that they are read from.
-    pub(crate) const SOURCES: [Kind; 6] =
+    pub const SOURCES: [Kind; 6] =
         [Kind::Threshold, Kind::Target, Kind::Host, Kind::Exporter, Kind::Job, Kind::Project];
 
     pub(crate) fn cached(state: &DeclaredState) -> Arc<Self> {

@@ -80,9 +80,15 @@ impl AlertRule {
     #[must_use]
     pub fn watches(&self, monitor: &Monitor, has_metric: &dyn Fn(&str) -> bool) -> bool {
         self.is_open_to(Some(monitor.project()))
-            && self.fixed.get(PROJECT).is_none_or(|project| project == monitor.project())
-            && filter::keeps(&self.tree, INSTANCE)
+            && self.can_be_about(monitor)
             && filter::may_match(&self.tree, monitor, has_metric)
+    }
+
+    /// Whether its alerts can have the monitor's project and instance.
+    #[must_use]
+    pub fn can_be_about(&self, monitor: &Monitor) -> bool {
+        self.fixed.get(PROJECT).is_none_or(|project| project == monitor.project())
+            && filter::keeps(&self.tree, INSTANCE)
     }
 
     /// Whether it is `probe_success == 0`, the rule that a check's `alert_after` is about.

@@ -87,8 +87,15 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     // A host that has an agent no more.
     let host = json!({"agent": "0".repeat(32), "address": format!("{NET}.9")});
     site.put("hosts/db1", host).await;
+    // `HostDown` would take the place of the exporter's alert.
+    site.nodes[1].delete_alerts_of_pack(&site.token, "node").await;
     site.put("exporters/mysql", json!({"program": "mysqld_exporter", "hosts": ["db1"]})).await;
     site.fires("WatchkeepExporterDown", r#""exporter":"mysql""#).await;
+
+    let twins = r#"label_replace(vector(1), "a", "1", "", "") or vector(1)"#;
+    let rule = json!({"record": "joined", "expr": format!("vector(1) * on () ({twins})")});
+    site.put("rule-groups/failing", json!({"rules": [rule]})).await;
+    site.fires("WatchkeepRulesFailing", r#""rule_group":"failing""#).await;
 
     // Its passphrase never gets a value.
     site.put("secrets/passphrase", json!({})).await;

@@ -184,6 +184,18 @@ impl Node {
         Pid::from_raw(i32::try_from(self.child.id()).unwrap()).unwrap()
     }
 
+    /// Deletes the rule group that the first monitor of a pack brings, as soon as it is there.
+    pub async fn delete_alerts_of_pack(&self, token: &str, pack: &str) {
+        let path = format!("/api/v1/rule-groups/{pack}");
+        eventually(&path, PATIENCE, || async {
+            match self.call(token, "DELETE", &path, Value::Null).await? {
+                (200..=299, _) => Ok(()),
+                (status, response) => Err(format!("{status} {response}")),
+            }
+        })
+        .await;
+    }
+
     /// Answers signed-in requests with status and body. What finds no leader is asked again for a minute: on a busy
     /// machine one may be late.
     pub async fn call(

@@ -32,6 +32,7 @@ async fn sums_and_absence_fire_and_resolve_once_with_a_node_or_a_shard_missing()
     assert!(refusal.await.contains("Thanos lifts this"));
     site.takes(&thanos).await;
     site.set_fault(0, false).await;
+    site.nodes[0].delete_alerts_of_pack(&site.admin, "endpoint").await;
     site.has_settled(3).await;
     site.has_scraped_all(0).await;
     site.applies(&rules).unwrap();

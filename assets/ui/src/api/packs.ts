@@ -83,6 +83,11 @@ export function stopMonitoring(pack: string, service: string, why: string): Prom
   return write("DELETE", pathTo(pack, service), { headers: reason(why) });
 }
 
+/** Adds the pack's missing alerts, for all of its monitors. */
+export function addAlerts(pack: string, language: string): Promise<Done> {
+  return write("POST", `/api/v1/packs/${encodeURIComponent(pack)}/alerts`, { params: { language } });
+}
+
 const updatePath = (pack: string) => `/api/v1/packs/${encodeURIComponent(pack)}/update`;
 
 export function foreseeUpdate(pack: string): Promise<Plan> {

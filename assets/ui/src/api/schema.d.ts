@@ -1680,6 +1680,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/packs/{pack}/alerts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Add the missing rule groups of a pack. In a group that exists, the rules that report an outage are restored. */
+        post: operations["add_pack_alerts"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/packs/{pack}/services": {
         parameters: {
             query?: never;
@@ -1708,7 +1725,7 @@ export interface paths {
         put?: never;
         post?: never;
         /**
-         * Stop monitoring something: all that was declared for it goes, and with the last one of a pack what they
+         * Stop monitoring something: all that was declared for it goes, and with the last monitor of a pack what they
          *     shared.
          */
         delete: operations["stop_monitoring"];
@@ -5638,6 +5655,8 @@ export interface components {
             availability?: number | null;
             /** @description The last day in half hours, the oldest first; empty if Prometheus does not respond. */
             day: components["schemas"]["MonitorBucket"][];
+            /** @description Names of the alerts that report it down; empty = no alert is set up. */
+            down_alerts: string[];
             /** @description Why the last scrape failed, in Prometheus' words. */
             error?: string | null;
             /** @description What keeps its alerts, or some of them, from being notified now. */
@@ -5655,8 +5674,10 @@ export interface components {
             matchers: string[];
             /** @description What people call it; not unique. */
             name: string;
-            /** @description Who gets a critical alert about it; empty = nobody. */
+            /** @description Who gets those alerts; empty = nobody. */
             notifies: components["schemas"]["MonitorReceiver"][];
+            /** @description While no alert is set up: the pack whose alerts would report it down, for `POST /api/v1/packs/{pack}/alerts`. */
+            offered_pack?: string | null;
             /** @description The pack that knows things like it. */
             pack?: string | null;
             /** @description Empty if it belongs to none. */
@@ -6252,6 +6273,8 @@ export interface components {
                 availability?: number | null;
                 /** @description The last day in half hours, the oldest first; empty if Prometheus does not respond. */
                 day: components["schemas"]["MonitorBucket"][];
+                /** @description Names of the alerts that report it down; empty = no alert is set up. */
+                down_alerts: string[];
                 /** @description Why the last scrape failed, in Prometheus' words. */
                 error?: string | null;
                 /** @description What keeps its alerts, or some of them, from being notified now. */
@@ -6269,8 +6292,10 @@ export interface components {
                 matchers: string[];
                 /** @description What people call it; not unique. */
                 name: string;
-                /** @description Who gets a critical alert about it; empty = nobody. */
+                /** @description Who gets those alerts; empty = nobody. */
                 notifies: components["schemas"]["MonitorReceiver"][];
+                /** @description While no alert is set up: the pack whose alerts would report it down, for `POST /api/v1/packs/{pack}/alerts`. */
+                offered_pack?: string | null;
                 /** @description The pack that knows things like it. */
                 pack?: string | null;
                 /** @description Empty if it belongs to none. */
@@ -18151,6 +18176,52 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["PackLine"][];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    add_pack_alerts: {
+        parameters: {
+            query?: {
+                /** @description `true`: says what would happen, writes nothing. */
+                dry_run?: string;
+                /** @description `en` or `zh`, for texts of alerts and graphs; else the account's, else the browser's. */
+                language?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Name of the pack */
+                pack: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done, or what would be done */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Applied"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */

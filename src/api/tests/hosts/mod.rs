@@ -4,6 +4,7 @@ mod consul;
 mod deployments;
 mod jobs;
 mod machines;
+mod pack_alerts;
 mod packs;
 mod push;
 mod renewals;

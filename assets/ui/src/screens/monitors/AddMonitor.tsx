@@ -17,6 +17,8 @@ import { typeIcons } from "./typeIcons";
 import { useBackToList } from "./useBackToList";
 
 const WEBSITES = "http";
+/** These have a tile of their own above; the alerts for endpoints come with the first one. */
+const HAVE_TILES = [WEBSITES, "endpoint"];
 
 export function AddMonitor() {
   const { t, i18n } = useTranslation();
@@ -28,7 +30,7 @@ export function AddMonitor() {
   const main = (["exporter", "target", "job"] as const).find(may) ?? "target";
   // A developer can add jobs and senders; the other packs declare objects for all projects.
   const isOffered = (kind: string) => may(kind) && (main !== "job" || kind === "job");
-  const services = query.data?.filter((pack) => pack.name !== WEBSITES && isOffered(kindOf(pack)));
+  const services = query.data?.filter((pack) => !HAVE_TILES.includes(pack.name) && isOffered(kindOf(pack)));
   return (
     <Dialog opened title={t("monitor.add")} close={() => back()} size={760}>
       <NeedsRight kind={main}>

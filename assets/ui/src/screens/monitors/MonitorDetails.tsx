@@ -14,6 +14,7 @@ import { ButtonLink, TextLink } from "../../parts/links";
 import { ProjectTitle } from "../../parts/ProjectTitle";
 import { NotifyMe } from "../first/NotifyMe";
 import { percent } from "../projects/words";
+import { AddAlerts } from "./AddAlerts";
 import { DayBar } from "./DayBar";
 import style from "./Monitors.module.css";
 import { Notifies } from "./Notifies";
@@ -41,10 +42,11 @@ export function Availability({ monitor: { availability, day } }: { monitor: Moni
 export function MonitorDetails({ monitor }: { monitor: Monitor }) {
   const { t } = useTranslation();
   const { called } = useKindWords();
-  const { project, source, labels, usage, notifies } = monitor;
+  const { project, source, labels, usage, notifies, down_alerts, offered_pack } = monitor;
   const seesAll = useMayEverywhere("viewer");
   const mayRoute = useMayChange("policy");
   const mayWriteRules = useMayChange("rule-group");
+  const routeNote = notifies.length > 0 ? "who_note" : "nobody_note";
   const declared = called(source.kind, source.name);
   const facts: [string, ReactNode][] = [
     ...(usage
@@ -90,7 +92,13 @@ export function MonitorDetails({ monitor }: { monitor: Monitor }) {
         <p className={style.sentence}>
           <Notifies monitor={monitor} />
         </p>
-        <p className={style.quiet}>{t(notifies.length > 0 ? "monitors.who_note" : "monitors.nobody_note")}</p>
+        {offered_pack ? (
+          <AddAlerts pack={offered_pack} />
+        ) : (
+          <p className={style.quiet}>
+            {t(`monitors.${down_alerts.length === 0 ? "no_alert_note" : routeNote}`)}
+          </p>
+        )}
         {/* Nothing above this card loads late, so these do not move under the pointer. */}
         <Group gap="xs" mt="sm" className={style.tools}>
           <NotifyMe place={{ job: labels.job, project: labels.project, instance: labels.instance }} />

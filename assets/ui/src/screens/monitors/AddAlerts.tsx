@@ -1,0 +1,30 @@
+/** Adds the alerts of the pack that is offered for a monitor without any. */
+import { Button } from "@mantine/core";
+import { useTranslation } from "react-i18next";
+import { addAlerts } from "../../api/packs";
+import { known } from "../../app/i18n";
+import { useMayChangeShared } from "../../app/session";
+import { ProblemBox } from "../../parts/Problem";
+import { useSave } from "../../parts/useSave";
+import style from "./Monitors.module.css";
+
+export function AddAlerts({ pack }: { pack: string }) {
+  const { t, i18n } = useTranslation();
+  const may = useMayChangeShared("rule-group");
+  const { save, busy, error } = useSave();
+  if (!may) return <p className={style.quiet}>{t("monitors.ask_for_alerts", { pack })}</p>;
+  return (
+    <>
+      <p className={style.quiet}>{t("monitors.add_alerts_note")}</p>
+      <Button
+        size="xs"
+        mt="sm"
+        loading={busy}
+        onClick={() => void save(t("monitors.alerts_added"), () => addAlerts(pack, known(i18n.language)))}
+      >
+        {t("monitors.add_alerts")}
+      </Button>
+      {error ? <ProblemBox error={error} title={t("monitors.add_alerts_failed")} /> : null}
+    </>
+  );
+}

@@ -1,0 +1,105 @@
+# Metrics: Prometheus' own `up`, and `probe_success` of any blackbox_exporter.
+name: endpoint
+title: {en: Endpoints and own probes, zh: 指标端点和自定义探测}
+monitor: {type: application, alert: EndpointDown}
+about:
+  en: Alerts for targets and probes that are down and belong to no other pack.
+  zh: 不属于其他监控包的采集目标或探测不可用时告警。
+
+own:
+  - kind: rule-group
+    name: "${name}"
+    spec:
+      title: {en: Endpoints and own probes, zh: 指标端点和自定义探测}
+      rules:
+        - alert: EndpointDown
+          # Jobs of the built-in packs, exporters and pushed series are left out by name. Other rules for the same outage
+          # are known by their alerts, which are pending from the same scrape on. One that fires already goes on.
+          expr: >-
+            up{job!~"watchkeep(:.+)?|node|node_exporter|windows|java|haproxy|rabbitmq|snmp_exporter|blackbox_exporter|blackbox-(http|tcp|icmp|dns|certificate)",
+            exporter="", sender=""} == 0
+            unless on (project, job, instance) (
+            ALERTS{alertname=~".+Down", alertname!~"EndpointDown|DependencyDown"}
+            unless on (project, job, instance) ALERTS{alertname="EndpointDown", alertstate="firing"}
+            )
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary:
+              en: "{{ $labels.job }} on {{ $labels.instance }} cannot be scraped"
+              zh: "无法采集 {{ $labels.instance }} 上的 {{ $labels.job }}"
+        - alert: ProbeFails
+          expr: probe_success{job!~"blackbox-(http|tcp|icmp|dns|certificate)", sender=""} == 0
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: {en: "The check of {{ $labels.instance }} fails", zh: "对 {{ $labels.instance }} 的检查失败"}
+
+dashboard: prometheus
+
+tests:
+  - name: an endpoint is reported once, by this rule or by a more specific one
+    interval: 1m
+    input_series:
+      - {series: 'up{job="cart",instance="a:80",project="shop"}', values: "1x5 0x10"}
+      - {series: 'up{job="own",instance="b:80",project="shop"}', values: "1x5 0x10"}
+      - {series: 'ALERTS{alertname="OwnDown",alertstate="pending",job="own",instance="b:80",project="shop"}', values: "_x6 1x10"}
+      # Another project's alert suppresses nothing, and neither does one that comes after this one has fired.
+      - {series: 'ALERTS{alertname="OwnDown",alertstate="firing",job="cart",instance="a:80",project="bank"}', values: "1x16"}
+      - {series: 'ALERTS{alertname="LateDown",alertstate="firing",job="cart",instance="a:80",project="shop"}', values: "_x10 1x6"}
+      - {series: 'up{job="node",instance="c:9100"}', values: "0x16"}
+      - {series: 'up{job="watchkeep:jobs",instance="backup"}', values: "0x16"}
+      - {series: 'up{job="redis_exporter",instance="c",exporter="cache"}', values: "0x16"}
+      - {series: 'up{job="pod",instance="d",sender="kubernetes"}', values: "0x16"}
+    alert_rule_test:
+      - {eval_time: 7m, alertname: EndpointDown, exp_alerts: []}
+      - eval_time: 14m
+        alertname: EndpointDown
+        exp_alerts:
+          - exp_labels: {severity: critical, job: cart, instance: "a:80", project: shop}
+            exp_annotations: {summary: "cart on a:80 cannot be scraped"}
+  - name: a website that a host checks
+    interval: 1m
+    input_series:
+      - {series: 'probe_success{job="blackbox_exporter",instance="http://intranet.example",via="office"}', values: "1x5 0x10"}
+      - {series: 'probe_success{job="blackbox-http",instance="https://a.example/"}', values: "0x16"}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: ProbeFails
+        exp_alerts:
+          - exp_labels: {severity: critical, job: blackbox_exporter, instance: "http://intranet.example", via: office}
+            exp_annotations: {summary: "The check of http://intranet.example fails"}
+
+manual:
+  en: |
+    # Endpoints and own probes
+
+    These alerts [come with the first](monitor.md#alerts-come-with-the-monitors) target or probe that belongs to no
+    other pack. If they are missing:
+
+    ```
+    watchkeep monitor endpoint --add-alerts
+    ```
+
+    | alert | fires after two minutes in which |
+    | --- | --- |
+    | `EndpointDown` | a target cannot be scraped |
+    | `ProbeFails` | a probe fails, in a scrape job of your own or on a [host](hosts.md#machines-that-only-connect-outwards) |
+
+    `EndpointDown` leaves a target to any other alert about it whose name ends in `Down`, such as `HostDown` or your own
+    `InstanceDown`, so that an outage is notified once.
+  zh: |
+    # 指标端点和自定义探测
+
+    添加第一个不属于其他监控包的采集目标或探测时，这些告警会[随之添加](monitor.md#告警随监控项添加)。如果没有，请运行：
+
+    ```
+    watchkeep monitor endpoint --add-alerts
+    ```
+
+    | 告警 | 以下情况持续两分钟后触发 |
+    | --- | --- |
+    | `EndpointDown` | 无法采集某个目标 |
+    | `ProbeFails` | 自定义采集任务中的探测或[主机](hosts.md)上的探测失败 |
+
+    如果同一目标已有名称以 `Down` 结尾的其他告警（例如 `HostDown` 或你自己的 `InstanceDown`），`EndpointDown` 不会触发，因此一次故障只通知一次。

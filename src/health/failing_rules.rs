@@ -1,0 +1,223 @@
+//! Rule groups that fail to evaluate. The leader reads the health of all rules and keeps the failing groups in a row,
+//! from which every node shows the fault and exports the metric behind `WatchkeepRulesFailing`.
+
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::{Duration, Instant},
+};
+use watchkeep_admission::built_in::{self, UNPROVEN_GROUPS};
+use watchkeep_base::{clock::now, shutdown::Shutdown};
+use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, label::Labels, observed::Fault};
+use watchkeep_observe::{
+    prometheus::Prometheus,
+    rules::observed::{self, ExternalLabels, SeenRules},
+};
+use watchkeep_store::{
+    Store,
+    command::{Change, Command, Space},
+};
+
+/// Row of [`Space::Cluster`]. Binaries that do not know it leave it alone.
+const ROW: &str = "failing_rule_groups";
+const MIN_INTERVAL: Duration = Duration::from_secs(5);
+const MAX_INTERVAL: Duration = Duration::from_secs(60);
+/// The interval is this many times what a reading takes, which grows with the number of rules.
+const IDLE_FACTOR: u32 = 100;
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// An error may print whole series.
+const MAX_ERROR_CHARS: usize = 500;
+
+/// The first rule of a group that fails.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+struct Failure {
+    rule: String,
+    error: String,
+    since: UnixMs,
+}
+
+/// What the store knows of the health of rule groups.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct FailingRules {
+    /// By group.
+    failing: BTreeMap<String, Failure>,
+    /// Groups from before the upgrade that have not been evaluated without an error since.
+    unproven: BTreeSet<String>,
+}
+
+impl FailingRules {
+    /// Empty if the store cannot be read.
+    #[must_use]
+    pub fn read(store: &Store) -> Self {
+        Self { failing: row(store, ROW), unproven: row(store, UNPROVEN_GROUPS) }
+    }
+
+    /// One for each failing group.
+    #[must_use]
+    pub fn faults(&self, state: &DeclaredState) -> Vec<Fault> {
+        let fault = |(name, Failure { rule, error, since }): (&String, &Failure)| {
+            Some(Fault {
+                code: "WK-1048".to_owned(),
+                object: state.get(Kind::RuleGroup, name)?.key().to_string(),
+                message: format!("its rule {rule} fails to evaluate: {error}"),
+                since: *since,
+            })
+        };
+        self.failing.iter().filter_map(fault).collect()
+    }
+
+    /// The failing groups that raise an alert, each with the labels of its project.
+    #[must_use]
+    pub fn alerting(&self, state: &DeclaredState) -> Vec<(&str, Labels)> {
+        let names = self.failing.keys().filter(|name| !self.unproven.contains(*name));
+        let with_labels = names.filter_map(|name| {
+            let project = state.get(Kind::RuleGroup, name)?.spec["project"].as_str();
+            let labels = project.filter(|it| !it.is_empty()).map(|it| state.project_labels(it));
+            Some((name.as_str(), labels.unwrap_or_default()))
+        });
+        with_labels.collect()
+    }
+
+    /// After a reading. A group has to be in `failed_before` to count, since a Prometheus that stops fails its rules once.
+    /// Returns the groups that failed in this reading.
+    fn update(
+        &mut self,
+        state: &DeclaredState,
+        seen: &SeenRules,
+        failed_before: &BTreeSet<String>,
+        now: UnixMs,
+    ) -> BTreeSet<String> {
+        let is_declared = |name: &String| state.get(Kind::RuleGroup, name).is_some();
+        self.failing.retain(|name, _| is_declared(name));
+        self.unproven.retain(is_declared);
+        let mut failed = BTreeSet::new();
+        for (name, group) in seen.groups.iter().filter(|(name, _)| is_declared(name)) {
+            if let Some(rule) = group.rules.iter().find(|rule| rule.health == "err") {
+                failed.insert(name.clone());
+                // The text of an error may change with every evaluation, which is not worth a write.
+                let known = self.failing.get(name);
+                if failed_before.contains(name) && known.is_none_or(|it| it.rule != rule.name) {
+                    let since = known.map_or(now, |it| it.since);
+                    let error = rule.last_error.chars().take(MAX_ERROR_CHARS).collect();
+                    self.failing
+                        .insert(name.clone(), Failure { rule: rule.name.clone(), error, since });
+                }
+            } else if group.rules.iter().all(|rule| rule.health == "ok") {
+                self.failing.remove(name);
+                self.unproven.remove(name);
+            }
+        }
+        failed
+    }
+}
+
+fn row<T: DeserializeOwned + Default>(store: &Store, key: &str) -> T {
+    let row = store.row(Space::Cluster, key.as_bytes()).ok().flatten();
+    row.and_then(|(_, row)| serde_json::from_slice(&row).ok()).unwrap_or_default()
+}
+
+/// Runs on every node, and works on the leader.
+pub struct Watcher {
+    pub store: Store,
+    pub prometheus: Arc<dyn Prometheus>,
+}
+
+impl Watcher {
+    /// Runs until `shutdown`.
+    pub async fn run(self, shutdown: Shutdown) {
+        tokio::select! {
+            () = self.follow() => {}
+            () = shutdown.cancelled() => {}
+        }
+    }
+
+    async fn follow(&self) {
+        let (mut failed, mut interval) = (BTreeSet::new(), MIN_INTERVAL);
+        loop {
+            tokio::time::sleep(interval).await;
+            // The delivery of the built-in rules records which groups were there before an upgrade.
+            if !self.store.raft().borrow().is_leader || !built_in::is_delivered(&self.store) {
+                failed.clear();
+                continue;
+            }
+            let began = Instant::now();
+            let (prometheus, external) = (&*self.prometheus, ExternalLabels::default());
+            let seen =
+                observed::rules(prometheus, "?exclude_alerts=true", &external, TIMEOUT).await;
+            if seen.answered.is_empty() {
+                continue;
+            }
+            interval = (began.elapsed() * IDLE_FACTOR).clamp(MIN_INTERVAL, MAX_INTERVAL);
+            let stored = FailingRules::read(&self.store);
+            let mut next = stored.clone();
+            failed = next.update(&self.store.state(), &seen, &failed, now());
+            if next != stored
+                && let Err(error) = self.write(&next).await
+            {
+                tracing::debug!(error, "the failing rule groups were not stored");
+            }
+        }
+    }
+
+    async fn write(
+        &self,
+        next: &FailingRules,
+    ) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
+        let put = |key: &'static str, row: Vec<u8>| {
+            Change::PutRow(Space::Cluster, key.into(), row.into())
+        };
+        let changes = vec![
+            put(ROW, serde_json::to_vec(&next.failing)?),
+            put(UNPROVEN_GROUPS, serde_json::to_vec(&next.unproven)?),
+        ];
+        let command = Command::new("system", "health of rule groups", Vec::new(), changes)?;
+        self.store.write(command, TIMEOUT).await?;
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use watchkeep_model::fixture;
+    use watchkeep_observe::rules::observed::{SeenGroup, SeenRule};
+
+    #[test]
+    fn a_failing_group_is_a_fault_and_alerts_unless_it_has_failed_since_before_the_upgrade() {
+        let mut state = fixture::empty();
+        fixture::put(&mut state, Kind::Project, "shop", json!({"environment": "test"}));
+        for name in ["old", "new"] {
+            fixture::put(
+                &mut state,
+                Kind::RuleGroup,
+                name,
+                json!({"project": "shop", "rules": []}),
+            );
+        }
+        let mut known =
+            FailingRules { unproven: ["old".to_owned()].into(), ..FailingRules::default() };
+        let mut failed = BTreeSet::new();
+        for (health, n_faults, alerting) in [
+            ("unknown", 0, &[][..]),
+            ("err", 0, &[]),
+            ("err", 2, &["new"]),
+            // Prometheus has restarted.
+            ("unknown", 2, &["new"]),
+            ("ok", 0, &[]),
+            ("err", 0, &[]),
+            ("err", 2, &["new", "old"]),
+        ] {
+            let rule = |health: &str| SeenRule { health: health.to_owned(), ..SeenRule::default() };
+            let group =
+                SeenGroup { interval_ms: 1, rules: ["ok", health, health].map(rule).into() };
+            let groups = ["old", "new", "_heartbeat"].map(|name| (name.to_owned(), group.clone()));
+            let seen = SeenRules { groups: groups.into(), ..SeenRules::default() };
+            failed = known.update(&state, &seen, &failed, UnixMs(1));
+            let names: Vec<&str> = known.alerting(&state).iter().map(|it| it.0).collect();
+            assert_eq!((known.faults(&state).len(), &*names), (n_faults, alerting), "{health}");
+        }
+        assert_eq!(known.alerting(&state)[0].1["environment"], "test");
+    }
+}

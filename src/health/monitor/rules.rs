@@ -1,0 +1,300 @@
+//! The alerting rules that watch a monitor, and which of them report it down. Pure: no program is queried.
+
+use super::{ProbeFailure, Reason, Status};
+use promql_parser::parser::Expr;
+use std::sync::{Arc, OnceLock};
+use watchkeep_model::{
+    Kind, Resource,
+    cluster::DeclaredState,
+    derived::PerObject,
+    duration::duration_ms,
+    label::Labels,
+    language::Language,
+    monitor::Monitor,
+    promql,
+    spec::{Rule, RuleGroup},
+};
+use watchkeep_observe::rules::observed::ExternalLabels;
+use watchkeep_pack::{ENDPOINT, MonitorSeries, Outage, PACK, Pack, Packs};
+use watchkeep_render::{
+    routing::Matching,
+    thresholds::{AlertRule, Thresholds},
+};
+
+/// An enabled alerting rule, as it applies to one monitor.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WatchingRule {
+    pub group: String,
+    pub alert: String,
+    /// The check's `alert_after`, else the rule's `for`.
+    pub for_ms: u64,
+    /// Those of its alert about this monitor, as far as they are known before it fires.
+    pub labels: Labels,
+    /// It fires for the monitor's present outage; for one that is not down, when the thing itself goes down.
+    pub reports_down: bool,
+    /// A threshold switches it off for this monitor.
+    pub never: bool,
+}
+
+impl WatchingRule {
+    /// The names of those that its alert can reach.
+    #[must_use]
+    pub fn receivers<'t>(&self, matching: &Matching<'t>) -> Vec<&'t str> {
+        let is_template = |name: &str| self.labels.get(name).is_some_and(|it| it.contains("{{"));
+        matching.possible_receivers(&self.labels, &is_template)
+    }
+}
+
+/// The alerting rules of one state. Making it is cheap: what is parsed is cached with the state.
+pub struct Rules {
+    state: Arc<DeclaredState>,
+    groups: Arc<PerObject<ParsedGroup>>,
+    /// For each rule of `groups`, once it is needed.
+    alert_rules: Vec<Vec<OnceLock<Option<Box<AlertRule>>>>>,
+    thresholds: Arc<CachedThresholds>,
+    /// For each pack: the rules that there would be with its missing alerts, if it has any.
+    completed: Vec<(Arc<Pack>, OnceLock<Option<Box<Self>>>)>,
+}
+
+struct CachedThresholds(Thresholds);
+
+struct ParsedGroup {
+    pack: Option<String>,
+    /// Without its rules; `None` if it is invalid.
+    spec: Option<RuleGroup>,
+    /// The enabled alerting ones.
+    rules: Vec<(Rule, Expr)>,
+}
+
+impl ParsedGroup {
+    fn of(object: &Resource) -> Self {
+        let mut spec = object.spec_as::<RuleGroup>().ok();
+        let rules = spec.as_mut().map(|it| std::mem::take(&mut it.rules)).unwrap_or_default();
+        let rules = rules.into_iter().filter(|rule| rule.alert.is_some() && !rule.disabled);
+        let rules = rules.filter_map(|rule| promql::read(&rule.expr).ok().map(|tree| (rule, tree)));
+        Self { pack: object.labels.get(PACK).cloned(), spec, rules: rules.collect() }
+    }
+}
+
+impl Rules {
+    #[must_use]
+    pub fn of(state: Arc<DeclaredState>) -> Self {
+        let groups = state.per_object(Kind::RuleGroup, ParsedGroup::of);
+        let empty =
+            |group: &Arc<ParsedGroup>| group.rules.iter().map(|_| OnceLock::new()).collect();
+        Self {
+            alert_rules: groups.values.values().map(empty).collect(),
+            groups,
+            thresholds: state
+                .cached(&Thresholds::SOURCES, |_| CachedThresholds(Thresholds::of(&state))),
+            completed: Packs::of(&state).iter().map(|it| (it.clone(), OnceLock::new())).collect(),
+            state,
+        }
+    }
+
+    /// The rules of its pack, and all others that read whether it is up.
+    #[must_use]
+    pub fn watching(&self, status: &Status<'_>) -> Vec<WatchingRule> {
+        self.find(status, false)
+    }
+
+    /// Those of [`Self::watching`] that report it down. If there are several, one may give way to another, so only
+    /// after the longest `for_ms` is an alert certain.
+    #[must_use]
+    pub fn reporting_down(&self, status: &Status<'_>) -> Vec<WatchingRule> {
+        self.find(status, true)
+    }
+
+    /// The pack whose missing alerts would report it down.
+    #[must_use]
+    pub fn offered_pack(&self, status: &Status<'_>) -> Option<&Pack> {
+        let own = status.pack.map(|pack| pack.name.as_str());
+        own.into_iter().chain([ENDPOINT]).find_map(|name| {
+            let (pack, rules) = self.completed.iter().find(|(it, _)| it.name.as_str() == name)?;
+            let rules = rules.get_or_init(|| self.with_alerts_of(pack)).as_ref()?;
+            rules.reporting_down(status).iter().any(|rule| !rule.never).then_some(&**pack)
+        })
+    }
+
+    fn with_alerts_of(&self, pack: &Pack) -> Option<Box<Self>> {
+        let missing =
+            pack.missing_alerts(&self.state, Language::En).ok().filter(|it| !it.is_empty())?;
+        let mut state = DeclaredState::clone(&self.state);
+        missing.iter().for_each(|object| state.suppose(object));
+        Some(Box::new(Self::of(Arc::new(state))))
+    }
+
+    fn find(&self, status: &Status<'_>, only_down: bool) -> Vec<WatchingRule> {
+        let declared = &*status.entry.monitor;
+        let scraped = Monitor { labels: status.labels().clone(), ..declared.clone() };
+        let (pack, thresholds) = (status.pack.map(|it| it.name.as_str()), &self.thresholds.0);
+        let mut found = Vec::new();
+        for ((name, group), alert_rules) in self.groups.values.iter().zip(&self.alert_rules) {
+            let Some(spec) = &group.spec else { continue };
+            let series = MonitorSeries {
+                labels: status.labels(),
+                up_metric: status.up_metric,
+                has_all_metrics: pack.is_some() && group.pack.as_deref() == pack,
+            };
+            let outage = outage(status.reason).unwrap_or_else(|| series.usual_outage());
+            for ((rule, tree), parsed) in group.rules.iter().zip(alert_rules) {
+                let reports_down = series.is_reported_by(tree, outage);
+                if !reports_down && (only_down || !series.is_read_by(tree)) {
+                    continue;
+                }
+                let parsed =
+                    parsed.get_or_init(|| AlertRule::new(&self.state, spec, rule).map(Box::new));
+                let Some(parsed) = parsed.as_deref().filter(|it| it.can_be_about(&scraped)) else {
+                    continue;
+                };
+                let delay = thresholds.delay(parsed, declared).or(rule.for_.as_deref());
+                let mut own = thresholds.of_monitor(parsed, declared).into_iter();
+                let whole = own.find(|(_, parts)| parts.is_empty());
+                found.push(WatchingRule {
+                    group: name.to_string(),
+                    alert: rule.alert.clone().unwrap_or_default(),
+                    for_ms: delay.and_then(duration_ms).unwrap_or_default(),
+                    labels: self.alert_labels(status, spec, rule),
+                    reports_down,
+                    never: whole.is_some_and(|(threshold, _)| threshold.spec.never),
+                });
+            }
+        }
+        found
+    }
+
+    fn alert_labels(&self, status: &Status<'_>, group: &RuleGroup, rule: &Rule) -> Labels {
+        let mut labels = ExternalLabels::of(&self.state).0;
+        labels.extend(status.labels().clone());
+        labels.extend(crate::receivers::alert_labels(group, rule).unwrap_or_default());
+        labels
+    }
+}
+
+const fn outage(reason: Reason<'_>) -> Option<Outage> {
+    match reason {
+        Reason::ScrapeFailed => Some(Outage::Scrape),
+        Reason::ProbeFailed(ProbeFailure::JobFailed(_)) => Some(Outage::JobFailed),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{super::*, *};
+    use serde_json::{Value, json};
+    use watchkeep_model::fixture;
+
+    fn shop() -> DeclaredState {
+        let mut state = fixture::empty();
+        fixture::put(&mut state, Kind::Project, "example", json!({}));
+        let host = json!({"agent": "a", "address": "10.0.0.1"});
+        fixture::put(&mut state, Kind::Host, "example", host);
+        state
+    }
+
+    fn add_alerts(state: &mut DeclaredState, pack: &Pack) {
+        pack.missing_alerts(state, Language::En).unwrap().iter().for_each(|it| state.suppose(it));
+    }
+
+    /// The rules that report the last monitor down, as `NAME FOR`, and the pack that is offered.
+    fn of_last(
+        state: &DeclaredState,
+        adjust: impl Fn(&mut Status<'_>),
+    ) -> (Vec<String>, Option<String>) {
+        let observation = Observation {
+            catalog: Arc::new(Catalog::of(state)),
+            scrapes: Arc::new(ObservedScrapes::read(&[])),
+            signals: Arc::default(),
+            past_signals: Arc::default(),
+        };
+        let mut status = observation.statuses(None, UnixMs(0)).pop().unwrap();
+        adjust(&mut status);
+        let rules = Rules::of(Arc::new(state.clone()));
+        let down = rules.reporting_down(&status);
+        assert!(down.iter().all(|rule| rules.watching(&status).contains(rule)));
+        let text = |it: &WatchingRule| {
+            format!(
+                "{} {}",
+                it.alert,
+                if it.never { "never".into() } else { (it.for_ms / 1000).to_string() }
+            )
+        };
+        (down.iter().map(text).collect(), rules.offered_pack(&status).map(|it| it.name.to_string()))
+    }
+
+    #[test]
+    fn each_pack_is_offered_for_its_monitors_and_alone_reports_them_down() {
+        let all = watchkeep_pack::built_in::all();
+        // A failed unit is no outage of its monitor; the endpoints' pack has no form that declares one.
+        for pack in all.iter().filter(|it| !["systemd", ENDPOINT].contains(&it.name.as_str())) {
+            let mut state = shop();
+            let made = pack.declare(&pack.name, pack.example(true).unwrap(), Language::En).unwrap();
+            made.own
+                .iter()
+                .filter(|it| it.kind != Kind::RuleGroup)
+                .for_each(|it| state.suppose(it));
+            assert_eq!(of_last(&state, |_| ()), (vec![], Some(pack.name.to_string())));
+            all.iter().for_each(|pack| add_alerts(&mut state, pack));
+            let (down, offered) = of_last(&state, |_| ());
+            let names: Vec<_> = down.iter().filter_map(|it| it.split(' ').next()).collect();
+            assert_eq!((names, offered), (vec![pack.monitor.alert.as_str()], None));
+        }
+    }
+
+    #[test]
+    fn a_website_that_a_host_checks_is_reported_down() {
+        let mut state = shop();
+        let asks = json!({"path": "/probe", "targets": ["http://intranet.example"]});
+        let exporter = json!({"program": "blackbox_exporter", "hosts": ["example"], "asks": asks});
+        let packs = Packs::default();
+        add_alerts(&mut state, packs.of_object(Kind::Exporter, &exporter).unwrap());
+        fixture::put(&mut state, Kind::Exporter, "office-sites", exporter);
+        assert_eq!(of_last(&state, |_| ()).0, ["ProbeFails 120"]);
+    }
+
+    #[test]
+    fn the_rule_has_to_fit_the_monitor_and_the_way_in_which_it_is_down() {
+        let pack = |name| watchkeep_pack::built_in::get(name).unwrap();
+        let mut state = shop();
+        let target = |check: Value| json!({"job": "cart", "project": "example", "targets": ["a:80"], "check": check});
+        fixture::put(&mut state, Kind::Target, "cart", target(Value::Null));
+        fixture::put(&mut state, Kind::Project, "bank", json!({}));
+        let rules = json!([{"alert": "Theirs", "expr": "up == 0"}]);
+        fixture::put(
+            &mut state,
+            Kind::RuleGroup,
+            "bank",
+            json!({"project": "bank", "rules": rules}),
+        );
+        let rules = json!([{"alert": "Off", "expr": "up == 0", "disabled": true},
+            {"alert": "Total", "expr": "sum(up) == 0"}]);
+        fixture::put(&mut state, Kind::RuleGroup, ENDPOINT, json!({"rules": rules}));
+        add_alerts(&mut state, pack("node"));
+        assert_eq!(of_last(&state, |_| ()), (vec![], Some(ENDPOINT.to_owned())));
+        add_alerts(&mut state, pack(ENDPOINT));
+        assert_eq!(of_last(&state, |_| ()).0, ["EndpointDown 120"]);
+
+        fixture::put(&mut state, Kind::Target, "cart", target(json!({"alert_after": "5m"})));
+        let probe = |it: &mut Status<'_>| it.up_metric = Some("probe_success");
+        assert_eq!(of_last(&state, probe).0, ["ProbeFails 300"]);
+        fixture::put(
+            &mut state,
+            Kind::Threshold,
+            "off",
+            json!({"alert": "ProbeFails", "never": true}),
+        );
+        assert_eq!(of_last(&state, probe), (vec!["ProbeFails never".to_owned()], None));
+
+        fixture::put(
+            &mut state,
+            Kind::Job,
+            "backup",
+            json!({"project": "example", "schedule": "1d"}),
+        );
+        add_alerts(&mut state, pack("job"));
+        let failed =
+            |it: &mut Status<'_>| it.reason = Reason::ProbeFailed(ProbeFailure::JobFailed(1.0));
+        assert_eq!(of_last(&state, failed).0, ["JobFailed 0"]);
+    }
+}

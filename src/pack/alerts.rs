@@ -1,0 +1,129 @@
+//! A pack's alerts apart from its form: which monitors they are for, and what a cluster lacks of them.
+
+use super::{PACK, Pack, Packs};
+use serde_json::Value;
+use std::{collections::BTreeMap, sync::Arc};
+use watchkeep_model::{
+    Kind, Resource, cluster::DeclaredState, job, language::Language, name::NameError,
+    resource::Declared, spec::HOST_EXPORTER,
+};
+
+/// The pack for targets and probes whose job belongs to no other.
+pub const ENDPOINT: &str = "endpoint";
+/// The kinds that declare monitors.
+pub const MONITOR_KINDS: [Kind; 4] = [Kind::Host, Kind::Target, Kind::Exporter, Kind::Job];
+
+/// The label `job` of an object's monitors, and whether they are endpoints if no pack has that job. An exporter that
+/// is scraped itself has `WatchkeepExporterDown`.
+fn job_of(kind: Kind, spec: &Value) -> Option<(&str, bool)> {
+    match kind {
+        Kind::Host => Some((HOST_EXPORTER, false)),
+        Kind::Target => Some((spec["labels"]["job"].as_str().or(spec["job"].as_str())?, true)),
+        Kind::Exporter => Some((spec["program"].as_str()?, spec["asks"].is_object())),
+        Kind::Job => Some((job::pool(spec), false)),
+        _ => None,
+    }
+}
+
+impl Packs {
+    /// The pack whose alerts are meant for the monitors that an object declares.
+    #[must_use]
+    pub fn of_object(&self, kind: Kind, spec: &Value) -> Option<&Arc<Pack>> {
+        let (job, is_endpoint) = job_of(kind, spec)?;
+        self.of_job(job).or_else(|| self.get(ENDPOINT).filter(|_| is_endpoint))
+    }
+
+    /// By name, the packs that any of these objects declares a monitor of.
+    pub fn in_use<'o>(
+        &self,
+        objects: impl IntoIterator<Item = (Kind, &'o Value)>,
+    ) -> BTreeMap<&str, &Arc<Pack>> {
+        // There are far fewer jobs than targets.
+        let mut by_job = BTreeMap::new();
+        for (kind, spec) in objects {
+            by_job.entry(job_of(kind, spec)).or_insert_with(|| self.of_object(kind, spec));
+        }
+        by_job.into_values().flatten().map(|pack| (pack.name.as_str(), pack)).collect()
+    }
+
+    /// By name, the packs that `state` has a monitor of.
+    #[must_use]
+    pub fn with_monitors(&self, state: &DeclaredState) -> BTreeMap<&str, &Arc<Pack>> {
+        let objects = MONITOR_KINDS.into_iter().flat_map(|kind| state.of(kind));
+        self.in_use(objects.map(|it| (it.kind, &*it.spec)))
+    }
+}
+
+impl Pack {
+    /// Its rule groups in a cluster.
+    pub fn rule_groups<'s>(&self, state: &'s DeclaredState) -> impl Iterator<Item = &'s Resource> {
+        state.of(Kind::RuleGroup).filter(|it| self.owns(it))
+    }
+
+    fn owns(&self, object: &Resource) -> bool {
+        object.labels.get(PACK).is_some_and(|it| it == self.name.as_str())
+    }
+
+    /// Its rule groups and inhibitions, with the defaults of its form.
+    ///
+    /// # Errors
+    /// An object of the pack has an invalid name.
+    pub fn alerts(&self, language: Language) -> Result<Vec<Declared>, NameError> {
+        let mut objects = self.shared(language)?;
+        if self.own.iter().all(|it| it.kind == Kind::RuleGroup)
+            && let Ok(defaults) = self.answers(BTreeMap::new(), BTreeMap::new())
+        {
+            objects.extend(self.declare(&self.name, defaults, language)?.own);
+        }
+        objects.retain(|it| matches!(it.kind, Kind::RuleGroup | Kind::Inhibition));
+        Ok(objects)
+    }
+
+    /// What has to be written for its alerts to run. Of a group that exists, only the rules that report an outage are
+    /// restored: the critical ones, and the pack's `monitor.alert`.
+    ///
+    /// # Errors
+    /// An object of the pack has an invalid name.
+    pub fn missing_alerts(
+        &self,
+        state: &DeclaredState,
+        language: Language,
+    ) -> Result<Vec<Declared>, NameError> {
+        let mut missing = Vec::new();
+        for mut wanted in self.alerts(language)? {
+            // An imported rule file may have taken the name.
+            if state.get(wanted.kind, wanted.name.as_str()).is_some_and(|it| !self.owns(it)) {
+                wanted.name = format!("{}-alerts", wanted.name).parse()?;
+            }
+            let renamed = || {
+                let is_named_by_form = self.is_single() && wanted.kind == Kind::RuleGroup;
+                self.rule_groups(state).next().filter(|_| is_named_by_form)
+            };
+            match state.get(wanted.kind, wanted.name.as_str()).or_else(renamed) {
+                None => missing.push(wanted),
+                Some(stored) if self.owns(stored) => missing.extend(self.restored(stored, &wanted)),
+                Some(_) => {}
+            }
+        }
+        Ok(missing)
+    }
+
+    fn restored(&self, stored: &Resource, wanted: &Declared) -> Option<Declared> {
+        let mut spec = (*stored.spec).clone();
+        let rules = spec.get_mut("rules")?.as_array_mut()?;
+        let reports_outage = |rule: &&Value| {
+            rule["alert"] == *self.monitor.alert || rule["labels"]["severity"] == "critical"
+        };
+        for rule in wanted.spec["rules"].as_array()?.iter().filter(reports_outage) {
+            match rules.iter_mut().find(|it| it["alert"] == rule["alert"]) {
+                None => rules.push(rule.clone()),
+                Some(present) if present["disabled"] == true => {
+                    present.as_object_mut()?.remove("disabled");
+                }
+                Some(_) => {}
+            }
+        }
+        let (name, labels) = (stored.name.clone(), stored.labels.clone());
+        (spec != *stored.spec).then_some(Declared { kind: stored.kind, name, labels, spec })
+    }
+}
