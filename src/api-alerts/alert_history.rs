@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::Policy;
 use watchkeep_health::daily::taken_by;
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
-use watchkeep_notify::people::handling;
+use watchkeep_notify::record::handling;
 use watchkeep_observe::rules::{AlertLog, Entry, EntryId, Filter, Firing, State};
 use watchkeep_store::{Store, StoreError};
 use watchkeep_web::{
@@ -50,6 +50,9 @@ pub(crate) struct AlertChange {
     /// Of `resolved`, RFC 3339: when it began to fire, if the history still has that.
     #[serde(skip_serializing_if = "Option::is_none")]
     started: Option<String>,
+    /// Of `resolved`, where it is known: `recovered`, `replaced`, `removed` or `changed`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    end_reason: Option<&'static str>,
     /// Of `resolved`: who had acknowledged it, or had it assigned, last.
     #[serde(skip_serializing_if = "Option::is_none")]
     handled_by: Option<String>,
@@ -218,6 +221,7 @@ impl From<Entry> for AlertChange {
             state: it.to.as_str(),
             value: it.value,
             started: None,
+            end_reason: it.reason.map(|it| it.as_str()),
             handled_by: None,
             monitor: None,
             labels: it.labels,

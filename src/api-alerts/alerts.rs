@@ -21,19 +21,19 @@ use watchkeep_channel::alert::Fingerprint;
 use watchkeep_health::{
     alert::KnownAlert,
     alertmanagers::gather,
-    past_alert, pending,
+    firings, past_alert, pending,
     timeline::{self, timeline},
 };
 use watchkeep_model::{
     NodeId, cluster::DeclaredState, label::Labels, maintenance::OpenWindows, spec::RoleName,
 };
-use watchkeep_notify::{episodes::table::Episode, receipt::Filter};
+use watchkeep_notify::{receipt::Filter, record::episode::Episode};
 use watchkeep_observe::rules::{AlertLog, Transition};
 use watchkeep_render::thresholds::{Thresholds, link};
 use watchkeep_silence::DeclaredSilence;
 use watchkeep_web::{
     AppState,
-    deps::Deps,
+    deps::{Deps, off_runtime},
     error::Problem,
     extract::{Path, Query, ScopedDeps},
     list::{self, Page, Scope},
@@ -84,6 +84,12 @@ pub struct Alert {
     pub silenced_by: Vec<String>,
     /// Fingerprints of alerts that hold it back.
     pub inhibited_by: Vec<String>,
+    /// It stays open because its target has no data.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub no_data: bool,
+    /// Of `resolved`, where it is known: `recovered`, `replaced`, `removed` or `changed`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub end_reason: Option<String>,
     /// The maintenance that silences it, if one does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub maintenance: Option<AlertMaintenance>,
@@ -142,6 +148,8 @@ impl Alert {
             receivers: alert.receivers,
             silenced_by: alert.silenced_by,
             inhibited_by: alert.inhibited_by,
+            no_data: alert.no_data,
+            end_reason: alert.end_reason.map(|it| it.as_str().to_owned()),
             maintenance: None,
             acknowledged: None,
             receipts: Vec::new(),
@@ -336,19 +344,21 @@ pub type AllAlerts = (Vec<KnownAlert>, Vec<NodeId>);
 /// The last look at everything.
 pub(crate) type Cache = SingleFlight<AllAlerts>;
 
-/// What the Alertmanagers hold, and what is pending in Prometheus.
+/// What the Alertmanagers hold, corrected by the table of firings, and what is pending in Prometheus.
 pub async fn everywhere(
     front: &AppState,
     deps: &Deps,
     strong: bool,
 ) -> Result<Arc<AllAlerts>, Problem> {
-    let (replicas, state) = (deps.replicas(), deps.whole());
+    let (replicas, state, store) = (deps.replicas(), deps.whole(), deps.store.clone());
     let staleness =
         if strong { Staleness::None } else { Staleness::bounded(Duration::ZERO, &state) };
     let query = async move {
         let (gathered, waiting) =
             tokio::join!(gather(&replicas), pending::pending(&replicas, &state));
         let (mut alerts, missing) = gathered?;
+        let correct = move || firings::correct(&mut alerts, &store, &state, now()).map(|()| alerts);
+        let mut alerts = off_runtime(correct).await??;
         pending::add(&mut alerts, waiting);
         Ok((alerts, missing))
     };

@@ -12,7 +12,7 @@ use watchkeep_access::{
 use watchkeep_base::clock::now;
 use watchkeep_health::alert::KnownAlert;
 use watchkeep_model::{Kind, audit::Verb, fingerprint::Fingerprint, label::Labels, spec};
-use watchkeep_notify::people::handling::{
+use watchkeep_notify::record::handling::{
     self, Act, ActionRecord, ActionRequest, Holder, Person, TEXT_MAX,
 };
 use watchkeep_protocol::problem::ProblemItem;

@@ -11,7 +11,7 @@ use watchkeep_model::{
     spec::{Contact, Rotation},
     wall_clock,
 };
-use watchkeep_notify::people::on_call;
+use watchkeep_notify::audience::on_call;
 use watchkeep_web::{
     error::Problem,
     extract::{Query, ScopedDeps},

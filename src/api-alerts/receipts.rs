@@ -12,9 +12,13 @@ use watchkeep_channel::cause::Cause;
 use watchkeep_model::{label::Labels, spec::RoleName};
 use watchkeep_notify::{
     Inbound,
-    people::recipients::{InPerson, NotNotified},
-    receipt::{self, Filter, Named},
-    sending::delivery::{Attempt, DeliveryId},
+    receipt::{
+        Filter, Named, {self},
+    },
+    record::{
+        delivery::{Attempt, DeliveryId},
+        person::{InPerson, NotNotified},
+    },
 };
 use watchkeep_scope::Projects;
 use watchkeep_web::{

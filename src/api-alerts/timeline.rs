@@ -28,7 +28,7 @@ pub struct TimelineEntry {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempt: Option<u32>,
     /// What came of `delivered`: `delivered`, `accepted` (queued by the other side), `merged`
-    /// (another message said it).
+    /// (another message said it). Of `resolved`: `recovered`, `replaced`, `removed` or `changed`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end: Option<String>,
     /// What else there is to say: the answer to an attempt, the reason of a failure, the value with

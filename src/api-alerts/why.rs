@@ -3,10 +3,16 @@
 use serde::{Deserialize, Serialize};
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
-use watchkeep_health::why::{self, AFTER_MS, Evidence, KEPT_MS, Verdict};
+use watchkeep_health::{
+    replica,
+    why::{self, Evidence, KEPT_MS, SKEW_MS, Verdict},
+};
 use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels, spec::RoleName};
-use watchkeep_notify::{people::handling, receipt, sending::delivery::DeliveryId};
-use watchkeep_observe::rules::{AlertLog, Filter, Transition};
+use watchkeep_notify::{
+    receipt,
+    record::{delivery::DeliveryId, handling},
+};
+use watchkeep_observe::rules::{AlertLog, Filter, State, Transition};
 use watchkeep_scope::access::DIMENSIONS;
 use watchkeep_web::{
     deps::Deps,
@@ -58,7 +64,8 @@ pub(crate) struct WhyAnswer {
 pub(crate) struct WhyStep {
     /// `rule`, `rule_dependency`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
     /// `forgotten`; `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
-    /// `delivered`, `merged`, `failed`, `limited`, `quiet_hours`, `waiting`, `nothing_sent`,
+    /// `delivered`, `merged`, `failed`, `limited`, `quiet_hours`, `waiting`; `grouping`, `too_short`,
+    /// `unwatched`, `no_data`, `outside_alertmanager`, `unexplained`; `nothing_sent`,
     /// `sent_forgotten`; `changed`.
     what: &'static str,
     /// `passed`, `stopped`, or `unknown`.
@@ -104,7 +111,13 @@ fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Why
         // Those of another project lead to who is notified of that.
         given.retain(|name, _| name == "project" || !DIMENSIONS.contains(&name.as_str()));
     }
-    let (history, since) = history(deps, at, now)?;
+    let log = AlertLog::new(deps.store.clone());
+    let table = log.active()?;
+    let (mut history, since) = history(deps, at, now)?;
+    // What has fired for long is older than the page of the history.
+    history.extend(
+        table.iter().filter(|(_, it)| it.since <= at).map(|(id, it)| it.last_transition(*id)),
+    );
     let meant = why::meant(&history, &given).map(|transition| transition.labels.clone());
     let is_known = meant.is_some();
     let labels = meant.unwrap_or_else(|| {
@@ -119,19 +132,33 @@ fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Why
     });
     let fingerprint = Fingerprint::of(&labels);
     let filter = receipt::Filter { fingerprint: Some(fingerprint), ..receipt::Filter::default() };
-    let before = DeliveryId::new(UnixMs(at.0.saturating_add(AFTER_MS)), u128::MAX);
-    let receipts = deps.notify.receipts(&filter, Some(before), RECEIPTS);
-    let receipts = receipts.map_err(Problem::internal)?.receipts;
     let episodes = deps.notify.episodes(fingerprint).map_err(Problem::internal)?;
+    let later = Filter {
+        from: Some(UnixMs(at.0.saturating_add(1))),
+        fingerprint: Some(fingerprint),
+        states: vec![State::Resolved],
+        ..Filter::default()
+    };
+    let ends = log.page(&later, None, usize::MAX)?.0.into_iter().map(|it| it.transition.at);
+    let of_episodes =
+        || episodes.iter().filter_map(|it| it.span.ends_at).filter(|end| *end >= at).min();
+    // Only alerts from outside are missing from the history.
+    let ended = ends.min().or_else(|| of_episodes().filter(|_| !is_known));
+    let before = ended.map(|end| DeliveryId::new(UnixMs(end.0.saturating_add(SKEW_MS)), u128::MAX));
+    let receipts = deps.notify.receipts(&filter, before, RECEIPTS);
+    let receipts = receipts.map_err(Problem::internal)?.receipts;
     let done = handling::read(&deps.store, fingerprint)?.map(|(_, care)| care.done);
     let known = Evidence {
         labels: &labels,
         at,
         now,
         state: &state,
-        visible: &visible,
+        visible: if deps.seen.is_all() { &state } else { &visible },
         history: &history,
         since,
+        ended,
+        no_data: table.get(&fingerprint).is_some_and(|it| it.no_data),
+        has_alertmanager: !replica::candidates(&deps.replicas(), "alertmanager").is_empty(),
         episodes: &episodes,
         receipts: &receipts,
         done: &done.unwrap_or_default(),
@@ -151,10 +178,15 @@ fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Why
 fn history(deps: &Deps, at: UnixMs, now: UnixMs) -> Result<(Vec<Transition>, UnixMs), Problem> {
     let to = Some(UnixMs(at.0.saturating_add(1)));
     let filter = Filter { to, projects: deps.seen.names(), ..Filter::default() };
-    let (entries, more) = AlertLog::new(deps.store.clone()).page(&filter, None, HISTORY)?;
+    let log = AlertLog::new(deps.store.clone());
+    let (mut entries, more) = log.page(&filter, None, HISTORY)?;
     let kept = UnixMs(now.0.saturating_sub(KEPT_MS)).max(deps.whole().meta.formed);
     let oldest = entries.last().filter(|_| more).map(|entry| entry.transition.at);
     let since = oldest.unwrap_or_default().max(kept);
+    if !deps.seen.is_all() {
+        // An alert of another project may have held this one back. It is not named.
+        entries.extend(log.page(&Filter { projects: None, ..filter }, None, HISTORY)?.0);
+    }
     Ok((entries.into_iter().map(|entry| entry.transition).collect(), since))
 }
 

@@ -15,11 +15,14 @@ use watchkeep_egress::{
 use watchkeep_model::{UnixMs, heartbeat::RECEIVER, process::RunOnce, resource::Declared};
 use watchkeep_notify::{
     Inbound, Notify,
-    episodes::table::Episode,
-    receipt::{self, Filter, tally::Tally},
+    receipt::{
+        Filter,
+        tally::Tally,
+        {self},
+    },
+    record::{delivery::DeliveryId, episode::Episode},
     secret::{Seal, SecretError},
     sending::{
-        delivery::DeliveryId,
         push::{Push, PushError, Pushed},
         test_send::{TestAttempt, TestError, TestResult},
     },

@@ -137,7 +137,10 @@ impl Node {
         let tuning = Tuning::default();
         let notify =
             Notify::start(over_store, outside, seal, &data.path, tuning, &shutdown).await?;
-        notify.follow(supervisor.statuses());
+        let caught_up = CaughtUp::default();
+        tokio::spawn(caught_up.follow_quorum(store.clone(), shutdown.clone()));
+        let (measured, programs) = (caught_up.clone(), supervisor.statuses());
+        notify.follow(supervisor.statuses(), move || measured.of_replicas(&programs.borrow()));
         if options.components.off.contains(ALERTMANAGER.build) {
             notify.leave_alerts_to_the_site();
         }
@@ -171,7 +174,7 @@ impl Node {
             login,
             board: Board::default(),
             reports: Reports::default(),
-            caught_up: CaughtUp::default(),
+            caught_up,
             notes,
             shelf: watch::Sender::default(),
             public: Arc::new(public),
@@ -243,8 +246,8 @@ impl Node {
         let cluster: Arc<dyn Cluster> = Arc::new(view.clone());
         let series = Replicas { cluster: cluster.clone(), me: self.me.id };
         self.notify.graphs.ask(Arc::new(series));
-        let metadata =
-            observer::start(cluster, self.me.id, self.store.clone(), tasks, &self.shutdown);
+        let (store, rounds) = (self.store.clone(), self.notify.rounds());
+        let metadata = observer::start(cluster, self.me.id, store, rounds, tasks, &self.shutdown);
         let admission = Admission::new(self.store.clone(), Arc::new(checkers.clone()))
             .with_facts(Arc::new(metadata.clone()));
         let safety = Safety {

@@ -37,16 +37,18 @@ impl Headline {
             let titles = messages.iter().map(|message| name(message, language).to_owned());
             return Self { state: None, text: shorten(&words::list(language, titles), TITLES) };
         };
-        let n_current = alerts.iter().take_while(|alert| alert.status == worst.status).count();
+        let mut by_status =
+            alerts.chunk_by(|a, b| words::status(language, a) == words::status(language, b));
+        let current = by_status.next().unwrap_or_default();
         let n_hidden = usize::try_from(data.omitted + data.truncated_alerts).unwrap_or_default();
-        let text = match &alerts[..n_current] {
+        let text = match current {
             [only] if n_hidden == 0 => one(only, language, with_summary),
             current => several(current, n_hidden, language),
         };
-        let n_resolved = alerts.len() - n_current;
+        let ended = by_status.map(|same| words::n_ended(language, same[0], same.len()));
         let remarks = [
             is_escalated(data).then(|| words::escalated(language).to_owned()),
-            (n_resolved > 0).then(|| words::n_resolved(language, n_resolved)),
+            Some(words::list(language, ended)),
             (!messages.is_empty()).then(|| words::messages(language, messages.len())),
         ];
         let remarks = words::list(language, remarks.into_iter().flatten());
@@ -207,6 +209,25 @@ mod tests {
         clear.annotations.insert("summary".into(), "Alertmanager works again".into());
         clear.status = Status::Resolved;
         assert_eq!(line(vec![clear]), "RESOLVED WatchkeepAlertingBroken: Alertmanager works again");
+    }
+
+    #[test]
+    fn only_a_recovery_is_called_resolved() {
+        use watchkeep_model::firing::EndReason::{Changed, Recovered, Removed, Replaced};
+        let ended = |reason| {
+            let mut alert = alert("DiskFull", "critical");
+            alert.labels.insert("instance".into(), "db-1".into());
+            (alert.status, alert.ours.end_reason) = (Status::Resolved, Some(reason));
+            alert
+        };
+        for (reason, word) in [(Replaced, "REPLACED"), (Removed, "REMOVED"), (Changed, "CHANGED")] {
+            assert_eq!(line(vec![ended(reason)]), format!("{word} DiskFull on db-1"));
+            assert!(words::explanation(Language::Zh, &ended(reason)).is_some());
+        }
+        assert_eq!(
+            line(vec![ended(Recovered), ended(Replaced)]),
+            "REPLACED DiskFull on db-1 (1 resolved)"
+        );
     }
 
     #[test]

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use watchkeep_model::{UnixMs, label::Labels};
+use watchkeep_model::{UnixMs, firing::EndReason, label::Labels};
 
 /// The JSON body of the generic webhook, in the shape Standard Webhooks suggests.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -106,6 +106,12 @@ pub struct AlertView {
 /// Part of [`AlertView`]: where it leads, and who has it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct AlertExtras {
+    /// Why it has ended; only of an alert that has.
+    #[serde(rename = "endReason", skip_serializing_if = "Option::is_none")]
+    pub end_reason: Option<EndReason>,
+    /// It is still open only because its target has no data.
+    #[serde(rename = "noData", skip_serializing_if = "std::ops::Not::not")]
+    pub no_data: bool,
     /// To its page in the portal.
     #[serde(rename = "pageURL", skip_serializing_if = "Option::is_none")]
     pub page_url: Option<String>,
@@ -130,6 +136,14 @@ pub struct AlertExtras {
     /// What the receiver's template says of it, for people.
     #[serde(skip)]
     pub text: Option<String>,
+}
+
+impl AlertView {
+    /// Why it has ended, unless that is good news.
+    #[must_use]
+    pub fn ended_without_recovery(&self) -> Option<EndReason> {
+        self.ours.end_reason.filter(|reason| *reason != EndReason::Recovered)
+    }
 }
 
 impl Message {

@@ -11,7 +11,13 @@ pub(super) fn sorted(alerts: &[AlertView]) -> Vec<&AlertView> {
         let summary = alert.annotations.get("summary").map_or("", String::as_str);
         let texts = [name, place(alert).unwrap_or_default(), summary];
         let texts = (!alert.ours.is_message).then(|| texts.map(natural_key));
-        (alert.status, Severity::of(&alert.labels), alert.ours.is_message, texts)
+        (
+            alert.status,
+            alert.ours.end_reason,
+            Severity::of(&alert.labels),
+            alert.ours.is_message,
+            texts,
+        )
     });
     sorted
 }

@@ -78,10 +78,14 @@ fn fill_with(
     };
     let text = match word {
         TemplateWord::Status => match words::standing(data) {
-            Some(Status::Resolved) if language == Language::En && room <= SHORTEST => {
-                "OK".to_owned()
+            Some(it)
+                if it.status == Status::Resolved
+                    && language == Language::En
+                    && room <= SHORTEST =>
+            {
+                it.ended_without_recovery().map_or("OK", |_| "ENDED").to_owned()
             }
-            Some(status) => words::status(language, status).to_owned(),
+            Some(alert) => words::status(language, alert).to_owned(),
             None => words::message(language).to_owned(),
         },
         TemplateWord::Name => {

@@ -229,8 +229,12 @@ fn notes(data: &Notification, hidden: u64, language: Language) -> Vec<String> {
     notes
 }
 
+/// `None` is shown in green, so it is for recoveries alone.
 fn severity(alert: &AlertView) -> Option<Severity> {
-    (alert.status == Status::Firing).then(|| Severity::of(&alert.labels))
+    match alert.status {
+        Status::Firing => Some(Severity::of(&alert.labels)),
+        Status::Resolved => alert.ended_without_recovery().map(|_| Severity::Info),
+    }
 }
 
 /// `DiskFull` and `db-1:9100, critical: /data is full`, and where it stands `apart` its first link.

@@ -9,7 +9,7 @@ use crate::{
     alert::{Severity, Status},
     message::{AlertView, Escalation, Notification},
 };
-use watchkeep_model::language::Language;
+use watchkeep_model::{firing::EndReason, language::Language};
 
 /// Longest severity or name of somebody that is said, in characters.
 const BRIEF: usize = 40;
@@ -44,19 +44,38 @@ pub(super) const fn test(language: Language) -> &'static str {
     }
 }
 
-/// Of an alert, or of all of them.
-pub(super) const fn status(language: Language, status: Status) -> &'static str {
-    match (language, status) {
-        (Language::En, Status::Firing) => "FIRING",
-        (Language::En, Status::Resolved) => "RESOLVED",
-        (Language::Zh, Status::Firing) => "告警中",
-        (Language::Zh, Status::Resolved) => "已恢复",
-    }
+/// Only a recovery is called resolved.
+pub(super) fn status(language: Language, alert: &AlertView) -> &'static str {
+    let (english, chinese) = match (alert.status, alert.ours.end_reason) {
+        (Status::Firing, _) => ("FIRING", "告警中"),
+        (Status::Resolved, Some(EndReason::Replaced)) => ("REPLACED", "已被替代"),
+        (Status::Resolved, Some(EndReason::Changed)) => ("CHANGED", "规则已改"),
+        (Status::Resolved, Some(EndReason::Removed)) => ("REMOVED", "已移除"),
+        (Status::Resolved, Some(EndReason::Recovered) | None) => ("RESOLVED", "已恢复"),
+    };
+    if language == Language::Zh { chinese } else { english }
 }
 
-/// Whether any of the alerts fires; `None` where there are only messages of programs.
-pub(super) fn standing(data: &Notification) -> Option<Status> {
-    data.alerts.iter().filter(|alert| !alert.ours.is_message).map(|alert| alert.status).min()
+/// What a reader could not guess from the status.
+pub(super) fn explanation(language: Language, alert: &AlertView) -> Option<&'static str> {
+    let (english, chinese) = match alert.ended_without_recovery() {
+        Some(EndReason::Replaced) => {
+            ("still failing, now with another severity or other labels", "故障仍在，级别或标签已变")
+        }
+        Some(EndReason::Changed) => {
+            ("its rule, threshold or project was changed", "规则、阈值或项目已修改")
+        }
+        Some(EndReason::Removed) => ("its monitor or rule was removed", "监控项或规则已删除"),
+        _ if alert.ours.no_data => ("no data from its target", "目标没有数据"),
+        _ => return None,
+    };
+    Some(if language == Language::Zh { chinese } else { english })
+}
+
+/// The alert whose status stands for the whole message; `None` where there are only messages of programs.
+pub(super) fn standing(data: &Notification) -> Option<&AlertView> {
+    let alerts = data.alerts.iter().filter(|alert| !alert.ours.is_message);
+    alerts.min_by_key(|alert| (alert.status, alert.ours.end_reason))
 }
 
 /// In place of the state of an alert.
@@ -89,7 +108,7 @@ pub(super) fn severity(language: Language, alert: &AlertView) -> Option<String> 
 /// The severity of an alert while it fires, and then `resolved`.
 pub(super) fn state(language: Language, alert: &AlertView) -> String {
     let severity = severity(language, alert).filter(|_| alert.status == Status::Firing);
-    severity.unwrap_or_else(|| status(language, alert.status).to_lowercase())
+    severity.unwrap_or_else(|| status(language, alert).to_lowercase())
 }
 
 /// `DiskFull on db-1`; the name alone without hosts.
@@ -203,10 +222,12 @@ pub(super) fn other_kinds(language: Language, n: usize) -> String {
     }
 }
 
-pub(super) fn n_resolved(language: Language, n: usize) -> String {
+/// `2 resolved`, for alerts with the status of `first`.
+pub(super) fn n_ended(language: Language, first: &AlertView, n: usize) -> String {
+    let status = status(language, first).to_lowercase();
     match language {
-        Language::En => format!("{n} resolved"),
-        Language::Zh => format!("{n} 条已恢复"),
+        Language::En => format!("{n} {status}"),
+        Language::Zh => format!("{n} 条{status}"),
     }
 }
 
@@ -278,7 +299,8 @@ pub(super) fn times(language: Language, alert: &AlertView) -> String {
         Some(at) => [lasted(language, alert), Some(format!("{over} {}", time(at)))],
         None => [Some(format!("{since} {began}")), handled(language, alert)],
     };
-    list(language, parts.into_iter().flatten())
+    let explanation = explanation(language, alert).map(str::to_owned);
+    list(language, explanation.into_iter().chain(parts.into_iter().flatten()))
 }
 
 /// Before the start of an alert, and before its end.

@@ -1,7 +1,7 @@
 //! An alert, whoever knows of it.
 
 use std::collections::BTreeMap;
-use watchkeep_model::label::Labels;
+use watchkeep_model::{firing::EndReason, label::Labels};
 
 /// One alert.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -33,6 +33,10 @@ pub struct KnownAlert {
     pub silenced_by: Vec<String>,
     /// Fingerprints of alerts that hold it back.
     pub inhibited_by: Vec<String>,
+    /// It stays open because its target has no data.
+    pub no_data: bool,
+    /// Why it has ended, if that is known.
+    pub end_reason: Option<EndReason>,
 }
 
 impl KnownAlert {

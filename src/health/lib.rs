@@ -20,6 +20,7 @@ pub mod counts;
 pub mod daily;
 pub mod declared;
 pub mod failing_rules;
+pub mod firings;
 pub mod monitor;
 pub mod past_alert;
 pub mod pending;

@@ -3,7 +3,7 @@
 
 use super::alert::KnownAlert;
 use watchkeep_model::fingerprint::Fingerprint;
-use watchkeep_notify::episodes::table::Episode;
+use watchkeep_notify::record::episode::Episode;
 use watchkeep_observe::rules::{AlertLog, Filter, State, Transition};
 use watchkeep_store::StoreError;
 
@@ -27,7 +27,12 @@ pub fn alert(episodes: &[Episode], states: &[Transition]) -> Option<KnownAlert> 
         (of_episode(episode), episode.span.ends_at.unwrap_or(episode.span.starts_at));
     Some(match states.last().filter(|last| last.at >= heard) {
         None => told,
-        Some(last) => KnownAlert { state: state(last), updated_at: last.at.to_string(), ..told },
+        Some(last) => KnownAlert {
+            state: state(last),
+            updated_at: last.at.to_string(),
+            end_reason: last.reason,
+            ..told
+        },
     })
 }
 
@@ -35,7 +40,7 @@ fn state(last: &Transition) -> String {
     last.to.as_str().to_owned()
 }
 
-fn of_episode(episode: &Episode) -> KnownAlert {
+pub(super) fn of_episode(episode: &Episode) -> KnownAlert {
     let alert = &episode.alert;
     let over = episode.span.ends_at.is_some() || episode.is_message();
     KnownAlert {
@@ -44,6 +49,7 @@ fn of_episode(episode: &Episode) -> KnownAlert {
         starts_at: episode.span.starts_at.to_string(),
         updated_at: episode.span.ends_at.unwrap_or(episode.span.seen_at).to_string(),
         generator_url: alert.generator_url.clone(),
+        end_reason: episode.end_reason,
         receivers: episode.told.keys().cloned().collect(),
         ..KnownAlert::with(alert.fingerprint.to_string(), alert.labels.clone())
     }
@@ -54,6 +60,7 @@ fn of_transition(last: &Transition) -> KnownAlert {
         state: state(last),
         starts_at: last.at.to_string(),
         updated_at: last.at.to_string(),
+        end_reason: last.reason,
         ..KnownAlert::with(last.fingerprint.to_string(), last.labels.clone())
     }
 }

@@ -190,6 +190,7 @@ mod tests {
             node: NodeId(node),
             component: "prometheus_1",
             ready_since: since.map(UnixMs),
+            has_caught_up: true,
         };
         let order = |replicas: &[Replica], begin| {
             let order = in_order(replicas.to_vec(), UnixMs(begin));

@@ -6,7 +6,11 @@ use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{HeaderValue, Method, header};
 use std::sync::Arc;
-use watchkeep_model::{NodeId, observed::ProcessState, shard::Shard};
+use watchkeep_model::{
+    NodeId,
+    observed::{NodeStatus, ProcessState},
+    shard::Shard,
+};
 use watchkeep_observe::prometheus::{Prometheus, QueryRequest, Replica};
 use watchkeep_peer::cluster::Cluster;
 use watchkeep_render::{entry, thanos};
@@ -27,17 +31,26 @@ impl Replicas {
     /// The instances of one component.
     pub(super) fn of_one(&self, component: &'static str) -> Vec<Replica> {
         let nodes = self.cluster.nodes();
-        let ready_since = |node: NodeId| {
-            let seen = nodes.iter().find(|seen| seen.status.id == node)?;
-            let found = seen.status.components.iter().find(|c| c.name == component)?;
-            let ready = found.state == ProcessState::Ready && seen.age_ms < RECENT_MS;
-            ready.then_some(found.since)
+        let replica = |node: NodeId| {
+            let seen = nodes.iter().find(|it| it.status.id == node && it.age_ms < RECENT_MS);
+            let ready =
+                seen.and_then(|it| it.status.components.iter().find(|it| it.name == component));
+            let ready = ready.filter(|it| it.state == ProcessState::Ready);
+            let has_caught_up =
+                ready.is_some() && seen.is_some_and(|it| has_caught_up(&it.status, component));
+            Replica { node, component, ready_since: ready.map(|it| it.since), has_caught_up }
         };
-        replica::candidates(self, component)
-            .into_iter()
-            .map(|node| Replica { node, component, ready_since: ready_since(node) })
-            .collect()
+        replica::candidates(self, component).into_iter().map(replica).collect()
     }
+}
+
+/// Whether the running process is the one that its node has measured. The oldest releases do not measure.
+pub(crate) fn has_caught_up(node: &NodeStatus, component: &str) -> bool {
+    let process = node.components.iter().find(|it| it.name == component);
+    let config = node.configs.iter().find(|it| it.component == component);
+    config
+        .zip(process)
+        .is_some_and(|(config, it)| config.caught_up.is_none_or(|pid| it.pid == Some(pid)))
 }
 
 impl Prometheus for Replicas {

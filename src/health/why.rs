@@ -1,12 +1,11 @@
-//! Why somebody was notified of an alert at some time, or nobody: one ordered explanation out of what is
-//! kept, and what is kept no more is said to be so. Pure.
+//! Explains why an alert was or was not notified at some time, stage by stage. Pure.
 //!
 //! ```text
 //! rule ─► fired? ─► silenced? ─► inhibited? ─► which way, and at that hour? ─► what became of it
 //! ```
 //!
-//! What happened is read from the history of alert states and from receipts, what holds things back
-//! from what is declared today: whatever was changed since then is named.
+//! Firings and receipts come from the history. Silences and routes are read as they are declared today, and those that
+//! were changed since are named.
 
 mod monitors;
 mod step;
@@ -19,25 +18,24 @@ use watchkeep_model::{
     Kind, Resource, UnixMs,
     cluster::DeclaredState,
     dependency,
+    duration::duration_ms,
     fingerprint::Fingerprint,
     label::Labels,
+    maintenance::OpenWindows,
     matcher::{Matcher, MatcherError, all_hold},
     spec::{Inhibition, RuleGroup},
 };
 use watchkeep_notify::{
-    episodes::table::Episode,
-    people::handling::ActionRecord,
     receipt::{Receipt, State as Sent},
+    record::{episode::Episode, handling::ActionRecord},
 };
 use watchkeep_observe::rules::{State, Transition};
 use watchkeep_render::routing::{self, MatchedRoute};
 
 /// Receipts are kept so long, and so are changes of alert states.
 pub const KEPT_MS: u64 = 30 * 86_400_000;
-/// What is sent so long after an instant may still be about it.
-pub const AFTER_MS: u64 = 3_600_000;
-/// A notification may seem to be a little older than the firing: clocks differ.
-const BEFORE_MS: u64 = 60_000;
+/// The clocks of Prometheus' node and of the leader may differ by this much.
+pub const SKEW_MS: u64 = 5_000;
 /// Changed objects that are named.
 const NAMED: usize = 5;
 
@@ -52,16 +50,33 @@ pub struct Evidence<'a> {
     pub state: &'a DeclaredState,
     /// As much of it as may be named.
     pub visible: &'a DeclaredState,
-    /// Changes of all alerts until then, newest first.
+    /// Changes of the alerts of all projects until then, newest first for each alert.
     pub history: &'a [Transition],
     /// From when on they are complete.
     pub since: UnixMs,
+    /// The first end of the alert after `at`.
+    pub ended: Option<UnixMs>,
+    /// It fires now, but its target has no data.
+    pub no_data: bool,
+    /// False where the site's own Alertmanager gets the alerts.
+    pub has_alertmanager: bool,
     /// Firings of the alert that somebody was to be notified of.
     pub episodes: &'a [Episode],
     /// What became of its notifications.
     pub receipts: &'a [Receipt],
     /// What people did about it.
     pub done: &'a [ActionRecord],
+}
+
+impl Evidence<'_> {
+    /// Whether the caller may see an alert or monitor with these labels.
+    fn shows(&self, labels: &Labels) -> bool {
+        match labels.get("project") {
+            project if project == self.labels.get("project") => true,
+            Some(project) => self.visible.get(Kind::Project, project).is_some(),
+            None => std::ptr::eq(self.state, self.visible),
+        }
+    }
 }
 
 /// The explanation.
@@ -111,6 +126,13 @@ pub fn why(known: &Evidence<'_>) -> Result<Why, MatcherError> {
     steps.extend(explained.told.iter().map(|told| way(known, told)));
     steps.extend(acknowledged(known, since));
     let sent = sent(known, since);
+    let has_cause = steps
+        .iter()
+        .any(|step| step.verdict == Verdict::Stopped && !matches!(step.what, "muted" | "outside"))
+        || !explained.told.iter().any(MatchedRoute::active);
+    if let (Some(since), false, [Step { what: "nothing_sent", .. }]) = (since, has_cause, &*sent) {
+        steps.push(cause(known, since, &explained.told));
+    }
     let is_told = sent.iter().any(|step| matches!(step.what, "delivered" | "merged"));
     steps.extend(sent);
     steps.extend(changed(known));
@@ -132,7 +154,10 @@ fn rule(known: &Evidence<'_>) -> Step {
         return Step::new("rule_dependency", Verdict::Passed);
     }
     let mut disabled = None;
-    for object in known.visible.of(Kind::RuleGroup) {
+    let is_shared = |group: &&Resource| group.spec["project"].as_str().is_none_or(str::is_empty);
+    for object in
+        known.visible.of(Kind::RuleGroup).chain(known.state.of(Kind::RuleGroup).filter(is_shared))
+    {
         let Ok(group) = object.spec_as::<RuleGroup>() else { continue };
         for rule in group.rules.iter().filter(|rule| rule.alert.as_ref() == Some(alert)) {
             // What a rule sets itself must be as asked; templates may be anything.
@@ -196,7 +221,8 @@ fn inhibited(known: &Evidence<'_>) -> Result<Vec<Step>, MatcherError> {
             let is_same = |name: &String| source.labels.get(name) == known.labels.get(name);
             if equal.iter().all(is_same) && holds(&declared.source_matchers, &source.labels)? {
                 let name = known.visible.get(Kind::Inhibition, object.name.as_str());
-                let alert = source.labels.get("alertname").cloned().unwrap_or_default();
+                let alert = source.labels.get("alertname").filter(|_| known.shows(&source.labels));
+                let alert = alert.map_or("?", String::as_str);
                 let step = Step::new("inhibited", Verdict::Stopped).about(named(name), alert);
                 steps.push(step.since(source.at));
                 break;
@@ -231,7 +257,7 @@ fn way(known: &Evidence<'_>, told: &MatchedRoute<'_>) -> Step {
 
 /// Whoever had it then, and therefore kept it from being repeated.
 fn acknowledged(known: &Evidence<'_>, since: Option<UnixMs>) -> Option<Step> {
-    use watchkeep_notify::people::handling::AlertAction::{
+    use watchkeep_notify::record::handling::AlertAction::{
         Acknowledged, Assigned, Commented, Released,
     };
     let since = since?;
@@ -245,14 +271,43 @@ fn acknowledged(known: &Evidence<'_>, since: Option<UnixMs>) -> Option<Step> {
     Some(Step::new("acknowledged", Verdict::Passed).about(&*who.name, "").since(last.at))
 }
 
-/// What became of the notifications of that firing, one a receiver and channel.
+/// Why a firing that nothing held back has no notification.
+fn cause(known: &Evidence<'_>, since: UnixMs, routes: &[MatchedRoute<'_>]) -> Step {
+    let wait_ms = |route: &MatchedRoute<'_>| {
+        let ms = |text: &Option<String>| text.as_deref().and_then(duration_ms).unwrap_or_default();
+        // An Alertmanager that has missed the end before this firing reports it only with its next repeat.
+        ms(&route.timing.group_wait) + 2 * ms(&route.timing.group_interval) + SKEW_MS
+    };
+    let wait_ms = routes.iter().map(wait_ms).max().unwrap_or_default();
+    let before = UnixMs(known.at.0.saturating_sub(wait_ms));
+    let is_recent = known.ended.unwrap_or(known.now).since(since) <= wait_ms
+        || routing::is_silenced(known.state, known.labels, before)
+        || OpenWindows::at(known.state, before).covering(known.labels).is_some();
+    // The history has no value for what it has read from Prometheus afterwards.
+    let own = Fingerprint::of(known.labels);
+    let was_missed =
+        known.history.iter().find(|it| it.fingerprint == own).is_some_and(|it| it.value.is_none());
+    let what = match known.ended {
+        _ if !known.has_alertmanager => "outside_alertmanager",
+        Some(_) if is_recent => "too_short",
+        Some(_) if was_missed => "unwatched",
+        None if is_recent => "grouping",
+        None if known.no_data => "no_data",
+        _ => return Step::new("unexplained", Verdict::Unknown),
+    };
+    Step::new(what, Verdict::Stopped)
+}
+
+/// What became of the notifications of the firing that began at `since`, one for each receiver and channel.
 fn sent(known: &Evidence<'_>, since: Option<UnixMs>) -> Vec<Step> {
-    let from = since.unwrap_or(known.at).0.saturating_sub(BEFORE_MS);
-    let to = known.at.0.saturating_add(AFTER_MS);
+    let is_of_firing = |at: UnixMs| {
+        since.is_some_and(|since| at.0 + SKEW_MS >= since.0)
+            && known.ended.is_none_or(|end| at.0 <= end.0 + SKEW_MS)
+    };
     let own = known.receipts.iter().filter(|receipt| {
         !receipt.test
             && receipt.about != NotificationKind::Resolved
-            && (from..=to).contains(&receipt.created.0)
+            && is_of_firing(receipt.created)
     });
     let mut steps: BTreeMap<(&str, &str, &str), Step> = BTreeMap::new();
     for receipt in own {

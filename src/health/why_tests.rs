@@ -4,7 +4,7 @@ use super::*;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use watchkeep_model::{NodeId, fixture};
-use watchkeep_notify::people::recipients::InPerson;
+use watchkeep_notify::record::person::InPerson;
 
 const AT: UnixMs = UnixMs(1_800_000_000_000);
 
@@ -28,7 +28,8 @@ fn change(labels: &Labels, to: State, before: u64) -> Transition {
         labels: labels.clone(),
         from: State::Inactive,
         to,
-        value: None,
+        value: Some(1.0),
+        reason: None,
     }
 }
 
@@ -55,20 +56,33 @@ fn put(state: &mut DeclaredState, kind: Kind, name: &str, spec: Value) {
 }
 
 fn ask(state: &DeclaredState, history: &[Transition], receipts: &[Receipt]) -> Why {
-    let labels = disk_full();
-    why(&Evidence {
-        labels: &labels,
+    ask_with(state, history, receipts, |_| {})
+}
+
+fn ask_with<'a>(
+    state: &'a DeclaredState,
+    history: &'a [Transition],
+    receipts: &'a [Receipt],
+    change: impl FnOnce(&mut Evidence<'a>),
+) -> Why {
+    static LABELS: std::sync::LazyLock<Labels> = std::sync::LazyLock::new(disk_full);
+    let mut evidence = Evidence {
+        labels: &LABELS,
         at: AT,
         now: AT,
         state,
         visible: state,
         history,
         since: minutes(1_000),
+        ended: None,
+        no_data: false,
+        has_alertmanager: true,
         episodes: &[],
         receipts,
         done: &[],
-    })
-    .unwrap()
+    };
+    change(&mut evidence);
+    why(&evidence).unwrap()
 }
 
 fn steps(why: &Why) -> Vec<&str> {
@@ -112,6 +126,55 @@ fn whatever_held_it_back_is_named() {
 }
 
 #[test]
+fn only_receipts_of_the_firing_in_question_count() {
+    let (state, firing) = (site(), [change(&disk_full(), State::Firing, 60)]);
+    let notified = |receipt_at| {
+        let receipts = [receipt("delivered", receipt_at)];
+        ask_with(&state, &firing, &receipts, |it| {
+            (it.at, it.ended) = (minutes(55), Some(minutes(50)))
+        })
+        .notified
+    };
+    assert_eq!([61, 59, 40].map(notified), [Some(false), Some(true), Some(false)]);
+}
+
+#[test]
+fn a_firing_without_a_notification_has_a_cause() {
+    let state = site();
+    let cause = |began, value, adjust: fn(&mut Evidence<'_>)| {
+        let history = [Transition { value, ..change(&disk_full(), State::Firing, began) }];
+        let why = ask_with(&state, &history, &[], adjust);
+        assert_eq!(steps(&why).last(), Some(&"nothing_sent"));
+        why.steps[why.steps.len() - 2].what
+    };
+    assert_eq!(cause(1, Some(1.0), |_| {}), "grouping");
+    assert_eq!(cause(1, Some(1.0), |it| it.ended = Some(AT)), "too_short");
+    assert_eq!(cause(30, None, |it| it.ended = Some(AT)), "unwatched");
+    assert_eq!(cause(30, Some(1.0), |it| it.no_data = true), "no_data");
+    assert_eq!(cause(30, Some(1.0), |it| it.has_alertmanager = false), "outside_alertmanager");
+    assert_eq!(cause(30, Some(1.0), |_| {}), "unexplained");
+}
+
+#[test]
+fn a_confined_user_learns_of_shared_rules_and_of_inhibitions_without_names() {
+    let mut state = fixture::cluster(1);
+    put(
+        &mut state,
+        Kind::RuleGroup,
+        "disks",
+        json!({"rules": [{"alert": "DiskFull", "expr": "x"}]}),
+    );
+    let inhibition = json!({"source_matchers": ["project=\"bank\""], "target_matchers": ["severity=\"critical\""]});
+    put(&mut state, Kind::Inhibition, "bank", inhibition);
+    let source = labels(&[("alertname", "VaultOpen"), ("project", "bank")]);
+    let (history, visible) =
+        ([&disk_full(), &source].map(|it| change(it, State::Firing, 10)), fixture::cluster(1));
+    let why = ask_with(&state, &history, &[], |it| it.visible = &visible);
+    assert_eq!(steps(&why)[..3], ["rule", "fired", "inhibited"]);
+    assert_eq!(why.steps[2].words(), "inhibited by ?, because of ?");
+}
+
+#[test]
 fn a_maintenance_and_a_parent_that_was_down_are_named() {
     let mut state = site();
     let pings = json!({"job": "ping", "project": "web", "targets": ["switch", "db"]});
@@ -136,6 +199,9 @@ fn a_maintenance_and_a_parent_that_was_down_are_named() {
             visible: &state,
             history: &history,
             since: minutes(1_000),
+            ended: None,
+            no_data: false,
+            has_alertmanager: true,
             episodes: &[],
             receipts: &[],
             done: &[],
@@ -165,6 +231,9 @@ fn an_alert_that_did_not_fire_and_one_that_nobody_remembers_are_told_apart() {
         visible: &state,
         history: &[],
         since: UnixMs(AT.0 + 1),
+        ended: None,
+        no_data: false,
+        has_alertmanager: true,
         episodes: &[],
         receipts: &[],
         done: &[],

@@ -11,6 +11,7 @@ pub mod derived;
 pub mod duration;
 pub mod exposition;
 pub mod fingerprint;
+pub mod firing;
 #[cfg(any(test, feature = "test-util"))]
 pub mod fixture;
 pub mod heartbeat;

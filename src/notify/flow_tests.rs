@@ -219,7 +219,7 @@ async fn refusal_and_end_of_schedule_leave_a_receipt_that_says_why() {
         let rows = cluster::Rows::rows(&*cluster, Space::Delivery, &[], 10).unwrap();
         // The oldest: the notice about the other channel waits behind it.
         let (key, revision, bytes) = &rows[0];
-        let mut delivery: sending::delivery::Delivery = serde_json::from_slice(bytes).unwrap();
+        let mut delivery: record::delivery::Delivery = serde_json::from_slice(bytes).unwrap();
         delivery.expires_at = watchkeep_base::clock::now();
         let put = watchkeep_store::command::Change::PutRow(
             Space::Delivery,

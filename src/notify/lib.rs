@@ -6,49 +6,47 @@
 //!                    └─ no quorum ─► local ─────────┘ └─► receipt
 //! ```
 //!
-//! Invariants: a webhook answered with 200 is durable; a receiver is told once of each start and
-//! each end of an episode when nothing fails, and at least once when something does; nothing
-//! queued disappears without a receipt.
+//! Invariants: a webhook that got a 200 is durable, unless it waits for the table of firings; a receiver is notified once
+//! of each start and each end of an episode when nothing fails, and at least once when something does; nothing queued
+//! disappears without a receipt.
 
+pub mod audience;
 pub mod cluster;
 pub mod content;
 pub mod episodes;
 mod heartbeat;
-mod housekeeping;
 pub mod intake;
 pub mod local;
 pub mod metrics;
-pub mod people;
 pub mod receipt;
+pub mod record;
 pub mod secret;
 pub mod sending;
 mod start;
 #[cfg(test)]
 mod testing;
 
-pub use cluster::Cluster;
-pub use cluster::over_store::OverStore;
+pub use cluster::{Cluster, over_store::OverStore};
 pub use heartbeat::{Lacking, Programs, lacking};
-pub use intake::body::Inbound;
-pub use intake::{Intake, IntakeResponse};
+pub use intake::{Intake, IntakeResponse, body::Inbound};
 pub use metrics::Metrics;
 pub use receipt::Receipts;
 pub use secret::Secrets;
-pub use sending::push::Pushes;
-pub use sending::schedule::Tuning;
-pub use sending::test_send::TestSender;
+pub use sending::{push::Pushes, schedule::Tuning, test_send::TestSender};
 
 use bytes::Bytes;
 use content::graph::Graphs;
-use episodes::{absence::Whereabouts, replicas::OwnReplica};
+use episodes::firings::Firings;
 use futures_util::future::BoxFuture;
-use heartbeat::Heartbeat;
+use heartbeat::{Heartbeat, replicas::OwnReplica};
 use std::sync::Arc;
 use tokio_util::task::TaskTracker;
 use watchkeep_model::{
     NodeId,
+    firing::CatchUp,
     rpc::{Refusal, Service},
 };
+use watchkeep_observe::rules::round::Rounds;
 
 /// The running notifier of one node.
 pub struct Notify {
@@ -67,7 +65,7 @@ pub struct Notify {
     /// Takes messages of programs.
     pub pushes: Pushes,
     own_replica: Arc<OwnReplica>,
-    whereabouts: Arc<Whereabouts>,
+    firings: Firings,
     heartbeat: Heartbeat,
     tasks: TaskTracker,
 }
@@ -75,14 +73,25 @@ pub struct Notify {
 impl Notify {
     /// Says which programs run on this node: one that starts again because somebody wants it is not
     /// missed at once.
-    pub fn follow(&self, programs: Programs) {
-        self.whereabouts.follow(programs.clone());
+    pub fn follow(
+        &self,
+        programs: Programs,
+        catch_up: impl Fn() -> CatchUp + Send + Sync + 'static,
+    ) {
+        let _ = self.own_replica.local.0.set(Box::new(catch_up));
         self.heartbeat.follow(programs);
     }
 
     /// An Alertmanager of the site gets what fires on this node: none of ours is missed here.
     pub fn leave_alerts_to_the_site(&self) {
         self.heartbeat.leave_alerts_to_the_site();
+        self.firings.use_outside_alertmanager();
+    }
+
+    /// Where the table of firings is to be published.
+    #[must_use]
+    pub fn rounds(&self) -> Rounds {
+        self.firings.rounds.clone()
     }
 
     /// Serves `notify/…` calls of other nodes.
@@ -120,7 +129,7 @@ impl Service for Calls {
         let service = match method {
             local::reachability::METHOD => return Box::pin(async { Ok(Bytes::new()) }),
             sending::test_send::METHOD => &self.trials,
-            episodes::replicas::METHOD => &self.replicas,
+            heartbeat::replicas::METHOD => &self.replicas,
             heartbeat::METHOD => &self.heartbeat,
             _ => &self.intake,
         };

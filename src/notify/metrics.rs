@@ -1,6 +1,6 @@
 //! What the notifier counts; the telemetry reads it when `/metrics` is asked.
 
-use crate::sending::delivery::DeliveryId;
+use crate::record::delivery::DeliveryId;
 use std::{
     collections::BTreeMap,
     sync::{

@@ -2,12 +2,9 @@
 //! channel signs in. There is no way to read one back through the API.
 //!
 //! A value belongs to one life of its object: a secret that is deleted and made again under its
-//! name has no value until one is set. Rows without an object are swept by [`crate::housekeeping`].
+//! name has no value until one is set. Rows without an object are swept once an hour.
 
-use crate::{
-    cluster::Cluster,
-    episodes::table::{decode, encode},
-};
+use crate::cluster::{Cluster, decode, encode};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

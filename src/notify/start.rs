@@ -7,21 +7,17 @@ use crate::{
         graph::Graphs,
         link::{self, Signer},
     },
-    episodes::{
-        absence::{Absence, Whereabouts},
-        replica_alerts::ReplicaSource,
-        replicas::{OwnReplica, Replicas},
-        waiting,
-        worker::{self, Writer},
+    episodes::{firings::Firings, reconcile::Reconciler, steps, worker::Worker},
+    heartbeat::{
+        self, Heartbeat,
+        replicas::{LocalReplicas, OwnReplica, Replicas},
     },
-    heartbeat::{self, Heartbeat},
-    intake::{Intake, body::Budget, forward::ToLeader},
+    intake::{Intake, body::Budget, forward::ToLeader, hand_over},
     local::{
-        self, Local,
+        Local,
         spool::{self, Spool},
     },
     metrics::Metrics,
-    people::escalate,
     receipt::Receipts,
     secret::{Seal, Secrets},
     sending::{
@@ -34,7 +30,6 @@ use tokio_util::task::TaskTracker;
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_channel::Channels;
 use watchkeep_egress::outgoing::{Lookup, Outside, SecretValue};
-use watchkeep_model::{Kind, UnixMs, host};
 use watchkeep_observe::prometheus::Prometheus;
 use watchkeep_store::StoreError;
 
@@ -47,7 +42,8 @@ struct Common {
     secrets: SecretValue,
     metrics: Arc<Metrics>,
     graphs: Arc<Graphs>,
-    whereabouts: Arc<Whereabouts>,
+    firings: Firings,
+    replicas: LocalReplicas,
     spool: Arc<Spool>,
     tuning: Tuning,
     tasks: TaskTracker,
@@ -82,7 +78,7 @@ impl Notify {
         tuning: Tuning,
         shutdown: &Shutdown,
     ) -> Result<Self, StoreError> {
-        let (away, spool) = open_spool(data_dir).await?;
+        let spool = open_spool(data_dir).await?;
         let signer = Signer::new(seal.derive(link::PURPOSE));
         let secrets = Secrets::new(cluster.clone(), seal);
         let outside = outside.into();
@@ -94,18 +90,13 @@ impl Notify {
             secrets: secrets.source(),
             metrics: Arc::default(),
             graphs: Arc::new(Graphs::new(tuning.picture)),
-            whereabouts: Arc::default(),
+            firings: Firings::default(),
+            replicas: LocalReplicas::default(),
             spool,
             tuning,
             tasks: TaskTracker::new(),
             shutdown: shutdown.clone(),
         };
-        // Back only once there is quorum.
-        if let Some(since) = away {
-            common.whereabouts.set(Absence::Away { since });
-        } else if cluster.state().of(Kind::Host).any(host::is_outbound) {
-            common.whereabouts.set(Absence::restarted(watchkeep_base::clock::now()));
-        }
         let heartbeat = common.watch();
         let leading = Arc::new(LeadingSender::default());
         let intake = common.take_in(heartbeat.clone(), leading.clone());
@@ -120,19 +111,17 @@ impl Notify {
             graphs: common.graphs,
             pushes: Pushes::new(cluster, common.metrics.clone()),
             metrics: common.metrics,
-            own_replica: Arc::new(OwnReplica::new(own_replica, common.whereabouts.clone())),
-            whereabouts: common.whereabouts,
+            own_replica: Arc::new(OwnReplica { replicas: own_replica, local: common.replicas }),
+            firings: common.firings,
             heartbeat,
             tasks: common.tasks,
         })
     }
 }
 
-/// The spool, and since when this node has been without quorum.
-async fn open_spool(data_dir: &Path) -> Result<(Option<UnixMs>, Arc<Spool>), StoreError> {
+async fn open_spool(data_dir: &Path) -> Result<Arc<Spool>, StoreError> {
     let path = data_dir.join(spool::FILE);
-    let open = move || Spool::open(&path).and_then(|spool| Ok((spool.away()?, spool)));
-    tokio::task::spawn_blocking(open)
+    tokio::task::spawn_blocking(move || Spool::open(&path))
         .await
         .map_err(|error| StoreError::Storage(error.to_string()))?
 }
@@ -153,30 +142,36 @@ impl Common {
         heartbeat
     }
 
-    /// Takes alerts, and decides who is told: at once, after a while, or when nobody has taken them.
+    /// Takes webhooks, and decides who is notified.
     fn take_in(&self, heartbeat: Heartbeat, leading: Arc<LeadingSender>) -> Intake {
         let (cluster, shutdown) = (&self.cluster, &self.shutdown);
-        let looker =
-            ReplicaSource::new(cluster.node(), self.prometheus.clone(), self.whereabouts.clone());
-        let looker = Arc::new(looker);
-        let deadline = self.tuning.write_deadline;
-        let (submitter, worker) = worker::start(
-            cluster.clone(),
-            looker.clone(),
-            Writer { metrics: self.metrics.clone(), leading, deadline },
-            shutdown.clone(),
-        );
-        self.tasks.spawn(worker);
-        self.tasks.spawn(escalate::run(cluster.clone(), shutdown.clone()));
-        let waiting = waiting::run(cluster.clone(), submitter.clone(), looker, shutdown.clone());
-        self.tasks.spawn(waiting);
+        let (firings, metrics, deadline) =
+            (&self.firings, &self.metrics, self.tuning.write_deadline);
+        let worker = Worker {
+            cluster: cluster.clone(),
+            firings: firings.clone(),
+            metrics: metrics.clone(),
+            leading,
+            deadline,
+        };
+        let (submitter, work) = worker.start(shutdown.clone());
+        self.tasks.spawn(work);
+        self.tasks.spawn(steps::run(cluster.clone(), firings.clone(), shutdown.clone()));
+        let reconciler = Reconciler {
+            cluster: cluster.clone(),
+            firings: firings.clone(),
+            submitter: submitter.clone(),
+            metrics: metrics.clone(),
+            deadline,
+        };
+        self.tasks.spawn(reconciler.run(shutdown.clone()));
         Intake {
             cluster: cluster.clone(),
             submitter,
             to_leader: ToLeader::new(cluster.clone(), self.tuning.hold),
             spool: self.spool.clone(),
             metrics: self.metrics.clone(),
-            whereabouts: self.whereabouts.clone(),
+            replicas: self.replicas.clone(),
             heartbeat,
             hold: self.tuning.hold,
             budget: Budget::default(),
@@ -202,6 +197,6 @@ impl Common {
             };
             self.tasks.spawn(sender.run(shutdown.clone()));
         }
-        self.tasks.spawn(local::run(local, intake, shutdown.clone()));
+        self.tasks.spawn(hand_over::run(local, intake, shutdown.clone()));
     }
 }

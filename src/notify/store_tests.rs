@@ -25,6 +25,7 @@ use watchkeep_model::{
     label::Labels,
     rpc::{Refusal, Service},
 };
+use watchkeep_observe::rules::{round::Status, snapshot::Coverage};
 use watchkeep_store::{
     Store,
     command::{Change, Command, Space},
@@ -82,7 +83,7 @@ async fn declare(store: &Store, url: &str) {
 }
 
 fn rand() -> u128 {
-    sending::delivery::DeliveryId::mint(UnixMs(0)).0
+    record::delivery::DeliveryId::mint(UnixMs(0)).0
 }
 
 async fn notifier(
@@ -185,7 +186,6 @@ struct Three {
     stores: Vec<Store>,
     notifiers: Vec<Notify>,
     shutdown: Shutdown,
-    prometheus: Arc<Replicas>,
     inbox: Inbox,
 }
 
@@ -216,7 +216,7 @@ impl Three {
             network.serve(id, Arc::new(both));
             notifiers.push(notify);
         }
-        Self { _dir: dir, network, stores, notifiers, shutdown, prometheus, inbox }
+        Self { _dir: dir, network, stores, notifiers, shutdown, inbox }
     }
 
     async fn leader(&self, except: Option<usize>) -> usize {
@@ -239,12 +239,6 @@ impl Three {
         let body = body(alerts, "");
         let posted = self.notifiers[n].intake.accept("ops", &body);
         timeout(PATIENCE, posted).await.expect("an answer in time").status
-    }
-
-    /// What is still undecided, as node `n` knows it.
-    fn waiting(&self, n: usize) -> usize {
-        let rows = self.stores[n].rows(Space::Lease, b"notify/waiting/", 100).unwrap();
-        rows.iter().filter(|(key, ..)| key.starts_with(b"notify/waiting/")).count()
     }
 
     async fn arrived(&self, n: u64) {
@@ -328,38 +322,57 @@ async fn next_leader_goes_on_sending_where_the_lost_one_stopped() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn node_that_was_cut_off_brings_neither_a_false_alert_nor_a_false_end() {
     let three = Three::start_with(Duration::from_secs(3)).await;
-    let cut = (three.leader(None).await + 1) % 3;
-    let other = (cut + 1) % 3;
-    three.prometheus.fire(IDS[cut], &["Real"]);
-    three.prometheus.fire(IDS[other], &["Real"]);
-    assert_eq!(three.post(other, &[("Real", "firing", 1_000)]).await, 200);
+    let leader = three.leader(None).await;
+    let cut = (leader + 1) % 3;
+    // Alerts that link to a member are the cluster's own.
+    let member = watchkeep_model::fixture::member(IDS[cut].0, "cut", [127, 0, 0, 1].into());
+    let row = Change::PutRow(Space::Member, member.id.to_string().into(), cluster::encode(&member));
+    let command = Command::new("test", "", Vec::new(), vec![row]).unwrap();
+    three.stores[cut].write(command, PATIENCE).await.unwrap();
+    let webhook = |alerts: &[(&str, &str, u64)]| {
+        String::from_utf8(body(alerts, ""))
+            .unwrap()
+            .replace("http://node", &member.url)
+            .into_bytes()
+    };
+    let post =
+        async |n: usize, body: Vec<u8>| three.notifiers[n].intake.accept("ops", &body).await.status;
+    let firing = webhook(&[("Real", "firing", 1_000)]);
+    let real =
+        intake::payload::parse(&firing, UnixMs(now_unix_ms())).unwrap().alerts[0].fingerprint;
+    let publish = |alerts: &[_]| {
+        let round = || testing::round(UnixMs(now_unix_ms()), Coverage::Complete, alerts);
+        three.notifiers.iter().for_each(|it| it.rounds().publish(Some(round())));
+    };
+    let table = [(real, Status::Confirmed, UnixMs(now_unix_ms() - 1_000))];
+    publish(&table);
+    assert_eq!(post(leader, firing).await, 200);
     three.arrived(1).await;
-    // It reaches nobody either: neither the others nor the inbox.
+
+    // It reaches neither the others nor the inbox.
     three.isolate(cut);
     three.inbox.set_mode(Mode { status: 503, delay_ms: 0 });
-    three.prometheus.fire(IDS[cut], &["Down"]);
-    let seen = [("Down", "firing", 1_000), ("Real", "resolved", 1_000)];
-    assert_eq!(three.post(cut, &seen).await, 200);
-    let is_quiet = || !three.notifiers[cut].intake.may_spread();
-    eventually("the node to keep what it sees to itself", is_quiet).await;
+    assert_eq!(
+        post(cut, webhook(&[("Down", "firing", 1_000), ("Real", "resolved", 1_000)])).await,
+        200
+    );
+    let node = &three.notifiers[cut].intake;
+    eventually("the node to keep its alerts to itself", || !node.may_spread()).await;
     three.network.heal();
-    eventually("both to wait for the replicas", || three.waiting(other) >= 2).await;
+    eventually("the hand-over", || node.spool.is_empty().unwrap()).await;
     three.inbox.set_mode(Mode { status: 200, delay_ms: 0 });
-    three.prometheus.fire(IDS[cut], &["Real"]);
-    eventually("the false alert to be given up", || three.waiting(other) <= 1).await;
     assert_eq!(three.inbox.messages(0).len(), 1);
-    three.prometheus.fire(IDS[cut], &[]);
-    three.prometheus.fire(IDS[other], &[]);
-    three.arrived(2).await;
-    ended(&three.notifiers[other], 2).await;
-    let messages = three.inbox.messages(0);
-    let told = |n: usize| {
-        let alert = &messages[n].body["data"]["alerts"][0];
-        (alert["labels"]["alertname"].clone(), alert["status"].clone())
-    };
-    assert_eq!((messages.len(), told(1)), (2, (json!("Real"), json!("resolved"))));
-    // It is doubted for as long as it was away, and a while.
-    let is_believed = || three.notifiers[cut].intake.may_spread();
-    eventually("the node to be believed again", is_believed).await;
+    eventually("the true end", || {
+        publish(&[]);
+        three.inbox.messages(0).len() > 1
+    })
+    .await;
+    let receipts = ended(&three.notifiers[leader], 2).await;
+    let end = &three.inbox.messages(1)[0].body["data"]["alerts"][0];
+    assert_eq!(
+        (&end["labels"]["alertname"], &end["endReason"]),
+        (&json!("Real"), &json!("recovered"))
+    );
+    assert_eq!((receipts.len(), node.may_spread()), (2, true));
     three.stop().await;
 }

@@ -11,7 +11,11 @@ pub(super) use replicas::Replicas;
 use crate::secret::Seal;
 use serde_json::Value;
 use watchkeep_base::{clock::now_unix_ms, redact::Secret};
-use watchkeep_model::UnixMs;
+use watchkeep_model::{UnixMs, fingerprint::Fingerprint};
+use watchkeep_observe::rules::{
+    round::{Round, Status},
+    snapshot::Coverage,
+};
 
 /// Seals nothing.
 pub(super) struct PlainSeal;
@@ -51,4 +55,14 @@ pub(super) fn body(alerts: &[(&str, &str, u64)], reason: &str) -> Vec<u8> {
         "notification_reason": reason, "alerts": alerts,
     });
     serde_json::to_vec(&body).unwrap()
+}
+
+/// A round whose table has these alerts, each with the time of its last transition.
+pub(super) fn round(
+    at: UnixMs,
+    coverage: Coverage,
+    alerts: &[(Fingerprint, Status, UnixMs)],
+) -> Round {
+    let alerts = alerts.iter().map(|&(alert, status, since)| (alert, (status, since))).collect();
+    Round { at, coverage, alerts, doubtful: std::collections::BTreeSet::new() }
 }

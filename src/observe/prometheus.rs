@@ -22,6 +22,8 @@ pub struct Replica {
     /// Since when it has been ready, as its node says; `None` = it is not ready, or its node has
     /// not been heard of lately.
     pub ready_since: Option<UnixMs>,
+    /// Its node has measured that it scraped and evaluated since it started or was cut off.
+    pub has_caught_up: bool,
 }
 
 /// A question to the query API.
@@ -132,13 +134,21 @@ pub async fn each<T: DeserializeOwned>(
     patience: Duration,
 ) -> Vec<(Replica, Result<T, QueryError>)> {
     let replicas = prometheus.replicas();
-    let asked = replicas.iter().map(|replica| async {
-        let envelope = one::<T>(prometheus, *replica, question, patience).await?;
-        let reason = "it has no data".to_owned();
-        envelope.data.ok_or(QueryError::Odd { node: replica.node, reason })
-    });
+    let asked = replicas.iter().map(|replica| data::<T>(prometheus, *replica, question, patience));
     let answers = join_all(asked).await;
     replicas.into_iter().zip(answers).collect()
+}
+
+/// Queries one replica.
+pub(crate) async fn data<T: DeserializeOwned>(
+    prometheus: &dyn Prometheus,
+    replica: Replica,
+    request: &QueryRequest,
+    timeout: Duration,
+) -> Result<T, QueryError> {
+    let envelope = one::<T>(prometheus, replica, request, timeout).await?;
+    let reason = "it has no data".to_owned();
+    envelope.data.ok_or(QueryError::Odd { node: replica.node, reason })
 }
 
 /// Whether every shard has a replica that answered: else what nobody says may well be.
@@ -199,6 +209,7 @@ pub mod testing {
                 node: NodeId(*node),
                 component: "prometheus",
                 ready_since: Some(UnixMs(0)),
+                has_caught_up: true,
             };
             Self { replicas: nodes.iter().map(replica).collect(), says, asked: Mutex::default() }
         }
@@ -260,8 +271,12 @@ mod tests {
 
     #[test]
     fn a_shard_without_an_answer_is_one_that_was_not_heard() {
-        let replica =
-            |node, component| Replica { node: NodeId(node), component, ready_since: None };
+        let replica = |node, component| Replica {
+            node: NodeId(node),
+            component,
+            ready_since: None,
+            has_caught_up: false,
+        };
         let (first, second) = (replica(1, "prometheus"), replica(1, "prometheus_1"));
         let twin = replica(2, "prometheus");
         assert!(all_heard::<(), ()>(&[(first, Ok(())), (twin, Err(()))]));

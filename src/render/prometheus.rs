@@ -118,6 +118,12 @@ fn component(
     // Else alerts with a `for` below ten minutes are pending once more after a restart, for all of
     // that time, and count as resolved meanwhile.
     component.process.start_args = vec!["--rules.alert.for-grace-period=0s".to_owned()];
+    // An alert from the first seconds is sent before Prometheus has discovered the Alertmanagers, and by default again
+    // only after a minute. This is just under two evaluations. It also shortens the time after which an Alertmanager
+    // resolves an alert by itself, which matters only where the site's own one notifies.
+    if !context.is_off(&super::ALERTMANAGER) {
+        component.process.start_args.push("--rules.alert.resend-delay=29s".to_owned());
+    }
     component.process.start_args.extend(remote::flush_deadline(context));
     Ok(component)
 }

@@ -12,10 +12,10 @@ use watchkeep_model::{
 };
 use watchkeep_notify::{
     cluster::overlay::Overlay,
-    people::{
-        handling::{self, Act, ActionRequest, Handling, Holder, Person},
-        updates,
+    record::handling::{
+        Act, ActionRequest, Handling, Holder, Person, {self},
     },
+    sending::updates,
 };
 use watchkeep_store::WriteError;
 
@@ -73,7 +73,7 @@ fn draft(
     deps: &Deps,
     all: &[PendingAction<'_>],
     note: &Note,
-) -> Result<(Vec<Option<Holder>>, updates::Writes), Problem> {
+) -> Result<(Vec<Option<Holder>>, watchkeep_notify::cluster::Writes), Problem> {
     let (mut overlay, mut holders) = (Overlay::new(&deps.store), Vec::new());
     for PendingAction { fingerprint, starts_at, act } in all {
         let read = handling::read(&overlay, *fingerprint)?;

@@ -15,11 +15,14 @@ use watchkeep_history::replicas::ReplicaBlocks;
 use watchkeep_model::{NodeId, UnixMs, audit, cluster::DeclaredState, resource::Declared};
 use watchkeep_notify::{
     Inbound,
-    episodes::table::Episode,
-    receipt::{self, Filter, tally::Tally},
+    receipt::{
+        Filter,
+        tally::Tally,
+        {self},
+    },
+    record::{delivery::DeliveryId, episode::Episode},
     secret::SecretError,
     sending::{
-        delivery::DeliveryId,
         push::{Push, PushError, Pushed},
         test_send::{TestAttempt, TestError, TestResult},
     },

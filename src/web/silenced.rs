@@ -10,7 +10,7 @@ use watchkeep_health::{alert::KnownAlert, alertmanagers::gather};
 use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language};
 use watchkeep_notify::{
     content::link::zone,
-    people::handling::{Act, ActionRequest},
+    record::handling::{Act, ActionRequest},
 };
 use watchkeep_silence::declared::{CompiledMatchers, DeclaredSilence, Phase, all_hold, prepare};
 

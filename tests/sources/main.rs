@@ -5,3 +5,4 @@ mod codes;
 mod dashboards;
 mod http_clients;
 mod levels;
+mod stages;

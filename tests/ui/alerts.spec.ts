@@ -60,7 +60,7 @@ test("an alert that is over has its page, and stands in the list of past ones", 
   await picture(page, "alerts-past-phone");
   await page.getByRole("link", { name }).first().click();
   const drawer = page.getByRole("dialog", { name });
-  await expect(drawer.getByText("Resolved", { exact: true }).first()).toBeVisible();
+  await expect(drawer.getByText("Rule or threshold changed").first()).toBeVisible();
   await expect(drawer.getByText("Started firing")).toBeVisible();
   await expect(drawer.getByRole("link", { name: "Silence" })).toHaveCount(0);
   await expectAccessible(page);

@@ -23,8 +23,8 @@ use watchkeep_channel::callback::{
 use watchkeep_model::{Kind, audit::Verb, cluster::DeclaredState, language::Language, spec};
 use watchkeep_notify::{
     content::link::portal,
-    people::handling::{Act, ActionRequest, Person, began, holder},
     receipt::Filter,
+    record::handling::{Act, ActionRequest, Person, began, holder},
     sending::requeue::put_back,
 };
 use watchkeep_store::WriteError;

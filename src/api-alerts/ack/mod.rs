@@ -27,9 +27,11 @@ use watchkeep_model::{
 };
 use watchkeep_notify::{
     content::link::{PURPOSE, Signer},
-    episodes::table::Episode,
-    people::handling::{Act, ActionRequest, Holder, Person, began, holder, is_open},
     receipt::Receipt,
+    record::{
+        episode::Episode,
+        handling::{Act, ActionRequest, Holder, Person, began, holder, is_open},
+    },
 };
 use watchkeep_web::{
     AppState,

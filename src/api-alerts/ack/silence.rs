@@ -26,7 +26,7 @@ use watchkeep_model::{
 };
 use watchkeep_notify::{
     content::link::zone,
-    people::handling::{Act, ActionRequest, began},
+    record::handling::{Act, ActionRequest, began},
 };
 use watchkeep_silence::declared::{DeclaredSilence, Phase, all_hold, prepare};
 use watchkeep_web::deps::{Deps, WRITE_DEADLINE};

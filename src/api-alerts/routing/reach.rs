@@ -10,7 +10,7 @@ use watchkeep_model::{
         channel::{Endpoint, People},
     },
 };
-use watchkeep_notify::{people::on_call, sending::destination::Destination};
+use watchkeep_notify::audience::{destination::Destination, on_call};
 
 /// One channel of a receiver.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, utoipa::ToSchema)]

@@ -11,7 +11,8 @@ use watchkeep_model::{
     observed::{Fault, StateHash},
 };
 use watchkeep_notify::{
-    content::failing_template, people::on_call, sending::destination::Destination,
+    audience::{destination::Destination, on_call},
+    sending::failing_template,
 };
 use watchkeep_render::known;
 use watchkeep_telemetry::names;

@@ -249,7 +249,7 @@ fn html_line(entry: &Entry<'_>, language: Language) -> String {
 fn html_block(entry: &Entry<'_>, data: &Notification, language: Language) -> String {
     let alert = entry.alert;
     let colour = match alert.status {
-        _ if alert.ours.is_message => "#1c7ed6",
+        _ if alert.ours.is_message || alert.ended_without_recovery().is_some() => "#1c7ed6",
         Status::Firing => "#c92a2a",
         Status::Resolved => "#2b8a3e",
     };

@@ -191,7 +191,7 @@ impl Syslog {
         let name = words::name(alert, self.language);
         let status = match alert.ours.is_message {
             true => String::new(),
-            false => format!("{} ", words::status(self.language, alert.status)),
+            false => format!("{} ", words::status(self.language, alert)),
         };
         let summary = alert.ours.text.as_ref().or_else(|| alert.annotations.get("summary"));
         match summary.map(|text| text.trim()).filter(|text| !text.is_empty()) {

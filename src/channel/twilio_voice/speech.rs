@@ -23,6 +23,9 @@ pub(super) fn sentences(message: &Message, language: Language) -> Vec<String> {
         _ if data.test => words::test_headline(language, &data.receiver),
         Language::En if alert.ours.is_message => "Message".to_owned(),
         Language::Zh if alert.ours.is_message => "消息".to_owned(),
+        _ if alert.ended_without_recovery().is_some() => {
+            words::explanation(language, alert).unwrap_or_default().to_owned()
+        }
         Language::En if is_resolved => "Resolved".to_owned(),
         Language::Zh if is_resolved => "告警已恢复".to_owned(),
         Language::En => format!("{severity} alert"),

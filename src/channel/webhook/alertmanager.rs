@@ -39,7 +39,7 @@ fn place(alert: &AlertView) -> [&str; 2] {
 }
 
 fn one(alert: &AlertView) -> Value {
-    json!({
+    let mut one = json!({
         "status": alert.status,
         "labels": alert.labels,
         "annotations": alert.annotations,
@@ -50,7 +50,11 @@ fn one(alert: &AlertView) -> Value {
         },
         "generatorURL": alert.generator_url,
         "fingerprint": alert.fingerprint,
-    })
+    });
+    if let Some(reason) = alert.ours.end_reason {
+        one["endReason"] = reason.as_str().into();
+    }
+    one
 }
 
 /// `{alertname="DiskFull", instance="db-01"}`

@@ -25,7 +25,7 @@ fn title(data: &Notification, language: Language) -> String {
     let names = names.into_iter().collect::<Vec<_>>().join(", ");
     let test = if data.test { words::test(language) } else { "" };
     match words::standing(data) {
-        Some(status) => format!("{test}{}: {names}", words::status(language, status)),
+        Some(alert) => format!("{test}{}: {names}", words::status(language, alert)),
         None => format!("{test}{names}"),
     }
 }
@@ -50,19 +50,19 @@ fn headline(data: &Notification, language: Language) -> String {
         Language::Zh => format!("{counts}，接收者 {to}（集群 {cluster}）"),
     };
     match words::standing(data) {
-        Some(status) => words::with_text(language, words::status(language, status), &text),
+        Some(alert) => words::with_text(language, words::status(language, alert), &text),
         None => text,
     }
 }
 
 fn entry<'a>(alert: &'a AlertView, headline: &str, language: Language) -> Entry<'a> {
     let label = |name| alert.labels.get(name).map(String::as_str);
-    let (status, handled) =
-        (words::status(language, alert.status), words::handled(language, alert));
+    let (status, handled) = (words::status(language, alert), words::handled(language, alert));
     let time = |at| times::second(at, language, alert.ours.place.as_ref());
     let (since, over) = words::since_and_over(language);
     let about = [
         Some(status.to_owned()),
+        words::explanation(language, alert).map(str::to_owned),
         label("severity").map(|text| Script { put: plain, size: utf16 }.cut(text, 40)),
         Some(format!("{since} {}", time(alert.starts_at))),
         alert.ends_at.map(|at| format!("{over} {}", time(at))),

@@ -115,6 +115,9 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
     let heads = [&fields[..], &["acknowledged", "monitor", "summary"]].concat();
     let mut lines = rows(&alerts["items"], &fields);
     for (line, alert) in lines.iter_mut().zip(alerts["items"].as_array().into_iter().flatten()) {
+        if alert["no_data"] == true {
+            line[1].push_str(" (no data)");
+        }
         let name = |field: &str| alert[field]["name"].as_str().unwrap_or_default().to_owned();
         line.extend(["acknowledged", "monitor"].map(name));
         let summary = alert["annotations"]["summary"].as_str().unwrap_or_default();

@@ -5,7 +5,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 use watchkeep_model::{UnixMs, label::Labels, monitor};
-use watchkeep_notify::people::handling::{ActionRecord, AlertAction};
+use watchkeep_notify::record::handling::{ActionRecord, AlertAction};
 use watchkeep_observe::rules::Firing;
 
 /// A firing with who took it.
@@ -81,7 +81,7 @@ fn label(labels: &Labels, name: &str) -> String {
 mod tests {
     use super::*;
     use watchkeep_model::fingerprint::Fingerprint;
-    use watchkeep_notify::people::handling::Person;
+    use watchkeep_notify::record::handling::Person;
 
     fn firing(alert: &str, instance: &str, from: u64, to: Option<u64>) -> Firing {
         let own = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());

@@ -36,7 +36,7 @@ use watchkeep_model::{
     wall_clock,
 };
 use watchkeep_notify::{
-    people::handling,
+    record::handling,
     sending::push::{Push, PushError, Pushes},
 };
 use watchkeep_observe::rules::AlertLog;

@@ -6,7 +6,7 @@ use futures_util::{future::BoxFuture, stream::BoxStream};
 use serde_json::{Value, json};
 use std::{path::Path, sync::Arc};
 use watchkeep_model::{Name, NodeId, fingerprint::Fingerprint};
-use watchkeep_notify::{OverStore, episodes::table::Episode};
+use watchkeep_notify::{OverStore, record::episode::Episode};
 use watchkeep_observe::rules::{State, track::TrackedAlert};
 use watchkeep_peer::cluster::{Cluster, ObservedNode, ReachError};
 use watchkeep_store::{
@@ -128,8 +128,7 @@ async fn a_day_without_a_critical_alert_is_left_out() {
         let labels = Labels::from([("alertname", alert), ("severity", severity)].map(own));
         let mut key = b"s".to_vec();
         key.extend(Fingerprint::of(&labels).0.to_be_bytes());
-        let known =
-            TrackedAlert { labels, group: "g".into(), state: State::Firing, since: at(since) };
+        let known = TrackedAlert::new(labels, "g".into(), State::Firing, at(since));
         let row = serde_json::to_vec(&known).unwrap();
         Change::PutRow(Space::AlertState, key.into(), row.into())
     };

@@ -1,27 +1,25 @@
 //! Queries of Thanos Rule. They see at least one replica of every shard, or fail: with a shard missing, `sum` would
 //! drop and `absent` would fire. Rule keeps the state of its alerts while its queries fail.
 
-use super::{super::replicas::Replicas, QueryError, query, ready};
+use super::{
+    super::replicas::{Replicas, has_caught_up},
+    QueryError, query, ready,
+};
 use bytes::Bytes;
 use http::{Request, Response};
 use std::collections::BTreeSet;
-use watchkeep_base::clock::now;
 use watchkeep_model::{
     cluster::DeclaredState,
-    duration::duration_ms,
     observed::ProcessState,
     shard::{Shard, Spread},
 };
 use watchkeep_render::thanos::{self, Source};
 
-/// A Prometheus finds its targets within this time after it is ready.
-const DISCOVERY_MS: u64 = 10_000;
-
 /// What the status of its node says of a source.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Readiness {
     Ready,
-    /// It responds, and has not scraped all targets yet.
+    /// It responds, and has not caught up yet.
     Starting,
     Down,
     /// The node is silent. Its programs may still run.
@@ -84,8 +82,6 @@ fn lacking(
 }
 
 fn readiness<'a>(replicas: &Replicas, state: &'a DeclaredState) -> Vec<(Source<'a>, Readiness)> {
-    let settings = watchkeep_render::settings(state).unwrap_or_default();
-    let warm_up_ms = duration_ms(&settings.prometheus.scrape_interval).unwrap_or(0) + DISCOVERY_MS;
     let nodes = replicas.cluster.nodes();
     let of = |source: &Source<'_>| {
         let node = nodes.iter().find(|it| it.status.id == source.member.id);
@@ -101,7 +97,7 @@ fn readiness<'a>(replicas: &Replicas, state: &'a DeclaredState) -> Vec<(Source<'
         let sidecar = Shard::of_prometheus(source.component).map(Shard::sidecar);
         match ready(source.component).filter(|_| sidecar.is_none_or(|it| ready(it).is_some())) {
             None => Readiness::Down,
-            Some(it) if it.name != thanos::RULE && now().since(it.since) < warm_up_ms => {
+            Some(it) if it.name != thanos::RULE && !has_caught_up(&node.status, &it.name) => {
                 Readiness::Starting
             }
             Some(_) => Readiness::Ready,

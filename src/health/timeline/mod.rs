@@ -6,9 +6,11 @@ use states::Firing;
 use watchkeep_channel::outcome::Outcome;
 use watchkeep_model::{UnixMs, label::Labels};
 use watchkeep_notify::{
-    episodes::table::Episode,
-    people::handling::{ActionRecord, AlertAction},
     receipt::{Receipt, State},
+    record::{
+        episode::Episode,
+        handling::{ActionRecord, AlertAction},
+    },
 };
 use watchkeep_observe::rules::Transition;
 use watchkeep_silence::declared::{DeclaredSilence, Phase, all_hold, prepare};
@@ -32,7 +34,7 @@ pub struct Entry<'a> {
     /// Which attempt this was, from 1; only of `sent`.
     pub attempt: Option<u32>,
     /// What came of `delivered`: `delivered`, `accepted` (queued by the other side), `merged`
-    /// (another message said it).
+    /// (another message said it). Of `resolved`: why the firing ended.
     pub end: Option<&'static str>,
     /// What else there is to say: the answer to an attempt, the reason of a failure, the value with
     /// which it was pending or fired, a comment. May be empty.

@@ -8,8 +8,8 @@
 //! ```
 
 use super::Entry;
-use watchkeep_model::UnixMs;
-use watchkeep_notify::episodes::table::Episode;
+use watchkeep_model::{UnixMs, firing::EndReason};
+use watchkeep_notify::record::episode::Episode;
 use watchkeep_observe::rules::{State, Transition};
 
 /// From when to when an alert fired.
@@ -44,7 +44,7 @@ pub(super) fn of_states<'a>(
     entries.extend(states.iter().map(of_transition));
     let mut firings = firings(states);
     let told: Vec<Firing> = episodes.iter().map(Firing::of).collect();
-    for episode in &told {
+    for (episode, stored) in told.iter().zip(episodes) {
         let same = firings.iter().find(|firing| firing.meets(*episode));
         let others = || told.iter().filter(|other| same.is_some_and(|same| same.meets(**other)));
         let first = others().all(|other| other.from >= episode.from);
@@ -53,7 +53,9 @@ pub(super) fn of_states<'a>(
             entries.push(Entry::plain(episode.from, "firing", ""));
         }
         let over = same.is_some_and(|same| last && same.to.is_some());
-        entries.extend(episode.to.filter(|_| !over).map(|at| Entry::plain(at, "resolved", "")));
+        let end = stored.end_reason.map(EndReason::as_str);
+        let resolved = |at| Entry { end, ..Entry::plain(at, "resolved", "") };
+        entries.extend(episode.to.filter(|_| !over).map(resolved));
     }
     firings.extend(told);
     firings
@@ -63,7 +65,8 @@ fn of_transition<'a>(transition: &Transition) -> Entry<'a> {
     // One that clears before it fires says so by what it is.
     let shown = transition.value.filter(|_| transition.to != State::Inactive);
     let text = shown.map_or_else(String::new, |value| value.to_string());
-    Entry::plain(transition.at, transition.to.as_str(), text)
+    let end = transition.reason.map(EndReason::as_str);
+    Entry { end, ..Entry::plain(transition.at, transition.to.as_str(), text) }
 }
 
 /// `states` is oldest first.

@@ -152,6 +152,7 @@ fn states(changes: &[(char, u64)]) -> Vec<Transition> {
             from: std::mem::replace(&mut from, to),
             to,
             value,
+            reason: None,
         }
     });
     states.collect()

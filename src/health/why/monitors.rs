@@ -7,6 +7,7 @@ use watchkeep_model::{
     maintenance::OpenWindows,
 };
 use watchkeep_observe::rules::State;
+use watchkeep_render::muted_parents;
 
 pub(super) fn maintenance(known: &Evidence<'_>) -> Option<Step> {
     let open = OpenWindows::at(known.state, known.at);
@@ -17,13 +18,15 @@ pub(super) fn maintenance(known: &Evidence<'_>) -> Option<Step> {
     Some(Step::new("maintenance", Verdict::Stopped).about(title, "").since(window.start))
 }
 
-/// Of several parents that were down, the topmost: its alert is the one that was notified. The history has only the
-/// alerts that the caller may see, so a parent of another project stays unnamed.
+/// Of several parents that were down, the topmost: its alert is the one that was notified.
 pub(super) fn parent_down(known: &Evidence<'_>) -> Option<Step> {
     known.state.of(Kind::Dependency).next()?;
+    let muted = muted_parents(known.state, known.at);
     let down_since = |parent: &Parent<'_>| {
         let id = Some(&parent.monitor.id);
         let is_inhibited = known.labels.get(PARENT_LABEL) != id
+            && (!muted.contains(&parent.monitor.id)
+                || known.labels.get("project") == parent.monitor.labels.get("project"))
             && parent.inhibited.iter().any(|it| it.owns(known.labels));
         let alert = latest(known.history).take_while(|_| is_inhibited).find(|it| {
             it.to == State::Firing
@@ -37,5 +40,6 @@ pub(super) fn parent_down(known: &Evidence<'_>) -> Option<Step> {
     let parents = graph.parents();
     let down = parents.iter().filter_map(|parent| Some((parent, down_since(parent)?)));
     let (parent, since) = down.max_by_key(|(parent, _)| parent.inhibited.len())?;
-    Some(Step::new("parent_down", Verdict::Stopped).about(&*parent.monitor.name, "").since(since))
+    let name = if known.shows(&parent.monitor.labels) { &parent.monitor.name } else { "?" };
+    Some(Step::new("parent_down", Verdict::Stopped).about(name, "").since(since))
 }

@@ -104,3 +104,26 @@ pub trait Cluster: Rows + 'static {
         timeout: Duration,
     ) -> BoxFuture<'_, Result<Bytes, CallError>>;
 }
+
+/// Conditions and changes of one write.
+pub type Writes = (Vec<Precondition>, Vec<Change>);
+
+/// Reads a row. A damaged one is logged, and counts as missing.
+pub(crate) fn decode<T: serde::de::DeserializeOwned>(
+    bytes: &[u8],
+    what: &'static str,
+) -> Option<T> {
+    serde_json::from_slice(bytes)
+        .inspect_err(|error| tracing::error!(what, %error, "row cannot be read"))
+        .ok()
+}
+
+/// Our row types have only text keys, so they always encode.
+pub(crate) fn encode<T: serde::Serialize>(row: &T) -> Bytes {
+    serde_json::to_vec(row).expect("rows are plain data").into()
+}
+
+/// The smallest key above `key`.
+pub(crate) fn after(key: &[u8]) -> Vec<u8> {
+    [key, &[0]].concat()
+}

@@ -1,8 +1,7 @@
 //! Rows as they will be once what is being put together is written: so several steps that read what the ones
 //! before them change become one write.
 
-use super::Rows;
-use crate::people::updates::Writes;
+use super::{Rows, Writes};
 use bytes::Bytes;
 use std::collections::BTreeMap;
 use watchkeep_model::Revision;

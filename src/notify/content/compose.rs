@@ -1,16 +1,19 @@
 //! Makes the message of a delivery from its episodes, as they are at the attempt.
 
 use crate::{
-    episodes::table::{Episode, encode},
-    people::admins::ADMINS,
-    sending::delivery::{Delivery, DeliveryId},
+    audience::admins::ADMINS,
+    cluster::encode,
+    record::{
+        delivery::{Delivery, DeliveryId},
+        episode::Episode,
+    },
 };
 use std::collections::BTreeSet;
 use watchkeep_channel::{
     alert::{Alert, Status},
     message::{AlertExtras, AlertView, Escalation, Item, Message, Notification},
 };
-use watchkeep_model::UnixMs;
+use watchkeep_model::{UnixMs, firing::EndReason};
 
 /// Alerts beyond this are counted, not shown.
 const MAX_BODY_BYTES: usize = 1 << 20;
@@ -117,7 +120,15 @@ fn shown(episode: &Episode) -> AlertView {
         generator_url,
         truncated,
         flags,
-        ours: AlertExtras { is_message: episode.is_message(), ..AlertExtras::default() },
+        ours: AlertExtras {
+            end_reason: episode
+                .span
+                .ends_at
+                .map(|_| episode.end_reason.unwrap_or(EndReason::Recovered)),
+            no_data: episode.no_data,
+            is_message: episode.is_message(),
+            ..AlertExtras::default()
+        },
     }
 }
 

@@ -7,8 +7,10 @@
 
 use crate::{
     cluster::Rows,
-    people::handling,
-    sending::delivery::{Delivery, DeliveryId},
+    record::{
+        delivery::{Delivery, DeliveryId},
+        handling,
+    },
 };
 use data_encoding::BASE64URL_NOPAD;
 use hmac::{Hmac, KeyInit as _, Mac as _};
@@ -140,7 +142,7 @@ pub(crate) fn add(
 mod tests {
     use super::*;
     use crate::{
-        people::handling::{Act, ActionRequest, Handling, Person},
+        record::handling::{Act, ActionRequest, Handling, Person},
         testing::{Memory, Shared},
     };
     use serde_json::json;

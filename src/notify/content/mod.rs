@@ -1,7 +1,6 @@
 //! What a message says and shows: its alerts, templates, links and graph.
 
 pub mod compose;
-pub mod failing_template;
 pub mod graph;
 pub mod link;
 pub(crate) mod template;

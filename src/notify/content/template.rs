@@ -1,7 +1,7 @@
 //! What a receiver's own template says of alerts, in place of their usual texts. Where it fails the usual
 //! ones are sent, the receipt says why, and so does [`super::failing_template`].
 
-use super::failing_template::TemplateFailure;
+use crate::sending::failing_template::TemplateFailure;
 use watchkeep_channel::{
     alert::Status,
     message::{AlertView, Message},
@@ -22,7 +22,12 @@ pub(crate) fn apply(message: &mut Message, state: &DeclaredState) -> Option<Temp
     let name = message.data.receiver.clone();
     let declared: Receiver = state.get(Kind::Receiver, &name)?.spec_as().ok()?;
     let template = declared.template?;
-    let alerts = message.data.alerts.iter_mut().filter(|alert| !alert.ours.is_message);
+    // A template knows only two states, and would call every end a recovery.
+    let alerts = message
+        .data
+        .alerts
+        .iter_mut()
+        .filter(|it| !it.ours.is_message && it.ended_without_recovery().is_none());
     let mut failed = None;
     for alert in alerts.take(AT_MOST) {
         match filled(&template, alert) {

@@ -1,14 +1,22 @@
-//! From webhooks to episodes: which alerts are news, and for which receivers.
+//! Decides who is notified of what.
+//!
+//! | input | decides | in |
+//! | --- | --- | --- |
+//! | a webhook | starts and repeats; the ends of external alerts | `worker`, `draft`, `plan` |
+//! | a round of the table of firings | the ends of the cluster's own alerts; repeats without data | `reconcile` |
+//! | the clock | escalation steps | `steps` |
 
-pub(crate) mod absence;
+pub(crate) mod batch;
 pub(crate) mod draft;
-pub mod lookback;
-pub mod plan;
-pub mod replica_alerts;
-pub(crate) mod replicas;
-pub mod rules;
-pub mod table;
+pub(crate) mod external;
+pub(crate) mod firings;
+pub(crate) mod held;
+mod messages;
+pub(crate) mod plan;
+pub(crate) mod reconcile;
+pub(crate) mod steps;
+#[cfg(test)]
+mod stories;
+pub mod submission;
 pub mod timing;
-pub mod verdict;
-pub(crate) mod waiting;
 pub(crate) mod worker;

@@ -1,398 +1,327 @@
-//! What a webhook changes: which episodes, and who is told what. Pure.
+//! What one webhook changes: which episodes, and who is notified of what. Pure.
 //!
-//! A receiver is told once that an episode fires and once that it does no more, whatever order,
-//! number and origin of the webhooks that say so. It is told again whenever its repeat interval
-//! has passed, by our own count: Alertmanager's is one of the whole group, begins anew with each
-//! change in it, and is forgotten with its data.
+//! A receiver is notified once that an episode fires, whatever the order, number and origin of the webhooks, and again
+//! whenever its repeat interval has passed.
 
 use super::{
-    lookback::Lookback,
-    replica_alerts::ReplicaAlerts,
-    rules::{Assertion, Limits, Meaning, Merged, merge},
-    table::{EpisodeTable, Notified},
-    verdict::{Doubt, Verdict, judge},
+    batch::EpisodeBatch,
+    external::{self, Limits},
+    firings::{Arrival, Table, Verdict},
+    submission::Submission,
 };
 use crate::{
-    intake::payload::Webhook,
-    sending::{
-        delivery::{Delivery, DeliveryId},
-        destination::{Destination, OnCallChoice},
+    audience::destination::{Destination, OnCallChoice, in_parts},
+    record::{
+        delivery::Delivery,
+        episode::{Notified, Span, expiry},
     },
 };
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
 use watchkeep_channel::{
-    self as channel,
-    alert::{Alert, Severity, Status},
+    alert::{Alert, Fingerprint, Severity, Status},
     message::{Item, NotificationKind},
 };
-use watchkeep_model::UnixMs;
+use watchkeep_model::{UnixMs, cluster::DeclaredState};
 
-/// What a node without quorum has told already.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct NotifiedLocally {
-    /// Over which channel.
-    pub channel: String,
-    /// To which of its recipients.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub to: String,
-    /// Which of the two.
-    pub status: Status,
+/// Who decides whether the cluster's own alerts fire.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Authority<'a> {
+    /// On the leader. `is_retry`: the submission was held, and a round has begun since.
+    Table { table: &'a Table, is_retry: bool },
+    /// On a node without quorum. While its Prometheus is starting, Alertmanager's ends are mere time-outs.
+    Webhook { is_starting: bool },
 }
 
-/// Everything that is decided upon.
 #[derive(Clone, Copy)]
-pub struct PlanInput<'a> {
-    /// Whom Alertmanager addresses.
-    pub receiver: &'a str,
-    /// What it says.
-    pub webhook: &'a Webhook,
-    /// When, on our clock.
-    pub received: UnixMs,
-    /// The receiver's channels; none when there is no such receiver.
-    pub ways: &'a [Destination],
-    /// Told before by the spool of a node without quorum.
-    pub told: &'a BTreeSet<NotifiedLocally>,
-    /// See there.
-    pub limits: Limits,
-    /// Whether the receiver is told again that an alert fires, so many milliseconds after it was.
-    pub is_repeat_due: &'a dyn Fn(&Alert, u64) -> bool,
-    /// It comes from a node that was without quorum.
-    pub doubt: Option<Doubt>,
-    /// Its alerts were put off before.
-    pub has_waited: bool,
-    /// How far back alerts look; `None` = as far as it is asked.
-    pub memory: Option<&'a Lookback>,
-    /// What the replicas fire; `None` = nobody has looked.
-    pub sight: Option<&'a ReplicaAlerts>,
+pub(crate) struct PlanInput<'a> {
+    pub(crate) submission: &'a Submission,
+    pub(crate) state: &'a DeclaredState,
+    pub(crate) authority: Authority<'a>,
+    /// Those of the receiver; none if it does not exist.
+    pub(crate) destinations: &'a [Destination],
+    pub(crate) limits: Limits,
+    /// Whether an alert is repeated to the receiver, so many milliseconds after its last notification.
+    pub(crate) is_repeat_due: &'a dyn Fn(&Alert, u64) -> bool,
+    /// Whether a silence or maintenance covers an alert now.
+    pub(crate) is_suppressed: &'a dyn Fn(&Alert) -> bool,
 }
 
-/// What is to be told, besides the changed [`EpisodeTable`].
+/// What a webhook causes, besides the changes in the [`EpisodeBatch`].
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Plan {
-    /// To be queued.
-    pub deliveries: Vec<Delivery>,
-    /// Nobody can be told: the receiver has no channel.
-    pub unreachable: Vec<Delivery>,
-    /// Alerts that are decided later.
-    pub waiting: Vec<Alert>,
-    /// What the receiver is told for the first time that it fires.
-    pub begun: Vec<Item>,
+pub(crate) struct Plan {
+    pub(crate) deliveries: Vec<Delivery>,
+    /// Those for a receiver without a channel.
+    pub(crate) unreachable: Vec<Delivery>,
+    /// Alerts that a later round decides.
+    pub(crate) held: Vec<Fingerprint>,
+    /// Episodes that the receiver is notified of for the first time.
+    pub(crate) begun: Vec<Item>,
 }
 
-/// Who of a receiver's channels is told.
+/// Which of a receiver's destinations get a notification.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Audience {
-    /// All, without those whom the spool told the same.
+    /// All, except those that a node without quorum has sent the same.
     All,
-    /// Those whom the spool told the contrary.
+    /// Those that a node without quorum has sent the opposite.
     Misled,
 }
 
-/// What is told of one alert.
-#[derive(Debug, Clone, Copy)]
-struct Line {
-    about: NotificationKind,
-    whom: Audience,
+/// One alert in a notification.
+struct Entry<'a> {
+    kind: NotificationKind,
+    audience: Audience,
+    alert: &'a Alert,
     item: Item,
-    severity: Severity,
-    expires_at: UnixMs,
 }
 
-/// Whether the replicas have to be asked before `question` can be planned.
-#[must_use]
-pub fn needs_look(question: PlanInput<'_>, book: &EpisodeTable) -> bool {
-    question.sight.is_none()
-        && question.webhook.alerts.iter().any(|alert| {
-            let merged = merged(question, alert, book);
-            verdict(question, alert, &merged, book) == Verdict::Look
-        })
-}
-
-/// Merges a webhook into the episodes in `book` (loaded for all its alerts) and says who is told.
-#[must_use]
-pub fn plan(
-    question: PlanInput<'_>,
-    book: &mut EpisodeTable,
-    mint: &mut dyn FnMut() -> DeliveryId,
-) -> Plan {
-    let mut plan = Plan::default();
-    let mut lines: Vec<Line> = Vec::new();
-    for alert in &question.webhook.alerts {
-        lines.extend(assert(question, alert, book, &mut plan.waiting));
-    }
-    let of = |wanted: &[NotificationKind], whom| -> Vec<Line> {
-        let fits = |line: &&Line| wanted.contains(&line.about) && line.whom == whom;
-        lines.iter().filter(fits).copied().collect()
-    };
-    plan.begun =
-        of(&[NotificationKind::Firing], Audience::All).iter().map(|line| line.item).collect();
-    let on_call = question.ways.iter().filter(|way| way.chosen == OnCallChoice::OnCall);
-    for contact in on_call.filter_map(Destination::on_call) {
-        for line in of(&[NotificationKind::Firing, NotificationKind::Repeat], Audience::All) {
-            book.put_heard(line.item, question.receiver, contact);
-        }
-    }
-    let book = &*book;
-    for whom in [Audience::All, Audience::Misled] {
-        let firing = of(&[NotificationKind::Firing, NotificationKind::Repeat], whom);
-        let is_new = firing.iter().any(|line| line.about == NotificationKind::Firing);
-        let about = if is_new { NotificationKind::Firing } else { NotificationKind::Repeat };
-        notify(question, about, whom, &firing, book, &mut plan, mint);
-        let over = of(&[NotificationKind::Resolved], whom);
-        notify(question, NotificationKind::Resolved, whom, &over, book, &mut plan, mint);
-    }
-    plan
-}
-
-fn merged(question: PlanInput<'_>, alert: &Alert, book: &EpisodeTable) -> Merged {
-    let assertion = match alert.status {
-        Status::Firing => Assertion::Firing { starts_at: alert.starts_at },
-        Status::Resolved => Assertion::Resolved {
-            starts_at: alert.starts_at,
-            ends_at: alert.ends_at.unwrap_or(question.received),
-        },
-    };
-    let latest = book.latest(alert.fingerprint).map(|episode| &episode.span);
-    let mut merged = merge(latest, assertion, question.received, question.limits);
-    // It looks like an echo of the end before, but nobody fires the alert any more.
-    let over =
-        |sight: &ReplicaAlerts| !sight.replicas.is_empty() && !sight.fires(alert.fingerprint);
-    if merged.meaning == Meaning::Stale && question.sight.is_some_and(over) {
-        let end = alert.ends_at.unwrap_or(question.received);
-        merged.span.ends_at = Some(end.max(merged.span.starts_at));
-        merged.span.closed_at = Some(question.received);
-        merged.meaning = Meaning::Closed;
-    }
-    merged
-}
-
-fn verdict(
-    question: PlanInput<'_>,
-    alert: &Alert,
-    merged: &Merged,
-    book: &EpisodeTable,
-) -> Verdict {
-    let same = book.latest(alert.fingerprint);
-    let same = same.filter(|episode| episode.span.number == merged.span.number);
-    let is_news = same.is_none_or(|episode| !episode.told.contains_key(question.receiver));
-    let memory_ms = || question.memory?.ms(alert);
-    let doubt = question.doubt.map(|doubt| doubt.of(memory_ms()));
-    judge(alert, merged, is_news, doubt, question.has_waited, question.sight)
-}
-
-/// Merges one alert; what the receiver is to be told of it, if anything.
-fn assert(
-    question: PlanInput<'_>,
-    alert: &Alert,
-    book: &mut EpisodeTable,
-    waiting: &mut Vec<Alert>,
-) -> Vec<Line> {
-    let merged = merged(question, alert, book);
-    let verdict = verdict(question, alert, &merged, book);
-    let line = |about, whom| {
-        let item = Item { fingerprint: alert.fingerprint, episode: merged.span.number };
-        let severity = Severity::of(&alert.labels);
-        Line { about, whom, item, severity, expires_at: expiry(alert, question.received) }
-    };
-    let now = question.received;
-    let spool_told = |status| question.told.iter().any(|told| told.status == status);
-    match verdict {
-        Verdict::Wait => {
-            waiting.push(alert.clone());
-            let known = book.latest(alert.fingerprint);
-            let told = known.and_then(|episode| episode.told.get(question.receiver)).copied();
-            return match told {
-                // They were told that it is over, and it is not.
-                Some(told) if alert.status == Status::Resolved && spool_told(Status::Resolved) => {
-                    book.put_told(alert, question.receiver, Notified { firing: now, ..told });
-                    vec![line(NotificationKind::Repeat, Audience::Misled)]
+/// Merges a webhook into `episodes`, which has loaded all its alerts.
+pub(crate) fn plan(input: PlanInput<'_>, episodes: &mut EpisodeBatch) -> Plan {
+    let mut planner = Planner { input, episodes, entries: Vec::new(), plan: Plan::default() };
+    for alert in &input.submission.webhook.alerts {
+        match (input.authority, alert.status) {
+            (Authority::Table { table, is_retry }, status) if table.is_own(alert, input.state) => {
+                match status {
+                    Status::Firing => planner.own_firing(alert, table, is_retry),
+                    Status::Resolved => planner.own_resolved(alert, table),
                 }
-                _ => Vec::new(),
-            };
-        }
-        Verdict::Record => return record(question, alert, &merged, book, line),
-        Verdict::Believe | Verdict::Look => {}
-    }
-    book.put_span(merged.span, merged.expired, alert);
-    let told = book
-        .latest(alert.fingerprint)
-        .and_then(|episode| episode.told.get(question.receiver))
-        .copied();
-    let closed = merged.span.ends_at.is_some();
-    let Some((told, abouts)) = tell(question, told, alert, closed) else {
-        return Vec::new();
-    };
-    book.put_told(alert, question.receiver, told);
-    abouts.iter().map(|about| line(*about, Audience::All)).collect()
-}
-
-/// Keeps an alert that nobody sees any more, and ends it for those whom the spool told of it.
-fn record(
-    question: PlanInput<'_>,
-    alert: &Alert,
-    merged: &Merged,
-    book: &mut EpisodeTable,
-    line: impl Fn(NotificationKind, Audience) -> Line,
-) -> Vec<Line> {
-    let now = question.received;
-    let known = book.latest(alert.fingerprint);
-    // Its end came while it waited, however long ago that is.
-    let ended = known.filter(|it| it.span.ends_at.is_some_and(|end| alert.starts_at <= end));
-    let (mut span, is_told) = match ended {
-        Some(episode) => (episode.span, episode.told.contains_key(question.receiver)),
-        None => (merged.span, false),
-    };
-    if ended.is_none() && merged.meaning == Meaning::Opened {
-        span.ends_at = Some(now);
-        span.closed_at = Some(now);
-    }
-    book.put_span(span, merged.expired, alert);
-    if is_told || !question.told.iter().any(|told| told.status == Status::Firing) {
-        return Vec::new();
-    }
-    // One that others were told of ends for all of them together.
-    let resolved = span.ends_at.map(|_| now);
-    book.put_told(alert, question.receiver, Notified { resolved, ..Notified::at(now) });
-    let item = Item { fingerprint: alert.fingerprint, episode: span.number };
-    resolved
-        .map(|_| Line { item, ..line(NotificationKind::Resolved, Audience::Misled) })
-        .into_iter()
-        .collect()
-}
-
-/// What a receiver that was told `told` is told now.
-fn tell(
-    question: PlanInput<'_>,
-    told: Option<Notified>,
-    alert: &Alert,
-    closed: bool,
-) -> Option<(Notified, &'static [NotificationKind])> {
-    let now = question.received;
-    match (told, alert.status) {
-        // Those a node without quorum told that it fires are told that it is over.
-        (None, Status::Firing) if closed && !question.told.is_empty() => Some((
-            Notified { resolved: Some(now), ..Notified::at(now) },
-            &[NotificationKind::Firing, NotificationKind::Resolved],
-        )),
-        // Late, but nobody told them yet: the message will say that it is over.
-        (None, Status::Firing) => Some((
-            Notified { resolved: closed.then_some(now), ..Notified::at(now) },
-            &[NotificationKind::Firing],
-        )),
-        // The spool told both, and this comes first if the beginning has to wait.
-        (None, Status::Resolved)
-            if question.told.iter().any(|it| it.status == Status::Resolved) =>
-        {
-            Some((Notified { resolved: Some(now), ..Notified::at(now) }, &[]))
-        }
-        (None, Status::Resolved) => None,
-        (Some(told), _) if closed && told.resolved.is_none() => {
-            Some((Notified { resolved: Some(now), ..told }, &[NotificationKind::Resolved]))
-        }
-        (Some(told), Status::Firing)
-            if !closed && (question.is_repeat_due)(alert, now.since(told.firing)) =>
-        {
-            Some((Notified { firing: now, ..told }, &[NotificationKind::Repeat]))
-        }
-        _ => None,
-    }
-}
-
-/// One delivery per channel of all `lines`; several where its messages cannot name so many alerts,
-/// and then the worst ones first.
-fn notify(
-    question: PlanInput<'_>,
-    about: NotificationKind,
-    whom: Audience,
-    lines: &[Line],
-    book: &EpisodeTable,
-    plan: &mut Plan,
-    mint: &mut dyn FnMut() -> DeliveryId,
-) {
-    let Some(expires_at) = lines.iter().map(|line| line.expires_at).max() else { return };
-    let worst = lines.iter().map(|line| line.severity).min().unwrap_or(Severity::Warning);
-    let items: BTreeSet<(Severity, Item)> =
-        lines.iter().map(|line| (line.severity, line.item)).collect();
-    let items: Vec<Item> = items.into_iter().map(|(_, item)| item).collect();
-    let mut delivery = |channel: &str, kind: &str, to: &str, items: &[Item]| Delivery {
-        id: mint(),
-        created: question.received,
-        receiver: question.receiver.to_owned(),
-        channel: channel.to_owned(),
-        kind: kind.to_owned(),
-        to: to.to_owned(),
-        about,
-        group_labels: question.webhook.group_labels.clone(),
-        items: items.iter().copied().collect::<BTreeSet<_>>().into_iter().collect(),
-        truncated_alerts: question.webhook.truncated_alerts,
-        merged: 0,
-        omitted: 0,
-        expires_at,
-        next_at: question.received,
-        n_attempts: 0,
-        attempts: Vec::new(),
-        local: false,
-        person: None,
-        changes: None,
-    };
-    let is_silent = |way: &Destination| {
-        about != NotificationKind::Resolved && way.chosen == OnCallChoice::WasOnCall
-    };
-    if question.ways.iter().all(is_silent) {
-        plan.unreachable.push(delivery("", "", "", &items));
-        return;
-    }
-    for way in question.ways {
-        if !is_told(question, about, whom, way) {
-            continue;
-        }
-        let items = match whom {
-            Audience::All => way.told(about, question.receiver, &items, book),
-            Audience::Misled => items.clone(),
-        };
-        let most = channel::rate_limit(&way.kind)
-            .map_or(items.len(), |rate_limit| rate_limit.alerts_at_once);
-        for (n, part) in items.chunks(most.max(1)).enumerate() {
-            let delivery = delivery(&way.channel, &way.kind, &way.to, part);
-            let mut delivery = way.in_person(delivery, worst);
-            // Said once.
-            if n > 0 {
-                delivery.truncated_alerts = 0;
             }
-            plan.deliveries.push(delivery);
+            (Authority::Webhook { is_starting: true }, Status::Resolved)
+                if super::firings::has_own_link(alert, input.state) => {}
+            _ => planner.external(alert),
         }
     }
+    planner.finish()
 }
 
-/// Whether anything goes over `way`, by what the spool has told there.
-fn is_told(
-    question: PlanInput<'_>,
-    about: NotificationKind,
-    whom: Audience,
-    way: &Destination,
-) -> bool {
-    let spool_told = |status| {
-        let told = NotifiedLocally { channel: way.channel.clone(), to: way.to.clone(), status };
-        question.told.contains(&told)
-    };
-    match (about, whom) {
-        (NotificationKind::Resolved, Audience::All) => {
-            way.send_resolved && !spool_told(Status::Resolved)
-        }
-        (_, Audience::All) => !spool_told(Status::Firing),
-        (NotificationKind::Resolved, Audience::Misled) => {
-            way.send_resolved && spool_told(Status::Firing) && !spool_told(Status::Resolved)
-        }
-        (_, Audience::Misled) => spool_told(Status::Resolved),
+struct Planner<'a, 'e> {
+    input: PlanInput<'a>,
+    episodes: &'e mut EpisodeBatch,
+    entries: Vec<Entry<'a>>,
+    plan: Plan,
+}
+
+impl<'a> Planner<'a, '_> {
+    fn now(&self) -> UnixMs {
+        self.input.submission.received
     }
-}
 
-/// When to give up: after a day, for information after an hour.
-pub(crate) fn expiry(alert: &Alert, received: UnixMs) -> UnixMs {
-    const HOUR_MS: u64 = 3_600_000;
-    let hours = if matches!(alert.label("severity"), "info" | "none") { 1 } else { 24 };
-    UnixMs(received.0.saturating_add(hours * HOUR_MS))
+    fn span(&self, alert: &Alert) -> Option<Span> {
+        self.episodes.latest(alert.fingerprint).map(|episode| episode.span)
+    }
+
+    /// When the receiver was notified of the alert's latest episode.
+    fn notified(&self, alert: &Alert) -> Option<Notified> {
+        self.episodes.latest(alert.fingerprint)?.told.get(&self.input.submission.receiver).copied()
+    }
+
+    /// Records a notification in the alert's latest episode, and adds it to the messages of these kinds.
+    fn notify(
+        &mut self,
+        alert: &'a Alert,
+        notified: Notified,
+        audience: Audience,
+        kinds: &[NotificationKind],
+    ) {
+        let receiver = &self.input.submission.receiver;
+        self.episodes.update(alert.fingerprint, |episode| {
+            (episode.alert, episode.no_data) = (alert.clone(), false);
+            episode.told.insert(receiver.clone(), notified);
+            let item = episode.item();
+            self.entries.extend(kinds.iter().map(|&kind| Entry { kind, audience, alert, item }));
+        });
+    }
+
+    /// What a firing alert of an open episode is for the receiver, unless it is a duplicate.
+    fn news(&self, alert: &Alert, notified: Option<Notified>) -> Option<NotificationKind> {
+        match notified.filter(|it| it.resolved.is_none()) {
+            None => Some(NotificationKind::Firing),
+            Some(it) => (self.input.is_repeat_due)(alert, self.now().since(it.firing))
+                .then_some(NotificationKind::Repeat),
+        }
+    }
+
+    fn notify_firing(&mut self, alert: &'a Alert, kind: NotificationKind) {
+        let by_step = self.notified(alert).is_some_and(|it| it.by_step);
+        self.notify(
+            alert,
+            Notified { by_step, ..Notified::at(self.now()) },
+            Audience::All,
+            &[kind],
+        );
+    }
+
+    fn own_firing(&mut self, alert: &'a Alert, table: &Table, is_retry: bool) {
+        let (submission, now, latest) = (self.input.submission, self.now(), self.span(alert));
+        let open = latest.filter(|span| span.closed_at.is_none());
+        if let Some(open) = open {
+            self.episodes.put_span(external::seen(open, now, self.input.limits), alert);
+            if self
+                .episodes
+                .latest(alert.fingerprint)
+                .is_some_and(|it| it.alert.status != alert.status)
+            {
+                self.episodes.update(alert.fingerprint, |it| it.alert = alert.clone());
+            }
+        }
+        let Some(kind) = self.news(alert, open.and(self.notified(alert))) else { return };
+        let was_sent = submission.was_sent(Status::Firing);
+        let arrival = Arrival { precedes_round: is_retry, is_doubtful: submission.doubt.is_some() };
+        match table.verdict(alert, latest.as_ref(), arrival) {
+            // What a node without quorum has sent cannot wait in memory: its end would be lost with the leader.
+            Verdict::Hold | Verdict::Drop if was_sent && open.is_none() && table.is_complete() => {
+                return self.retract(alert);
+            }
+            Verdict::Hold | Verdict::Drop if was_sent => {}
+            Verdict::Hold => return self.plan.held.push(alert.fingerprint),
+            Verdict::Drop => return,
+            // Alertmanager let it pass before it was held.
+            Verdict::Notify if is_retry && (self.input.is_suppressed)(alert) => return,
+            Verdict::Notify => {}
+        }
+        if open.is_none() {
+            let starts_at = table.confirmed_since(alert).unwrap_or(alert.starts_at);
+            self.episodes.put_span(Span::after(latest.as_ref(), starts_at, now), alert);
+        }
+        self.notify_firing(alert, kind);
+    }
+
+    /// Ends an alert that does not fire, for those whom a node without quorum has notified of it.
+    fn retract(&mut self, alert: &'a Alert) {
+        let (now, latest) = (self.now(), self.span(alert));
+        if latest.and_then(|it| it.ends_at).is_none_or(|end| alert.starts_at > end) {
+            self.episodes.put_span(
+                Span::after(latest.as_ref(), alert.starts_at, now).closed(now, now),
+                alert,
+            );
+        }
+        if self.notified(alert).is_none() {
+            let notified = Notified { resolved: Some(now), ..Notified::at(now) };
+            self.notify(alert, notified, Audience::Misled, &[NotificationKind::Resolved]);
+        }
+    }
+
+    /// Only the table ends the episode.
+    fn own_resolved(&mut self, alert: &'a Alert, table: &Table) {
+        let (submission, now) = (self.input.submission, self.now());
+        if self.span(alert).is_none_or(|span| span.closed_at.is_some()) {
+            return;
+        }
+        if table.has_outside_alertmanager {
+            self.episodes.update(alert.fingerprint, |it| it.alert.status = Status::Resolved);
+        }
+        let Some(notified) = self.notified(alert).filter(|_| submission.was_sent(Status::Resolved))
+        else {
+            return;
+        };
+        let mut wanting = self.input.destinations.iter().filter(|it| it.send_resolved);
+        if table.confirmed_since(alert).is_some() {
+            let notified = Notified { firing: now, ..notified };
+            self.notify(alert, notified, Audience::Misled, &[NotificationKind::Repeat]);
+        } else if wanting.all(|it| submission.was_sent_to(it, Status::Resolved)) {
+            self.notify(alert, Notified { resolved: Some(now), ..notified }, Audience::All, &[]);
+        }
+    }
+
+    fn external(&mut self, alert: &'a Alert) {
+        use NotificationKind::{Firing, Resolved};
+        let (submission, now) = (self.input.submission, self.now());
+        let ends_at = (alert.status == Status::Resolved).then(|| alert.ends_at.unwrap_or(now));
+        let merged = external::merge(
+            self.span(alert).as_ref(),
+            alert.starts_at,
+            ends_at,
+            now,
+            self.input.limits,
+        );
+        for span in merged.expired.into_iter().chain([merged.span]) {
+            self.episodes.put_span(span, alert);
+        }
+        let ended = |it: Notified| Notified { resolved: Some(now), ..it };
+        match (merged.span.ends_at.is_some(), self.notified(alert), alert.status) {
+            (false, notified, Status::Firing) => {
+                if let Some(kind) = self.news(alert, notified) {
+                    self.notify_firing(alert, kind);
+                }
+            }
+            (true, Some(notified), _) if notified.resolved.is_none() => {
+                self.notify(alert, ended(notified), Audience::All, &[Resolved]);
+            }
+            // The message about a late firing says that it is over, but one from a node without quorum did not.
+            (true, None, Status::Firing) => {
+                let kinds: &[_] =
+                    if submission.told.is_empty() { &[Firing] } else { &[Firing, Resolved] };
+                self.notify(alert, ended(Notified::at(now)), Audience::All, kinds);
+            }
+            _ => {}
+        }
+    }
+
+    fn finish(mut self) -> Plan {
+        use NotificationKind::{Firing, Repeat, Resolved};
+        let receiver = &self.input.submission.receiver;
+        let entries = std::mem::take(&mut self.entries);
+        for audience in [Audience::All, Audience::Misled] {
+            let own = entries.iter().filter(|it| it.audience == audience);
+            let (ended, firing): (Vec<_>, Vec<_>) = own.partition(|it| it.kind == Resolved);
+            let begun = firing.iter().filter(|it| it.kind == Firing).map(|it| it.item);
+            let begun: Vec<Item> = begun.collect();
+            let on_call =
+                self.input.destinations.iter().filter(|it| it.chosen == OnCallChoice::OnCall);
+            for contact in on_call.filter_map(Destination::on_call) {
+                for entry in &firing {
+                    self.episodes
+                        .update(entry.item.fingerprint, |it| it.add_contact(receiver, contact));
+                }
+            }
+            self.queue(if begun.is_empty() { Repeat } else { Firing }, audience, &firing);
+            self.queue(Resolved, audience, &ended);
+            self.plan.begun.extend(begun);
+        }
+        self.plan
+    }
+
+    /// One delivery for each destination, or several where its messages cannot name so many alerts: the worst first.
+    fn queue(&mut self, kind: NotificationKind, audience: Audience, entries: &[&Entry<'_>]) {
+        let (PlanInput { submission, destinations, .. }, now) = (self.input, self.now());
+        let mut items: Vec<_> =
+            entries.iter().map(|it| (Severity::of(&it.alert.labels), it.item)).collect();
+        items.sort_unstable();
+        items.dedup();
+        let Some(&(worst, _)) = items.first() else { return };
+        let items: Vec<Item> = items.into_iter().map(|(_, item)| item).collect();
+        let expires_at = entries.iter().map(|it| expiry(it.alert, now)).max().unwrap_or(now);
+        let delivery = |destination: &Destination, items| Delivery {
+            about: kind,
+            group_labels: submission.webhook.group_labels.clone(),
+            truncated_alerts: submission.webhook.truncated_alerts,
+            expires_at,
+            ..destination.delivery(&submission.receiver, items, now)
+        };
+        let is_end = kind == NotificationKind::Resolved;
+        if destinations.iter().all(|it| !is_end && it.chosen == OnCallChoice::WasOnCall) {
+            return self.plan.unreachable.push(delivery(&Destination::default(), items));
+        }
+        for destination in destinations.iter().filter(|it| !is_end || it.send_resolved) {
+            let has = |status| submission.was_sent_to(destination, status);
+            let own = match (audience, is_end) {
+                (Audience::All, _)
+                    if has(if is_end { Status::Resolved } else { Status::Firing }) =>
+                {
+                    continue;
+                }
+                (Audience::All, _) => {
+                    destination
+                        .select(kind, &submission.receiver, &items, |it| self.episodes.get(it))
+                }
+                (Audience::Misled, true) if has(Status::Firing) && !has(Status::Resolved) => {
+                    items.clone()
+                }
+                (Audience::Misled, false) if has(Status::Resolved) => items.clone(),
+                (Audience::Misled, _) => continue,
+            };
+            self.plan.deliveries.extend(in_parts(destination, &delivery(destination, own), worst));
+        }
+    }
 }
 
 #[cfg(test)]

@@ -1,12 +1,13 @@
-//! Time limits that follow from the timings that are declared. Pure.
+//! When alerts are repeated or held back, by the declared routes and silences. Pure.
 
-use super::rules::Limits;
-use watchkeep_model::duration::duration_ms;
+use super::external::Limits;
 use watchkeep_model::{
-    Kind,
+    Kind, UnixMs,
     cluster::DeclaredState,
+    duration::duration_ms,
     label::Labels,
-    spec::{Policy, Route, RuleGroup, ScrapeJob, Settings},
+    maintenance::OpenWindows,
+    spec::{Policy, Route, Settings},
 };
 use watchkeep_render::routing::{self, Matching, Timing};
 
@@ -17,14 +18,9 @@ const DEFAULT_GROUP_INTERVAL_MS: u64 = 60_000;
 const DEFAULT_REPEAT_INTERVAL_MS: u64 = 4 * 3_600_000;
 /// A repeat may come this much early.
 const EARLY_MS: u64 = 30_000;
-/// What is scraped or evaluated more seldom does not hold up the rest.
-const LONGEST_SETTLING_MS: u64 = 300_000;
-/// Until a change of state has gone from one program to the next.
-const SETTLE_MARGIN_MS: u64 = 5_000;
 
 /// How late a webhook may be, and after which silence an episode is over.
-#[must_use]
-pub fn limits(state: &DeclaredState) -> Limits {
+pub(crate) fn limits(state: &DeclaredState) -> Limits {
     let settings = settings(state).alertmanager;
     let routes = branches(state);
     let longest = |root: &str, of: fn(&Branch) -> Option<u64>, default| {
@@ -38,9 +34,31 @@ pub fn limits(state: &DeclaredState) -> Limits {
     Limits { late_ms: group + TRY_MARGIN_MS, idle_ms: 2 * (repeat + group) + TRY_MARGIN_MS }
 }
 
-/// Whether `receiver` is to be told again that an alert with `labels` fires, `since_ms` after it was
-/// last told: as the route says that leads there, the shortest if several do, and as the root says
-/// if none does any more. `matching` is of the routes of `state`.
+/// The routes by which an alert reaches `receiver`, each with the timing that it inherits.
+pub(super) fn routes_to<'a>(
+    matching: Option<&Matching<'a>>,
+    receiver: &str,
+    labels: &Labels,
+) -> Vec<(&'a routing::Branch, Timing)> {
+    let route = |path: Vec<&'a routing::Branch>| {
+        let last = *path.last().filter(|it| it.receiver.as_deref() == Some(receiver))?;
+        Some((last, path.iter().fold(Timing::default(), |above, it| it.timing.or(&above))))
+    };
+    matching.map(|it| it.paths(labels)).unwrap_or_default().into_iter().filter_map(route).collect()
+}
+
+/// Whether a declared silence or one of the open `windows` covers an alert.
+pub(super) fn is_suppressed(
+    state: &DeclaredState,
+    windows: &OpenWindows<'_>,
+    labels: &Labels,
+    now: UnixMs,
+) -> bool {
+    routing::is_silenced(state, labels, now) || windows.covering(labels).is_some()
+}
+
+/// Whether an alert is repeated to `receiver`, `since_ms` after its last notification. The shortest interval of the
+/// routes to that receiver counts, or that of the root if none leads there any more.
 #[must_use]
 pub fn is_repeat_due(
     state: &DeclaredState,
@@ -49,19 +67,14 @@ pub fn is_repeat_due(
     labels: &Labels,
     since_ms: u64,
 ) -> bool {
-    let interval = |path: &Vec<&routing::Branch>| {
-        let own = path.last()?.receiver.as_deref() == Some(receiver);
-        let above = |above: Timing, branch: &&routing::Branch| branch.timing.or(&above);
-        let timing = own.then(|| path.iter().fold(Timing::default(), above))?;
-        duration_ms(&timing.repeat_interval?)
-    };
-    let paths = matching.map(|matching| matching.paths(labels)).unwrap_or_default();
-    let shortest = paths.iter().filter_map(interval).min();
+    let routes = routes_to(matching, receiver, labels);
+    let shortest =
+        routes.iter().filter_map(|(_, it)| duration_ms(it.repeat_interval.as_ref()?)).min();
     let root = || duration_ms(&settings(state).alertmanager.repeat_interval);
     since_ms >= almost(shortest.or_else(root).unwrap_or(DEFAULT_REPEAT_INTERVAL_MS))
 }
 
-/// No alert is repeated to anybody earlier than this.
+/// The shortest repeat interval of all routes.
 #[must_use]
 pub fn earliest_repeat_ms(state: &DeclaredState) -> u64 {
     let root = duration_ms(&settings(state).alertmanager.repeat_interval);
@@ -72,22 +85,6 @@ pub fn earliest_repeat_ms(state: &DeclaredState) -> u64 {
 /// Alertmanager's clock ticks in group intervals: a moment early is better than a tick late.
 fn almost(repeat_ms: u64) -> u64 {
     repeat_ms - (repeat_ms / 10).min(EARLY_MS)
-}
-
-/// How long a Prometheus that is in reach of its targets again needs until its alerts are right:
-/// one scrape that may time out, and one evaluation.
-#[must_use]
-pub fn settle_ms(state: &DeclaredState) -> u64 {
-    let settings = settings(state).prometheus;
-    let ms = |text: &str| duration_ms(text).unwrap_or(0);
-    let job_interval = |job: ScrapeJob| ms(job.0.get("scrape_interval")?.as_str()?).into();
-    let jobs = state.of(Kind::ScrapeJob).filter_map(|it| it.spec_as().ok());
-    let scrapes = jobs.filter_map(job_interval).fold(ms(&settings.scrape_interval), u64::max);
-    let groups = state.of(Kind::RuleGroup).filter_map(|it| it.spec_as::<RuleGroup>().ok());
-    let intervals = groups.filter_map(|group| duration_ms(&group.interval?));
-    let evaluations = intervals.fold(ms(&settings.evaluation_interval), u64::max);
-    let all = scrapes + ms(&settings.scrape_timeout) + evaluations;
-    all.min(LONGEST_SETTLING_MS) + SETTLE_MARGIN_MS
 }
 
 fn settings(state: &DeclaredState) -> Settings {
@@ -184,15 +181,5 @@ mod tests {
         assert_eq!(due_after(&declared, "ops", "warning"), 360);
         // Nothing leads there any more.
         assert_eq!(due_after(&declared, "day", "info"), 240);
-    }
-
-    #[test]
-    fn settling_takes_a_scrape_that_times_out_and_an_evaluation() {
-        let mut declared = Declared::new();
-        assert_eq!(settle_ms(&declared.state()), 45_000);
-        declared.put(Kind::ScrapeJob, "slow", json!({"scrape_interval": "1m"}));
-        assert_eq!(settle_ms(&declared.state()), 90_000);
-        declared.put(Kind::ScrapeJob, "daily", json!({"scrape_interval": "1d"}));
-        assert_eq!(settle_ms(&declared.state()), 305_000);
     }
 }

@@ -2,10 +2,7 @@
 //! and the admins. Pure.
 
 use super::{probe, trouble::Trouble};
-use crate::{
-    people::{admins, on_call},
-    sending::{destination::Destination, recipients},
-};
+use crate::audience::{admins, destination::Destination, on_call, recipients};
 use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind, UnixMs,

@@ -3,7 +3,9 @@
 
 use super::Watch;
 use std::time::{Duration, Instant};
-use watchkeep_channel::{self as channel, ChannelDeps};
+use watchkeep_channel::{
+    ChannelDeps, {self as channel},
+};
 use watchkeep_egress::outgoing::Guard;
 use watchkeep_model::{
     Kind,

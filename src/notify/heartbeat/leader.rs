@@ -11,7 +11,7 @@ use super::{
     trouble::Trouble,
     warn::Notice,
 };
-use crate::episodes::table::encode;
+use crate::cluster::encode;
 use futures_util::future::join_all;
 use std::{
     collections::{BTreeMap, BTreeSet},

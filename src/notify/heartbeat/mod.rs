@@ -27,6 +27,7 @@ mod external_ping;
 mod leader;
 mod overdue;
 mod probe;
+pub(crate) mod replicas;
 mod reserve;
 mod state;
 mod trouble;
@@ -37,8 +38,7 @@ pub use arrivals::Programs;
 pub use reserve::{Lacking, lacking};
 
 use crate::{
-    cluster::{Cluster, Rows},
-    episodes::table::encode,
+    cluster::{Cluster, encode},
     metrics::Metrics,
 };
 use arrivals::{Arrivals, Report};
@@ -46,7 +46,6 @@ use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use std::{
-    collections::BTreeSet,
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -73,11 +72,6 @@ enum HeartbeatRequest {
     Report,
     /// To send something, where the one who asks has no way out.
     Tell(WarningRequest),
-}
-
-/// Each Prometheus, as a component, whose heartbeat has ever arrived.
-pub(crate) fn known(rows: &dyn Rows) -> BTreeSet<String> {
-    state::WarningRow::read(rows).map(|(_, row)| row.known).unwrap_or_default()
 }
 
 /// What the rest of the notifier has of it. Cheap to clone.

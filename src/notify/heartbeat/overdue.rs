@@ -3,14 +3,16 @@
 
 use super::{evaluate::Verdict, probe::title, trouble::Trouble};
 use crate::{
-    cluster::Rows,
-    episodes::table::{Episode, decode},
+    cluster::{Rows, decode},
     receipt::episodes,
-    sending::delivery::Delivery,
+    record::{delivery::Delivery, episode::Episode},
 };
 use std::collections::BTreeSet;
 use watchkeep_channel::{
-    self as channel, alert::Severity, cause::Cause, message::NotificationKind,
+    alert::Severity,
+    cause::Cause,
+    message::NotificationKind,
+    {self as channel},
 };
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState};
 use watchkeep_store::{StoreError, command::Space};
@@ -86,8 +88,7 @@ fn is_critical(rows: &dyn Rows, delivery: &Delivery) -> Result<bool, StoreError>
 mod tests {
     use super::*;
     use crate::{
-        cluster::Cluster as _,
-        episodes::table::encode,
+        cluster::{Cluster as _, encode},
         flow_tests::declared,
         heartbeat::state::{News, WarningRow},
         testing::decisions::{Decisions, at},

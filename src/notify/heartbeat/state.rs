@@ -8,10 +8,7 @@
 //! ```
 
 use super::{evaluate::Verdict, trouble::Trouble};
-use crate::{
-    cluster::Rows,
-    episodes::table::{decode, encode},
-};
+use crate::cluster::{Rows, decode, encode};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};

@@ -7,23 +7,20 @@ use super::{
     trouble::Trouble,
 };
 use crate::{
-    cluster::Cluster,
+    audience::destination::Destination,
+    cluster::{Cluster, encode},
     content::compose::compose,
-    episodes::{
-        rules::Span,
-        table::{Episode, encode, episode_key, latest_episode},
-    },
-    people::updates,
     receipt::{Receipt, State},
-    sending::{
+    record::{
         delivery::{Delivery, DeliveryId},
-        destination::Destination,
+        episode::{Episode, Span, episode_key, latest_episode},
     },
+    sending::updates,
 };
 use bytes::Bytes;
 use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 use tokio::time::timeout;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_channel::{
@@ -99,8 +96,7 @@ impl Notice {
             closed_at: self.over,
             seen_at: self.over.unwrap_or(self.since),
         };
-        let (told, people) = (BTreeMap::new(), BTreeMap::new());
-        Episode { v: 1, span, alert, told, people }
+        Episode::new(span, alert)
     }
 
     const fn kind(&self) -> NotificationKind {

@@ -6,8 +6,8 @@
 
 use super::{PATIENCE as ANSWER, Watch, probe, trouble::Trouble, warn::Notice};
 use crate::{
+    audience::recipients,
     local::reachability::{self, Reach},
-    sending::recipients,
 };
 use bytes::Bytes;
 use futures_util::future::join_all;

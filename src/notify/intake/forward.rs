@@ -1,13 +1,12 @@
 //! The way of incoming alerts from a node to the leader. A call costs both sides the same however little it says, so
 //! what comes while others are on their way goes together: the busier it is, the more in one.
-//!
-//! Nobody waits for somebody else's Prometheus: what the leader decides only after it has asked the replicas comes
-//! back at once, and goes by itself.
 
-use super::submission::Submission;
 use crate::{
     cluster::Cluster,
-    episodes::worker::{SubmitError, Submitter},
+    episodes::{
+        submission::Submission,
+        worker::{SubmitError, Submitter},
+    },
 };
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
@@ -38,7 +37,7 @@ const BYTES: usize = 1 << 20;
 enum ForwardResponse {
     /// It is committed.
     Stored,
-    /// Nothing yet: it has to come by itself.
+    /// It has to come by itself. Only from a leader of 0.3.0 or earlier.
     Alone,
     /// Nothing: there is too much to do.
     Overloaded,
@@ -241,10 +240,9 @@ async fn take(submitter: Submitter, body: Bytes) -> Result<Bytes, Refusal> {
 async fn take_together(submitter: Submitter, body: Bytes) -> Result<Bytes, Refusal> {
     let all: Vec<Submission> = serde_json::from_slice(&body)
         .map_err(|error| Refusal(format!("no submissions: {error}")))?;
-    let taken = join_all(all.into_iter().map(|one| submitter.submit_at_once(one))).await;
+    let taken = join_all(all.into_iter().map(|one| submitter.submit(one))).await;
     let answers = taken.into_iter().map(|taken| match taken {
-        Ok(true) => ForwardResponse::Stored,
-        Ok(false) => ForwardResponse::Alone,
+        Ok(()) => ForwardResponse::Stored,
         Err(SubmitError::Overloaded) => ForwardResponse::Overloaded,
         Err(SubmitError::Unavailable(why)) => ForwardResponse::Failed(why),
     });
@@ -297,7 +295,6 @@ mod tests {
             let watched = Watched { service, calls: calls.clone(), is_old };
             shared.services.lock().unwrap().insert(NodeId(1), Arc::new(watched));
             let names: Vec<String> = (0..N).map(|n| format!("A{n}")).collect();
-            // An end is decided only after the replicas were asked.
             for (status, n_told) in [("firing", N), ("resolved", 2 * N)] {
                 let follower = &nodes[1];
                 let post = |name| async move { follower.post(&[(name, status, 1_000)], "").await };
@@ -307,7 +304,7 @@ mod tests {
                 let calls = std::mem::take(&mut *calls.lock().unwrap());
                 let n_alone = calls.iter().filter(|method| *method == ALONE).count();
                 assert!(calls.iter().any(|method| method == TOGETHER), "{calls:?}");
-                if status == "firing" && !is_old {
+                if !is_old {
                     assert!(n_alone < 10, "{calls:?}");
                 }
             }

@@ -6,25 +6,22 @@
 pub(crate) mod alert_json;
 pub mod body;
 pub(crate) mod forward;
+pub(crate) mod hand_over;
 pub mod payload;
-pub mod submission;
 mod thresholds;
 
 use crate::{
     cluster::Cluster,
     episodes::{
-        absence::{Absence, Whereabouts},
         draft::has_repeat,
-        timing,
-        verdict::Doubt,
+        submission::{Doubt, Submission, split},
         worker::{SubmitError, Submitter},
     },
-    heartbeat::Heartbeat,
+    heartbeat::{Heartbeat, replicas::LocalReplicas},
     intake::{
         body::{BodyError, Budget, Inbound},
         forward::{Forwarded, ToLeader},
         payload::parse,
-        submission::{Submission, split},
     },
     local::spool::Spool,
     metrics::{IntakeResult, Metrics},
@@ -32,7 +29,7 @@ use crate::{
 use std::{sync::Arc, time::Duration};
 use tokio::time::Instant;
 use watchkeep_base::clock::now_unix_ms;
-use watchkeep_model::{UnixMs, rpc::Service};
+use watchkeep_model::{UnixMs, firing::CatchUp, rpc::Service};
 
 /// Bodies above this are refused with 413.
 pub const MAX_BODY_BYTES: usize = 64 << 20;
@@ -56,7 +53,7 @@ pub struct Intake {
     pub(super) to_leader: ToLeader,
     pub(super) spool: Arc<Spool>,
     pub(super) metrics: Arc<Metrics>,
-    pub(super) whereabouts: Arc<Whereabouts>,
+    pub(super) replicas: LocalReplicas,
     pub(super) heartbeat: Heartbeat,
     pub(super) hold: Duration,
     pub(super) budget: Budget,
@@ -148,8 +145,9 @@ impl Intake {
             let left = self.hold.saturating_sub(lost);
             let left = left.min(until.saturating_duration_since(Instant::now()));
             if left.is_zero() {
-                let is_blind = self.whereabouts.is_starting(&self.cluster.state());
-                let spooled = self.spool.clone().accept(self.cluster.clone(), part, is_blind).await;
+                let is_starting = self.replicas.catch_up() == CatchUp::AfterStart;
+                let spooled =
+                    self.spool.clone().accept(self.cluster.clone(), part, is_starting).await;
                 return spooled
                     .map(|()| IntakeResult::Spooled)
                     .map_err(|error| SubmitError::Unavailable(format!("no quorum, and {error}")));
@@ -168,7 +166,8 @@ impl Intake {
 
     /// Has the leader commit it.
     pub(super) async fn replicate(&self, part: &Submission) -> Result<(), SubmitError> {
-        let mut part = Submission { doubt: self.doubt().or(part.doubt), ..part.clone() };
+        let doubt = (!self.may_spread()).then(|| Doubt::of(self.cluster.node()));
+        let mut part = Submission { doubt: doubt.or(part.doubt), ..part.clone() };
         let now = *self.cluster.leadership().borrow();
         if now.is_leader {
             return self.submitter.submit(part).await;
@@ -186,21 +185,12 @@ impl Intake {
         self.to_leader.submit(&part).await
     }
 
-    /// While there is one, this node's Prometheus says what only a machine sees that was cut off.
-    fn doubt(&self) -> Option<Doubt> {
-        let now = UnixMs(now_unix_ms());
-        let settle_ms = || timing::settle_ms(&self.cluster.state());
-        let absence = self.whereabouts.get();
-        let for_ms = (absence != Absence::Present).then(settle_ms)?;
-        let for_ms = absence.doubt_ms(now, for_ms)?;
-        Some(Doubt { node: self.cluster.node(), for_ms, gap_ms: absence.gap_ms(now) })
-    }
-
-    /// Whether the alerts of this node's Prometheus are to reach the Alertmanagers of others:
-    /// these do not know who was cut off. Its own one takes them in any case.
+    /// Whether the alerts of this node's Prometheus may go to the Alertmanagers of other nodes. While it sees only its own
+    /// isolation, they would inhibit true alerts there. Its own Alertmanager gets them in any case.
     #[must_use]
     pub fn may_spread(&self) -> bool {
-        self.doubt().is_none()
+        self.cluster.quorum_lost_for().is_none_or(|lost| lost < self.hold)
+            && self.replicas.catch_up() != CatchUp::AfterCut
     }
 
     /// Takes what other nodes hand to the leader.

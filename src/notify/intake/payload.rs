@@ -6,42 +6,12 @@
 //! megabytes costs little more than its text.
 
 use super::alert_json;
-use serde::{
-    Deserialize, Serialize,
-    de::{self, DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor},
-};
+use crate::episodes::submission::Webhook;
+use serde::de::{self, DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
 use std::fmt;
 use watchkeep_channel::alert::{Alert, cut};
 use watchkeep_model::{UnixMs, label::Labels};
-
-/// One webhook, normalised.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub struct Webhook {
-    /// Receiver named in the body, freed of Alertmanager's escapes.
-    pub receiver: String,
-    /// Alertmanager's key of the group, at most 4 KiB.
-    pub group_key: String,
-    /// Labels that make the group.
-    pub group_labels: Labels,
-    /// Alerts that Alertmanager left out.
-    pub truncated_alerts: u64,
-    /// Why Alertmanager notifies; empty before its version 0.32.
-    pub reason: String,
-    /// In Alertmanager's order.
-    pub alerts: Vec<Alert>,
-}
-
-/// Alertmanager's words for a notification that says nothing new.
-pub const REPEAT: &str = "repeat interval elapsed";
-
-impl Webhook {
-    /// A repeat of what was told before.
-    #[must_use]
-    pub fn is_repeat(&self) -> bool {
-        self.reason == REPEAT
-    }
-}
 
 /// Why a body is refused with 400.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

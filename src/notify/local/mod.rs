@@ -6,34 +6,28 @@
 pub(crate) mod reachability;
 pub mod spool;
 
-mod hand_over;
-
 use crate::{
     cluster::{Cluster, Leadership, RowChange, Rows},
-    episodes::{absence::Absence, timing},
-    intake::Intake,
     local::spool::Spool,
-    sending::delivery::ALONE,
+    record::delivery::ALONE,
 };
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
-use hand_over::hand_over;
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
 use tokio::sync::{mpsc, watch};
-use watchkeep_base::{backoff::Backoff, clock::now_unix_ms, shutdown::Shutdown};
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
-use watchkeep_model::{NodeId, Revision, UnixMs, cluster::DeclaredState, rpc::CallError};
+use watchkeep_model::{NodeId, Revision, cluster::DeclaredState, rpc::CallError};
 use watchkeep_store::{
     StoreError, WriteError,
     command::{Change, Precondition, Space},
 };
 
 /// How often quorum is looked at.
-const TICK: Duration = Duration::from_millis(200);
+pub(super) const TICK: Duration = Duration::from_millis(200);
 /// A channel that was in reach is taken to be so for this long.
 const REACHED: Duration = Duration::from_secs(10);
 /// A node that sees enough of the others waits for quorum this many times as long as one that does not.
@@ -74,8 +68,8 @@ impl Rows for Overlay<'_> {
 
 /// [`Overlay`] as a cluster of one that leads while it is told to.
 pub(super) struct Local {
-    spool: Arc<Spool>,
-    main: Arc<dyn Cluster>,
+    pub(super) spool: Arc<Spool>,
+    pub(super) main: Arc<dyn Cluster>,
     leadership: watch::Sender<Leadership>,
     lookup: Lookup,
     secrets: SecretValue,
@@ -137,7 +131,7 @@ impl Local {
         Overlay { spool: &self.spool, main: &*self.main }
     }
 
-    fn lead(&self, leads: bool) {
+    pub(super) fn lead(&self, leads: bool) {
         let node = leads.then(|| self.main.node());
         self.leadership.send_if_modified(|now| {
             let changed = now.is_leader != leads;
@@ -218,59 +212,5 @@ impl Cluster for Local {
     ) -> BoxFuture<'_, Result<Bytes, CallError>> {
         let reason = "there is no quorum".to_owned();
         Box::pin(async move { Err(CallError::Unreachable { to, reason, sent: false }) })
-    }
-}
-
-/// Lets the spool be sent from while there is no quorum, and hands it over when there is.
-pub(super) async fn run(local: Arc<Local>, intake: Intake, shutdown: Shutdown) {
-    let mut backoff = Backoff::new(TICK, Duration::from_secs(10));
-    let mut wait = TICK;
-    loop {
-        tokio::select! {
-            () = shutdown.cancelled() => return,
-            () = tokio::time::sleep(wait) => {}
-        }
-        wait = TICK;
-        let empty = local.spool.is_empty().unwrap_or_else(|error| {
-            tracing::error!(%error, "spool cannot be read");
-            true
-        });
-        let lost = local.main.quorum_lost_for();
-        follow(&local, &intake, lost).await;
-        local.lead(!empty && lost.is_some_and(|lost| lost >= intake.hold));
-        if empty || lost.is_some() {
-            continue;
-        }
-        match hand_over(&local, &intake).await {
-            Ok(()) => backoff.reset(),
-            Err(error) => {
-                tracing::debug!(error, "spool not handed over yet");
-                wait = backoff.next_wait();
-            }
-        }
-    }
-}
-
-/// Notes whether this node is among the others, also for after a restart.
-async fn follow(local: &Arc<Local>, intake: &Intake, lost: Option<Duration>) {
-    let before = intake.whereabouts.get();
-    if before == Absence::Present && lost.is_none() {
-        return;
-    }
-    let (now, settle_ms) = (UnixMs(now_unix_ms()), timing::settle_ms(&local.main.state()));
-    let after = before.next(lost, now, intake.hold, settle_ms);
-    if after == before {
-        return;
-    }
-    intake.whereabouts.set(after);
-    let away = match after {
-        Absence::Present => None,
-        Absence::Away { since } => Some(since),
-        Absence::Back { .. } => return,
-    };
-    let spool = local.spool.clone();
-    let noted = tokio::task::spawn_blocking(move || spool.set_away(away)).await;
-    if let Ok(Err(error)) = noted {
-        tracing::error!(%error, "that this node was cut off is not known after a restart");
     }
 }

@@ -8,12 +8,8 @@
 use super::Overlay;
 use crate::{
     cluster::{Cluster, RowChange},
-    episodes::{
-        draft::{Draft, DraftInput},
-        replica_alerts::ReplicaAlerts,
-    },
-    intake::submission::Submission,
-    sending::delivery::DeliveryId,
+    episodes::{draft::Draft, plan::Authority, submission::Submission},
+    record::delivery::DeliveryId,
 };
 use bytes::Bytes;
 use redb::{Database, ReadableDatabase, ReadableTable, ReadableTableMetadata, TableDefinition};
@@ -26,7 +22,8 @@ use std::{
 };
 use tokio::sync::mpsc;
 use watchkeep_base::{atomic_file, disk};
-use watchkeep_model::{Revision, UnixMs};
+use watchkeep_channel::alert::Status;
+use watchkeep_model::Revision;
 use watchkeep_store::{
     StoreError,
     command::{Change, Precondition, PreconditionFailed, Space},
@@ -36,7 +33,7 @@ use watchkeep_store::{
 const ROWS: TableDefinition<'_, &[u8], &[u8]> = TableDefinition::new("rows-1");
 /// Number → [`Entry`] as JSON.
 const ENTRIES: TableDefinition<'_, u64, &[u8]> = TableDefinition::new("entries-1");
-/// `revision` → the last one given; `away` → since when this node has been without quorum.
+/// `revision` → the last one given.
 const COUNTERS: TableDefinition<'_, &str, u64> = TableDefinition::new("counters-1");
 
 /// Name of the file in the data directory.
@@ -111,24 +108,30 @@ impl Spool {
         Ok(Arc::new(Self { database, deciding, watchers }))
     }
 
-    /// Keeps one part of a webhook and queues what is to be told of it. Synced once it returns. While
-    /// `is_blind`, ends are left for the leader to decide.
+    /// Keeps one part of a webhook and queues its messages. Synced once it returns. While this node's Prometheus
+    /// `is_starting`, ends are left for the leader to decide.
     pub(crate) async fn accept(
         self: Arc<Self>,
         main: Arc<dyn Cluster>,
         submission: Submission,
-        is_blind: bool,
+        is_starting: bool,
     ) -> Result<(), StoreError> {
         blocking(move || {
             let _deciding = self.deciding.blocking_lock();
             let overlay = Overlay { spool: &self, main: &*main };
-            let mut draft = Draft::default();
-            // Nobody else can be asked.
-            let sight = ReplicaAlerts { is_blind, ..ReplicaAlerts::default() };
-            let asked = DraftInput { submission: &submission, sight: Some(&sight), kept: None };
-            draft.add(&overlay, &main.state(), [asked])?;
+            let draft = Draft::new(
+                &overlay,
+                &main.state(),
+                [(&submission, Authority::Webhook { is_starting })],
+            )?;
             let (_, changes) = draft.changes(true);
-            let deliveries = draft.plan.deliveries.iter().map(|delivery| delivery.id).collect();
+            // Alertmanager repeats every group at each interval, and the spool must not grow with that.
+            if changes.is_empty()
+                && submission.webhook.alerts.iter().all(|it| it.status == Status::Firing)
+            {
+                return Ok(());
+            }
+            let deliveries = draft.deliveries.iter().map(|delivery| delivery.id).collect();
             self.write(&[], changes, Some(&Entry { submission, deliveries }))?.map_err(storage)?;
             Ok(())
         })
@@ -260,27 +263,6 @@ impl Spool {
         Ok(found)
     }
 
-    /// Since when this node has been without quorum, as last noted: its programs outlive it, and
-    /// what they saw meanwhile is no better after a restart.
-    pub(crate) fn away(&self) -> Result<Option<UnixMs>, StoreError> {
-        let read = self.database.begin_read().map_err(storage)?;
-        let counters = read.open_table(COUNTERS).map_err(storage)?;
-        Ok(counters.get("away").map_err(storage)?.map(|since| UnixMs(since.value())))
-    }
-
-    /// Notes it, or that it is over. Blocking for a sync.
-    pub(crate) fn set_away(&self, since: Option<UnixMs>) -> Result<(), StoreError> {
-        let transaction = self.database.begin_write().map_err(storage)?;
-        {
-            let mut counters = transaction.open_table(COUNTERS).map_err(storage)?;
-            match since {
-                Some(since) => counters.insert("away", since.0).map_err(storage)?,
-                None => counters.remove("away").map_err(storage)?,
-            };
-        }
-        transaction.commit().map_err(storage)
-    }
-
     /// Nothing is left to hand over.
     pub(crate) fn is_empty(&self) -> Result<bool, StoreError> {
         let read = self.database.begin_read().map_err(storage)?;
@@ -330,7 +312,8 @@ fn split(row: &[u8]) -> Option<(Revision, Bytes)> {
 mod tests {
     use super::*;
     use crate::{
-        intake::{payload::parse, submission},
+        episodes::submission,
+        intake::payload::parse,
         testing::{Memory, Shared, body},
     };
     use watchkeep_base::clock::now;

@@ -4,11 +4,13 @@
 pub mod tally;
 
 use crate::{
-    cluster::{Cluster, Rows},
-    episodes::table::{Episode, decode},
-    people::recipients::InPerson,
+    cluster::{Cluster, Rows, after, decode},
     receipt::tally::{Tally, tally},
-    sending::delivery::{Attempt, Delivery, DeliveryId},
+    record::{
+        delivery::{Attempt, Delivery, DeliveryId},
+        episode::Episode,
+        person::InPerson,
+    },
 };
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, sync::Arc};
@@ -355,15 +357,8 @@ impl Page {
     }
 }
 
-/// The smallest key above `key`.
-pub(super) fn after(key: &[u8]) -> Vec<u8> {
-    let mut next = key.to_vec();
-    next.push(0);
-    next
-}
-
 /// The episodes a delivery is about, without those that retention has taken.
 pub(super) fn episodes(rows: &dyn Rows, delivery: &Delivery) -> Result<Vec<Episode>, StoreError> {
-    let read = |item: &_| crate::episodes::table::read_episode(rows, *item).transpose();
+    let read = |item: &_| crate::record::episode::read_episode(rows, *item).transpose();
     delivery.items.iter().filter_map(read).collect()
 }

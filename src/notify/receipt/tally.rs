@@ -2,8 +2,11 @@
 //! was told of an alert at all. One pass over the receipts, newest first, reading of each only what
 //! is counted; whoever shows it keeps the answer for a while.
 
-use super::{Receipt, State, after};
-use crate::{cluster::Rows, sending::delivery::DeliveryId};
+use super::{Receipt, State};
+use crate::{
+    cluster::{Rows, after},
+    record::delivery::DeliveryId,
+};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use watchkeep_channel::{

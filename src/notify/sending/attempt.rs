@@ -3,27 +3,28 @@
 
 use super::{
     daily_limit,
-    delivery::{Attempt, Delivery},
     ending::{finish, give_up_on, retry_later, settle},
+    failing_template::{self, TemplateFailure},
     schedule::{Next, may_be_billed, next},
     term::SendingTerm,
+    updates,
 };
 use crate::{
-    content::{
-        compose::compose,
-        failing_template::{self, TemplateFailure},
-        link, template,
-    },
-    episodes::table::{Episode, encode},
-    people::updates,
+    cluster::encode,
+    content::{compose::compose, link, template},
     receipt::{Receipt, State, episodes},
+    record::{
+        delivery::{Attempt, Delivery},
+        episode::Episode,
+    },
 };
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_channel::{
-    self as channel, ChannelError, OpenChannel,
+    ChannelError, OpenChannel,
     alert::Status,
     message::Message,
     outcome::{Class, Outcome},
+    {self as channel},
 };
 use watchkeep_model::{Revision, UnixMs, cluster::DeclaredState};
 use watchkeep_store::{

@@ -1,10 +1,7 @@
 //! The most messages that a channel sends in 24 hours. The sender counts in memory, and stores the counts with each
 //! claim of an attempt, so that the next leader goes on from them.
 
-use crate::{
-    cluster::Cluster,
-    episodes::table::{decode, encode},
-};
+use crate::cluster::{Cluster, decode, encode};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::{

@@ -1,20 +1,18 @@
 //! How a delivery ends: by its receipt, which takes its place in one write with all that follows from it.
 
-use super::{
-    delivery::{Attempt, Delivery, DeliveryId},
-    fallback,
-    related_deliveries::FailoverGuard,
-    term::SendingTerm,
-    undelivered,
-};
+use super::{fallback, related_deliveries::FailoverGuard, term::SendingTerm, undelivered};
 use crate::{
-    content::compose::told_resolved,
-    episodes::table::{Episode, decode, encode, episode_key},
-    people::{
+    audience::{
         admins::{self, ADMINS},
         on_call,
     },
+    cluster::{decode, encode},
+    content::compose::told_resolved,
     receipt::{Receipt, State},
+    record::{
+        delivery::{Attempt, Delivery, DeliveryId},
+        episode::{Episode, episode_key},
+    },
 };
 use std::{collections::HashSet, time::Duration};
 use tokio::time::Instant;
@@ -202,7 +200,8 @@ fn note_heard(sending: &SendingTerm, next: &Delivery, write: &mut Write) -> Resu
         let key = episode_key(*item);
         let Some((revision, bytes)) = sending.cluster.row(Space::Episode, &key)? else { continue };
         let Some(mut episode) = decode::<Episode>(&bytes, "episode") else { continue };
-        if episode.hear(&next.receiver, &person.contact) {
+        if !episode.has_contact(&next.receiver, &person.contact) {
+            episode.add_contact(&next.receiver, &person.contact);
             write.conditions.push(Precondition::Row(Space::Episode, key.clone(), Some(revision)));
             write.changes.push(Change::PutRow(Space::Episode, key, encode(&episode)));
         }

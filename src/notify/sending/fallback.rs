@@ -3,53 +3,28 @@
 //! channels goes over the next one once, however many of them failed, and what went to several people only if none
 //! of them got it. That is asked of each alert: messages are split and merged differently on their ways.
 
-use super::{
-    delivery::{Delivery, DeliveryId},
-    destination::{Destination, OnCallChoice},
-    recipients::channel_ways,
-    related_deliveries::Others,
-};
+use super::{related_deliveries::Others, updates};
 use crate::{
-    episodes::{
-        plan::expiry,
-        table::{Episode, encode},
+    audience::{
+        destination::{Destination, in_parts},
+        recipients::{NEXT_AFTER_MS, channel_ways, fallbacks},
     },
-    people::{escalate::in_parts, updates},
+    cluster::encode,
+    record::{
+        delivery::{Delivery, DeliveryId},
+        episode::{Episode, expiry},
+    },
 };
 use std::collections::HashSet;
 use watchkeep_channel::{
     alert::Severity,
     message::{Item, NotificationKind},
 };
-use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, spec::Receiver};
-use watchkeep_scope::Owner;
-
-/// A way is given up after so long where another one follows.
-pub(crate) const NEXT_AFTER_MS: u64 = 5 * 60_000;
-
-/// Those of a receiver that exist and that it may use, in order.
-pub(crate) fn channels(state: &DeclaredState, receiver: &str) -> Vec<String> {
-    let declared = state.get(Kind::Receiver, receiver).and_then(|it| it.spec_as::<Receiver>().ok());
-    let owner = Owner::of_declared(state, Kind::Receiver, receiver).unwrap_or(Owner::Shared);
-    let is_usable = |name: &String| {
-        state.get(Kind::Channel, name).is_some() && owner.may_use(state, Kind::Channel, name)
-    };
-    declared.map(|it| it.fallback).unwrap_or_default().into_iter().filter(is_usable).collect()
-}
-
-/// Has the ways that a receiver always uses given up in time, if others follow.
-pub(crate) fn shorten(state: &DeclaredState, receiver: &str, ways: &mut [Destination]) {
-    if channels(state, receiver).is_empty() {
-        return;
-    }
-    for way in ways.iter_mut().filter(|way| way.chosen == OnCallChoice::Always) {
-        way.lasts_ms = Some(NEXT_AFTER_MS);
-    }
-}
+use watchkeep_model::{UnixMs, cluster::DeclaredState};
 
 /// The channels after the one of `failed`, in order.
 fn following(state: &DeclaredState, failed: &Delivery) -> Vec<String> {
-    let mut rest = channels(state, &failed.receiver);
+    let mut rest = fallbacks(state, &failed.receiver);
     if let Some(place) = rest.iter().position(|name| *name == failed.channel) {
         rest.drain(..=place);
     }

@@ -2,11 +2,8 @@
 //! first attempt written together with it, which saves the write that would begin it. Whoever leads next finds
 //! an attempt of which nobody knows how it ended, as after any crash while something was sent.
 
-use super::{
-    delivery::{Delivery, DeliveryId},
-    queue::lane_of,
-    term::SendingTerm,
-};
+use super::{queue::lane_of, term::SendingTerm};
+use crate::record::delivery::{Delivery, DeliveryId};
 use std::{
     collections::HashMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},

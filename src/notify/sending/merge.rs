@@ -1,13 +1,12 @@
 //! Merges what a channel could not take into one message that counts it: nothing is dropped and
 //! nobody is flooded when the channel comes back.
 
-use super::{
-    delivery::{Delivery, DeliveryId},
-    ending::merged_into,
-    schedule::is_followed,
-    term::SendingTerm,
+use super::{ending::merged_into, schedule::is_followed, term::SendingTerm};
+use crate::{
+    cluster::encode,
+    receipt::episodes,
+    record::delivery::{Delivery, DeliveryId},
 };
-use crate::{episodes::table::encode, receipt::episodes};
 use std::collections::BTreeSet;
 use watchkeep_channel::message::{Item, MAX_ITEMS, NotificationKind};
 use watchkeep_model::Revision;
@@ -85,7 +84,7 @@ fn add(into: &mut Delivery, other: &Delivery) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sending::destination::Destination;
+    use crate::audience::destination::Destination;
     use watchkeep_model::UnixMs;
 
     #[test]

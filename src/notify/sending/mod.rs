@@ -2,18 +2,17 @@
 
 pub(crate) mod attempt;
 pub(crate) mod daily_limit;
-pub mod delivery;
-pub mod destination;
 pub(crate) mod ending;
+pub mod failing_template;
 pub(crate) mod fallback;
 pub(crate) mod group_commit;
+mod housekeeping;
 pub(crate) mod leading_sender;
 pub(crate) mod merge;
 pub(crate) mod notice;
 pub mod push;
 pub(crate) mod queue;
 pub(crate) mod recent_sends;
-pub(crate) mod recipients;
 pub(crate) mod related_deliveries;
 pub mod requeue;
 pub mod schedule;
@@ -21,3 +20,4 @@ pub(crate) mod sender;
 pub(crate) mod term;
 pub mod test_send;
 pub(crate) mod undelivered;
+pub mod updates;

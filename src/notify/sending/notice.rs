@@ -1,19 +1,20 @@
 //! Watchkeep's own messages through the queue, each in the language of its channel.
 
 use super::{
-    destination::Destination,
     push::{self, Push},
+    updates,
 };
 use crate::{
-    episodes::{
-        plan::expiry,
-        table::{encode, episode_key},
-    },
-    people::updates,
+    audience::destination::Destination,
+    cluster::{Rows, encode},
+    record::episode::{episode_key, expiry, latest_episode},
 };
 use watchkeep_channel::alert::{Fingerprint, Severity};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, language::Language};
-use watchkeep_store::command::{Change, Space};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Space},
+};
 
 pub(crate) const LANGUAGES: [Language; 2] = [Language::En, Language::Zh];
 
@@ -32,6 +33,22 @@ pub(crate) struct Notice<'a> {
 pub(crate) fn fingerprint(key: &str, language: Language) -> Fingerprint {
     // No account has an empty name, so no program's key can collide with ours.
     push::id("", Some(&format!("{key}/{language:?}")), UnixMs(0))
+}
+
+/// Whether a notice with this key was queued in the last `ms`.
+pub(crate) fn was_sent_within(
+    rows: &dyn Rows,
+    key: &str,
+    ms: u64,
+    now: UnixMs,
+) -> Result<bool, StoreError> {
+    for language in LANGUAGES {
+        let latest = latest_episode(rows, fingerprint(key, language))?;
+        if latest.is_some_and(|it| now.since(it.span.starts_at) < ms) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 impl Notice<'_> {

@@ -5,15 +5,19 @@
 //! never repeated or ended, and gone with the other episodes after a week. For as long its key finds it
 //! again: whoever is not sure whether a message was taken sends it once more, and it is told once.
 
-use super::{delivery::DeliveryId, recipients};
+use super::notice::{self, Notice};
 use crate::{
-    cluster::Cluster,
-    episodes::{
-        plan::expiry,
-        rules::Span,
-        table::{Episode, Notified, encode, episode_key, read_episode},
+    audience::{
+        admins::{self, ADMINS},
+        recipients,
     },
+    cluster::{Cluster, encode},
+    content::link,
     metrics::Metrics,
+    record::{
+        delivery::DeliveryId,
+        episode::{Episode, Notified, Span, episode_key, expiry, read_episode},
+    },
 };
 use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
@@ -22,7 +26,9 @@ use watchkeep_channel::{
     alert::{Alert, Fingerprint, Severity, Status, cut, fit},
     message::Item,
 };
-use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, label::Labels, spec};
+use watchkeep_model::{
+    Kind, UnixMs, cluster::DeclaredState, label::Labels, language::Language, spec,
+};
 use watchkeep_store::{
     StoreError, WriteError,
     command::{Change, Precondition, Space},
@@ -148,6 +154,34 @@ impl Pushes {
         }
     }
 
+    /// Queues a notice to the admins, unless one with this `key` was queued within `pause_ms`. True if it has queued one.
+    ///
+    /// # Errors
+    /// The store cannot be read or written.
+    pub async fn notify_admins(
+        &self,
+        key: &str,
+        pause_ms: u64,
+        page: &str,
+        text: &(dyn Fn(Language) -> (String, String) + Sync),
+    ) -> Result<bool, PushError> {
+        let (state, now) = (self.cluster.state(), UnixMs(now_unix_ms()));
+        if notice::was_sent_within(&*self.cluster, key, pause_ms, now)? {
+            return Ok(false);
+        }
+        let ways = &admins::ways(&state, now, &|_| true);
+        let link =
+            link::portal(&state, self.cluster.node()).map(|portal| format!("{portal}{page}"));
+        let changes = Notice { receiver: ADMINS, ways, text, link, project: None, key: Some(key) }
+            .rows(&state, now);
+        if changes.is_empty() {
+            return Ok(false);
+        }
+        self.cluster.write("a notice to the admins", Vec::new(), changes, DEADLINE).await?;
+        self.metrics.enqueued(ways.len());
+        Ok(true)
+    }
+
     /// There is a message under the key.
     async fn again(&self, episode: &Episode, item: Item) -> Result<Pushed, PushError> {
         self.cluster.barrier(DEADLINE).await?;
@@ -208,7 +242,7 @@ pub(crate) fn episode(state: &DeclaredState, push: &Push, now: UnixMs) -> Episod
         seen_at: now,
     };
     let told = BTreeMap::from([(push.receiver.clone(), Notified::at(now))]);
-    Episode { v: 1, span, alert, told, people: BTreeMap::new() }
+    Episode { told, ..Episode::new(span, alert) }
 }
 
 /// Of a sender and its key; of every message without one another.

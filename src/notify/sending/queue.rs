@@ -15,19 +15,18 @@ mod lane;
 
 pub(crate) use lane::{LaneKey, lane_of};
 
-use super::{
-    delivery::{Delivery, DeliveryId},
-    schedule::Tuning,
-};
+use super::schedule::Tuning;
+use crate::record::delivery::{Delivery, DeliveryId};
 use budget::{Budget, BudgetKey};
 use lane::Lane;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use watchkeep_channel::{
-    self as channel, Account,
+    Account,
     alert::Severity,
     message::Item,
     outcome::Class,
     rate_limit::{Quota, RateLimit, SendWindow, Side},
+    {self as channel},
 };
 use watchkeep_model::{Revision, UnixMs};
 

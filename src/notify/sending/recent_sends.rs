@@ -2,19 +2,16 @@
 //! attempts that were written down before they were made. Each side of a cluster that came apart counts its
 //! own ones: see [`watchkeep_channel::rate_limit`].
 
-use super::{
-    delivery::{ALONE, Attempt, Delivery},
-    queue::{LaneKey, lane_of},
-};
+use super::queue::{LaneKey, lane_of};
 use crate::{
-    cluster::{Cluster, Rows},
-    episodes::table::decode,
-    receipt::{Receipt, after},
+    cluster::{Cluster, Rows, after, decode},
+    receipt::Receipt,
+    record::delivery::{ALONE, Attempt, Delivery},
 };
 use std::collections::HashMap;
 use watchkeep_channel::{
-    self as channel,
     rate_limit::{RateLimit, SendWindow, WINDOW_MS},
+    {self as channel},
 };
 use watchkeep_model::UnixMs;
 use watchkeep_store::{StoreError, command::Space};

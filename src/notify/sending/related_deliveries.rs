@@ -5,16 +5,14 @@
 //! Invariant: whoever asks sees rows as they were when its own message had failed already, with all that was decided
 //! since. So of two that say the same the one that fails last never counts on the other.
 
-use super::{
-    delivery::{Delivery, DeliveryId},
-    destination::Destination,
-    fallback::NEXT_AFTER_MS,
-};
 use crate::{
-    cluster::{Cluster, Rows},
-    episodes::table::decode,
-    people::recipients::InPerson,
-    receipt::{Receipt, State, after},
+    audience::{destination::Destination, recipients::NEXT_AFTER_MS},
+    cluster::{Cluster, Rows, after, decode},
+    receipt::{Receipt, State},
+    record::{
+        delivery::{Delivery, DeliveryId},
+        person::InPerson,
+    },
 };
 use std::{
     collections::HashSet,

@@ -1,12 +1,10 @@
 //! A service has taken a message, and says later that nobody got it. Then its delivery is back in the queue as one
 //! that was refused: whoever sends ends it like any other, so the receipt says why and the next way follows.
 
-use super::delivery::Delivery;
 use crate::{
-    cluster::Rows,
-    episodes::table::{decode, encode},
-    people::updates::Writes,
+    cluster::{Rows, Writes, decode, encode},
     receipt::{Named, Receipt, State},
+    record::delivery::Delivery,
 };
 use watchkeep_channel::{
     cause::Cause,

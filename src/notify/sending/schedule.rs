@@ -1,12 +1,13 @@
 //! When to try again.
 
-use super::{delivery::Delivery, fallback::NEXT_AFTER_MS};
-use crate::content::graph::DEADLINE;
+use crate::{
+    audience::recipients::NEXT_AFTER_MS, content::graph::DEADLINE, record::delivery::Delivery,
+};
 use std::time::Duration;
 use watchkeep_channel::{
-    self as channel,
     cause::Cause,
     outcome::{Class, Outcome},
+    {self as channel},
 };
 use watchkeep_egress::outgoing::NO_SUCH_NAME;
 use watchkeep_model::UnixMs;
@@ -147,7 +148,7 @@ pub(crate) fn next(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sending::delivery::DeliveryId;
+    use crate::record::delivery::DeliveryId;
     use watchkeep_channel::message::NotificationKind;
     use watchkeep_model::NodeId;
 

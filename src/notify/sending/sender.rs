@@ -6,15 +6,14 @@
 //! crash leaves between the two is sent again, under the same id.
 
 use super::{
-    attempt, delivery::DeliveryId, leading_sender::LeadingSender, merge, queue::Task, recent_sends,
+    attempt, housekeeping, leading_sender::LeadingSender, merge, queue::Task, recent_sends,
     schedule::Tuning, term::SendingTerm,
 };
 use crate::{
-    cluster::{Cluster, Leadership, RowChange},
+    cluster::{Cluster, Leadership, RowChange, encode},
     content::{graph::Graphs, link::Signer},
-    episodes::table::encode,
-    housekeeping,
     metrics::Metrics,
+    record::delivery::DeliveryId,
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};

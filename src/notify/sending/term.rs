@@ -1,20 +1,15 @@
 //! What a leader knows while it sends: the queue as the rows have it, and which attempts were begun.
 
 use super::{
-    daily_limit::DailyCounts,
-    delivery::{Attempt, Delivery, DeliveryId},
-    group_commit::GroupCommit,
-    queue::Queue,
-    related_deliveries::PassingOn,
-    schedule::Tuning,
-    sender::Sender,
+    daily_limit::DailyCounts, group_commit::GroupCommit, queue::Queue,
+    related_deliveries::PassingOn, schedule::Tuning, sender::Sender,
 };
 use crate::{
-    cluster::Cluster,
+    cluster::{Cluster, after, decode},
     content::{graph::Graphs, link::Signer},
-    episodes::table::decode,
     metrics::Metrics,
-    receipt::{after, episodes},
+    receipt::episodes,
+    record::delivery::{Attempt, Delivery, DeliveryId},
 };
 use std::{
     collections::HashSet,
@@ -24,9 +19,10 @@ use std::{
 use tokio::sync::Notify;
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_channel::{
-    self as channel, Channels,
+    Channels,
     alert::Severity,
     rate_limit::{Quota, Side},
+    {self as channel},
 };
 use watchkeep_model::{Revision, UnixMs};
 use watchkeep_store::{

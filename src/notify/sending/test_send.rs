@@ -2,15 +2,15 @@
 //! the provider's answer. Sent by the leader, which sends the real ones, so that a firewall
 //! between it and the provider shows. Each leaves a receipt marked `test`.
 
-use super::{delivery::Delivery, destination::Destination, recipients};
 use crate::{
-    cluster::Cluster,
+    audience::{destination::Destination, recipients},
+    cluster::{Cluster, encode},
     content::compose::compose,
-    episodes::{
-        rules::Span,
-        table::{Episode, encode},
-    },
     receipt::{Receipt, State},
+    record::{
+        delivery::Delivery,
+        episode::{Episode, Span},
+    },
 };
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
@@ -157,7 +157,7 @@ impl TestSender {
     async fn one(&self, receiver: &str, way: Destination, by: &str) -> TestResult {
         let now = UnixMs(now_unix_ms());
         let state = self.cluster.state();
-        let episode = made_up(by, crate::people::updates::speaks(&state, &way.channel), now);
+        let episode = made_up(by, crate::sending::updates::speaks(&state, &way.channel), now);
         let mut delivery = way.delivery(receiver, vec![episode.item()], now);
         let term = self.cluster.leadership().borrow().term;
         delivery.begin(now, self.cluster.node(), term);
@@ -245,7 +245,7 @@ fn made_up(by: &str, language: Language, now: UnixMs) -> Episode {
         closed_at: None,
         seen_at: now,
     };
-    Episode { v: 1, span, alert, told: BTreeMap::new(), people: BTreeMap::new() }
+    Episode::new(span, alert)
 }
 
 struct Served(TestSender);

@@ -2,23 +2,21 @@
 //! way go to the admins. The receiver's other channels and the admins get one notice a day about the channel.
 
 use super::{
-    delivery::Delivery,
-    destination::Destination,
     ending::Write,
     notice::{self, Notice},
     related_deliveries::Others,
+    updates,
 };
 use crate::{
-    cluster::Cluster,
-    content::link,
-    episodes::{
-        plan::expiry,
-        table::{Episode, Notified, decode, encode, episode_key, latest_episode},
-    },
-    people::{
+    audience::{
         admins::{self, ADMINS},
-        escalate::in_parts,
-        updates,
+        destination::{Destination, in_parts},
+    },
+    cluster::{Cluster, decode, encode},
+    content::link,
+    record::{
+        delivery::Delivery,
+        episode::{Episode, Notified, episode_key, expiry},
     },
 };
 use std::collections::BTreeSet;
@@ -101,18 +99,15 @@ pub(super) fn report(
         episode.told.insert(ADMINS.to_owned(), Notified { by_step: true, ..Notified::at(now) });
         let people = forwarded.iter().filter_map(|it| it.person.as_deref());
         for person in people.filter(|person| !person.rotation.is_empty()) {
-            episode.hear(ADMINS, &person.contact);
+            episode.add_contact(ADMINS, &person.contact);
         }
         write.conditions.push(Precondition::Row(Space::Episode, key.clone(), Some(revision)));
         write.changes.push(Change::PutRow(Space::Episode, key, encode(&episode)));
     }
 
     let key = format!("undelivered/{}/{}", failed.channel, failed.to);
-    for language in notice::LANGUAGES {
-        let latest = latest_episode(cluster, notice::fingerprint(&key, language))?;
-        if latest.is_some_and(|it| now.since(it.span.starts_at) < DAY_MS) {
-            return Ok(());
-        }
+    if notice::was_sent_within(cluster, &key, DAY_MS, now)? {
+        return Ok(());
     }
     let ways = notice_ways(&state, failed, now);
     let receiver = state.get(Kind::Receiver, &failed.receiver);

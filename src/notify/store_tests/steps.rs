@@ -3,7 +3,7 @@
 use super::*;
 use crate::{
     content::link::{PURPOSE, Signer},
-    people::handling::{self, Act, ActionRequest, Handling, Person},
+    record::handling::{self, Act, ActionRequest, Handling, Person},
     secret::Seal as _,
     testing::PlainSeal,
 };

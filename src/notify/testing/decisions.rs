@@ -3,13 +3,12 @@
 use super::{Memory, Shared, body};
 use crate::{
     cluster::{Cluster as _, Rows as _},
-    episodes::{
-        draft::{Draft, DraftInput},
-        replica_alerts::ReplicaAlerts,
+    episodes::{draft::Draft, firings::Table, plan::Authority, submission::split},
+    intake::payload::parse,
+    record::{
+        delivery::Delivery,
+        handling::{Act, ActionRequest, Handling, Person, firing, read},
     },
-    intake::{payload::parse, submission::split},
-    people::handling::{Act, ActionRequest, Handling, Person, firing, read},
-    sending::delivery::Delivery,
 };
 use std::{sync::Arc, time::Duration};
 use watchkeep_channel::{alert::Fingerprint, message::NotificationKind};
@@ -60,13 +59,11 @@ impl Decisions {
         alert.starts_at = at(began);
         alert.ends_at = alert.ends_at.map(|_| at(minute));
         let part = split("ops", webhook, at(minute)).remove(0);
-        let (state, mut draft) = (self.0.state(), Draft::default());
-        let sight = ReplicaAlerts::default();
-        let asked = DraftInput { submission: &part, sight: Some(&sight), kept: None };
-        assert_eq!(draft.add(&*self.0, &state, [asked]).unwrap(), [true]);
+        let authority = Authority::Table { table: &Table::default(), is_retry: false };
+        let draft = Draft::new(&*self.0, &self.0.state(), [(&part, authority)]).unwrap();
         let (conditions, changes) = draft.changes(false);
         self.write(conditions, changes).await;
-        draft.plan.deliveries.iter().map(|delivery| delivery.about).collect()
+        draft.deliveries.iter().map(|delivery| delivery.about).collect()
     }
 
     /// Somebody does something about `X`.

@@ -2,9 +2,9 @@
 
 use crate::{
     cluster::Cluster as _,
-    content::failing_template,
     flow_tests::{Node, declared, within},
     receipt::State,
+    sending::failing_template,
     testing::{Memory, Shared},
 };
 use serde_json::json;

@@ -2,17 +2,14 @@
 
 use crate::{
     cluster::Cluster as _,
-    people::{
-        handling::{Act, ActionRequest, Handling, Person},
-        updates,
-    },
+    record::handling::{Act, ActionRequest, Handling, Person},
+    sending::updates,
     testing::Memory,
     tests::robot::with_channel,
 };
 use serde_json::json;
 use std::time::Duration;
-use watchkeep_base::clock::now;
-use watchkeep_base::eventually::eventually;
+use watchkeep_base::{clock::now, eventually::eventually};
 use watchkeep_channel::testing::services::telegram;
 use watchkeep_model::{Kind, UnixMs};
 

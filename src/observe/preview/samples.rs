@@ -35,6 +35,8 @@ pub(crate) struct Instant {
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct InstantSeries {
+    #[serde(default)]
+    pub(crate) metric: Labels,
     pub(crate) value: Sample,
 }
 

@@ -18,7 +18,7 @@ mod row;
 
 pub use entry::{Entry, EntryId, Filter};
 pub use fired::{Fired, FiredByRule};
-pub use firings::Firing;
+pub use firings::{End, Firing, last_ends, tracked};
 
 use super::track::{Active, TrackedAlert, Transition, apply};
 use bytes::Bytes;
@@ -28,8 +28,8 @@ use key::{
 };
 use row::{Row, decode, entry, fitting, is_of, put};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
-use watchkeep_model::{Kind, Revision, UnixMs};
+use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::{Kind, Revision, UnixMs, fingerprint::Fingerprint};
 use watchkeep_store::{
     Store, StoreError,
     command::{Change, Precondition, Space},
@@ -50,7 +50,7 @@ pub struct Head {
     pub sequence: u64,
     /// Transitions there are.
     pub entries: u64,
-    /// When the replicas were last looked at.
+    /// The last round in which every shard had a replica that had caught up.
     pub watched: UnixMs,
 }
 
@@ -160,12 +160,21 @@ impl AlertLog {
         }
     }
 
+    /// The table of what is pending or firing.
+    ///
+    /// # Errors
+    /// The storage failed.
+    pub fn active(&self) -> Result<Active, StoreError> {
+        self.load().map(|state| state.active)
+    }
+
     /// What is pending or firing, and where the history stands.
     pub(super) fn load(&self) -> Result<LogState, StoreError> {
         let head = self.store.row(Space::AlertState, HEAD)?;
         let mut book =
             LogState { revision: head.as_ref().map(|(at, _)| *at), ..LogState::default() };
         book.head = head.and_then(|(_, value)| decode(&value)).unwrap_or_default();
+        book.stored_watched = book.head.watched;
         let mut start = b"s".to_vec();
         loop {
             let rows = self.store.rows(Space::AlertState, &start, STRIDE)?;
@@ -178,14 +187,14 @@ impl AlertLog {
         }
     }
 
-    /// The changes that write `transitions` and move the head, and the book afterwards.
+    /// The state after `transitions`, and the changes that store it. `updates` replace rows of the table afterwards.
     pub(super) fn draft(
         &self,
-        book: &LogState,
+        mut next: LogState,
         transitions: &[Transition],
+        updates: &[(Fingerprint, TrackedAlert)],
         watched: UnixMs,
     ) -> Result<(LogState, Draft), StoreError> {
-        let mut next = book.clone();
         next.head.watched = watched;
         let mut changes = Vec::new();
         let mut counts: BTreeMap<Vec<u8>, Fired> = BTreeMap::new();
@@ -201,7 +210,10 @@ impl AlertLog {
             }
             apply(&mut next.active, transition);
         }
-        for fingerprint in transitions.iter().map(|transition| transition.fingerprint) {
+        next.active.extend(updates.iter().cloned());
+        let moved = transitions.iter().map(|transition| transition.fingerprint);
+        let changed: BTreeSet<_> = moved.chain(updates.iter().map(|(it, _)| *it)).collect();
+        for fingerprint in changed {
             let key = state_key(fingerprint);
             changes.push(match next.active.get(&fingerprint) {
                 Some(known) => put(Space::AlertState, key, &fitting(known)),
@@ -214,15 +226,16 @@ impl AlertLog {
             changes.push(put(Space::AlertState, key.into(), &count));
         }
         changes.push(put(Space::AlertState, Bytes::from_static(HEAD), &next.head));
-        Ok((next, Draft { condition: book.condition(), changes }))
+        let condition = next.condition();
+        Ok((next, Draft { condition, changes }))
     }
 
     /// The changes that remove what is too old or too much; none when there is nothing.
     pub(super) fn sweep(
         &self,
-        book: &LogState,
+        book: &mut LogState,
         now: UnixMs,
-    ) -> Result<Option<(LogState, Draft)>, StoreError> {
+    ) -> Result<Option<Draft>, StoreError> {
         let oldest = EntryId { at: UnixMs(now.0.saturating_sub(KEEP_MS)), sequence: 0 };
         let mut start = oldest.key().to_vec();
         if book.head.entries > KEEP_ENTRIES
@@ -233,8 +246,7 @@ impl AlertLog {
         let old = self.store.rows(Space::AlertLog, &start, STRIDE)?;
         let mut changes: Vec<Change> =
             old.iter().map(|(key, ..)| Change::DeleteRow(Space::AlertLog, key.clone())).collect();
-        let mut next = book.clone();
-        next.head.entries = next.head.entries.saturating_sub(changes.len() as u64);
+        book.head.entries = book.head.entries.saturating_sub(changes.len() as u64);
         let counts = self.store.rows(Space::AlertState, b"c", STRIDE)?;
         let too_old = count_prefix(day(now).saturating_sub(KEEP_MS / DAY_MS));
         let counts = counts.into_iter().filter(|(key, ..)| key[..] < too_old[..]);
@@ -242,8 +254,8 @@ impl AlertLog {
         if changes.is_empty() {
             return Ok(None);
         }
-        changes.push(put(Space::AlertState, Bytes::from_static(HEAD), &next.head));
-        Ok(Some((next, Draft { condition: book.condition(), changes })))
+        changes.push(put(Space::AlertState, Bytes::from_static(HEAD), &book.head));
+        Ok(Some(Draft { condition: book.condition(), changes }))
     }
 
     /// Key of the row after the `n` newest.
@@ -266,6 +278,8 @@ pub(super) struct LogState {
     pub(super) head: Head,
     /// Of the head's row.
     pub(super) revision: Option<Revision>,
+    /// What the store has of [`Head::watched`].
+    pub(super) stored_watched: UnixMs,
 }
 
 impl LogState {

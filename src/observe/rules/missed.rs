@@ -14,7 +14,8 @@
 //! the history has is from before `watched`, so nothing is told twice.
 
 use super::{
-    observed::{ExternalLabels, SeenAlert, SeenRules, State},
+    observed::{ExternalLabels, SeenRules, State},
+    snapshot::Snapshot,
     track::{Active, Transition},
 };
 use crate::{
@@ -26,7 +27,8 @@ use std::{
     time::Duration,
 };
 use watchkeep_model::{
-    Kind, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, heartbeat, label::Labels, shard,
+    Kind, UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, firing::EndReason, heartbeat,
+    label::Labels, shard,
 };
 
 /// A shorter gap is what lies between two looks.
@@ -43,22 +45,9 @@ pub(super) struct Gap {
     now: UnixMs,
 }
 
-/// What was seen of the alerts right before their evaluations were read.
-pub(super) struct ObservedAlerts<'a> {
-    pub(super) alerts: &'a BTreeMap<Fingerprint, SeenAlert>,
-    /// When the replicas were asked.
-    pub(super) asked: UnixMs,
-    /// Since when the one of them runs that runs longest: a younger one has forgotten.
-    pub(super) oldest_replica: Option<UnixMs>,
-}
-
-impl ObservedAlerts<'_> {
-    /// Whether an alert that was last active at `last` is known to be over.
-    fn is_over(&self, alert: &Fingerprint, last: UnixMs) -> bool {
-        !self.alerts.contains_key(alert)
-            && last.0 + LATE_MS < self.asked.0
-            && self.oldest_replica.is_some_and(|ready| ready < last)
-    }
+/// Whether an alert that was last active at `last` is known to be over.
+fn is_over(snapshot: &Snapshot, alert: &Fingerprint, last: UnixMs) -> bool {
+    !snapshot.alerts.contains_key(alert) && last.0 + LATE_MS < snapshot.at.0
 }
 
 /// By identity: the labels, and what each evaluation said, in order.
@@ -121,7 +110,7 @@ impl Gap {
         known: &Active,
         rules: &SeenRules,
         state: &DeclaredState,
-        seen: &ObservedAlerts<'_>,
+        snapshot: &Snapshot,
     ) -> Vec<Transition> {
         let mut found = Vec::new();
         for (fingerprint, (labels, said)) in evaluations {
@@ -130,8 +119,8 @@ impl Gap {
             else {
                 continue;
             };
-            let is_over = |last| seen.is_over(fingerprint, last);
-            let active_at = seen.alerts.get(fingerprint).map(|alert| alert.active_at);
+            let is_over = |last| is_over(snapshot, fingerprint, last);
+            let active_at = snapshot.alerts.get(fingerprint).map(|alert| alert.active_at);
             for life in self.lives(said, home.interval_ms, active_at, is_over) {
                 found.extend(life.into_iter().map(|(at, from, to)| Transition {
                     at,
@@ -141,6 +130,7 @@ impl Gap {
                     from,
                     to,
                     value: None,
+                    reason: (to == State::Resolved).then_some(EndReason::Recovered),
                 }));
             }
         }
@@ -263,7 +253,7 @@ fn milliseconds(at_s: f64) -> UnixMs {
 }
 
 /// An instant as Prometheus takes it: seconds with decimals.
-struct UnixSeconds(UnixMs);
+pub(super) struct UnixSeconds(pub(super) UnixMs);
 
 impl std::fmt::Display for UnixSeconds {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -324,33 +314,6 @@ mod tests {
     #[test]
     fn what_just_ended_is_told_since_no_look_will() {
         assert_eq!(told_of(".PFF", 4, None, |_| true), ["1 pending", "2 firing", "4 resolved"]);
-        let alerts = BTreeMap::from([(Fingerprint::of(&Labels::new()), seen_alert())]);
-        let nobody = BTreeMap::new();
-        let other = Fingerprint::of(&Labels::from([("alertname".to_owned(), "Other".to_owned())]));
-        let is_over = |alerts, asked, oldest: Option<u64>, alert| {
-            let seen =
-                ObservedAlerts { alerts, asked: UnixMs(asked), oldest_replica: oldest.map(UnixMs) };
-            seen.is_over(&alert, UnixMs(50_000))
-        };
-        let active = Fingerprint::of(&Labels::new());
-        assert!(is_over(&alerts, 60_000, Some(1), other));
-        assert!(!is_over(&alerts, 60_000, Some(1), active), "it goes on");
-        assert!(
-            !is_over(&nobody, 50_500, Some(1), active),
-            "asked before that evaluation, perhaps"
-        );
-        assert!(!is_over(&nobody, 60_000, Some(55_000), active), "a Prometheus that forgot it");
-        assert!(!is_over(&nobody, 60_000, None, active));
-    }
-
-    fn seen_alert() -> SeenAlert {
-        SeenAlert {
-            labels: Labels::new(),
-            annotations: BTreeMap::new(),
-            state: State::Firing,
-            active_at: UnixMs(1),
-            value: None,
-        }
     }
 
     #[test]

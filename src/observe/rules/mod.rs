@@ -1,18 +1,20 @@
-//! What the rules do: states of every rule and series, merged over the replicas, and the history
-//! of their changes.
+//! The table of what is pending and firing, and its history. The leader reconciles the table with the replicas in
+//! rounds; nothing else ends a firing. `DESIGN.md` of this crate has the reasons.
 //!
 //! ```text
-//! both replicas ─► seen (merged: the more severe word wins, one answering is enough)
-//!                    ├─► shown as it is by the API, on any node
-//!                    └─► track (pure): known + seen → transitions
-//!                          └─► watcher (leader) ─► rows of the store ─► history
-//!                                ▲ missed: what nobody watched, from the series `ALERTS`
+//! replicas ─► snapshot ─► track: table + snapshot → changes ─► log (table and history) ─► round ─► notifier
+//!                           ▲ ending: whether a firing that is gone is over, and why
 //! ```
 
+pub mod definitions;
+pub mod ending;
 pub mod log;
 mod missed;
 pub mod observed;
 mod response;
+pub mod round;
+pub mod snapshot;
+pub mod targets;
 pub mod track;
 mod watcher;
 

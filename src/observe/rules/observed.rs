@@ -184,7 +184,7 @@ pub async fn alerts(
 }
 
 impl SeenRules {
-    fn add(&mut self, group: Group, external: &ExternalLabels) {
+    pub(super) fn add(&mut self, group: Group, external: &ExternalLabels) {
         let interval_ms = milliseconds(group.interval);
         let known = self
             .groups
@@ -259,7 +259,7 @@ fn merge_rule(seen: &mut SeenRule, rule: Rule, external: &ExternalLabels) {
     rule.alerts.into_iter().for_each(|alert| merge_alert(&mut seen.active, alert, external));
 }
 
-fn merge_alert(
+pub(super) fn merge_alert(
     seen: &mut BTreeMap<Fingerprint, SeenAlert>,
     alert: ActiveAlert,
     external: &ExternalLabels,
@@ -281,6 +281,15 @@ fn merge_alert(
         active_at: alert.active_at,
         value: alert.value,
     };
+    merge(seen, fingerprint, alert);
+}
+
+/// Keeps the more severe state and the earlier start.
+pub(super) fn merge(
+    seen: &mut BTreeMap<Fingerprint, SeenAlert>,
+    fingerprint: Fingerprint,
+    alert: SeenAlert,
+) {
     match seen.get_mut(&fingerprint) {
         None => {
             seen.insert(fingerprint, alert);

@@ -1,4 +1,4 @@
-//! What changed: known + seen → transitions. Pure.
+//! Reconciles the table with what the replicas have: table + evidence → changes. Pure.
 //!
 //! ```text
 //!            ┌──────────── gone ────────────┐
@@ -7,18 +7,24 @@
 //!     └────────── without `for` ──┘
 //! ```
 //!
-//! Instants are Prometheus' own: an alert is pending since the evaluation that saw its condition
-//! and firing since the evaluation by which it had held for `for`, however late we looked.
-//!
-//! A Prometheus that has just started knows nothing of what fired before for some evaluations:
-//! that an alert is gone is believed only of a replica that has run for a while.
+//! Instants are Prometheus' own: an alert is pending since the evaluation that saw its condition, and firing since the
+//! evaluation by which it had held for `for`, however late the round is. A firing goes on while a replica has its alert
+//! pending, as after a restart or a time without data.
 
-use super::observed::{SeenAlert, SeenRule, SeenRules, State};
+use super::{
+    ending::{Evidence, Outcome, ReplicaRules, Successors, family, name},
+    observed::{SeenAlert, SeenRule, State},
+    snapshot::{Coverage, Snapshot},
+    targets::{Evaluation, TargetState},
+};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
-use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels};
+use std::{
+    cell::LazyCell,
+    collections::{BTreeMap, BTreeSet, HashMap},
+};
+use watchkeep_model::{UnixMs, fingerprint::Fingerprint, firing::EndReason, label::Labels};
 
-/// An alert that is pending or firing as far as the history goes.
+/// A row of the table: an alert that is pending or firing.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct TrackedAlert {
     pub labels: Labels,
@@ -28,198 +34,302 @@ pub struct TrackedAlert {
     pub state: State,
     /// Of its last transition.
     pub since: UnixMs,
+    /// No replica has it, because its target has no data. Older nodes ignore it. Level 5.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub no_data: bool,
+    /// Id of the monitor that it is about. Older nodes ignore it. Level 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub monitor: Option<String>,
+    /// Hash of the expression and threshold under which it fires. Older nodes ignore it. Level 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub definition: Option<Fingerprint>,
+}
+
+impl TrackedAlert {
+    #[must_use]
+    pub const fn new(labels: Labels, group: String, state: State, since: UnixMs) -> Self {
+        Self { labels, group, state, since, no_data: false, monitor: None, definition: None }
+    }
+
+    /// As far as the row knows it.
+    #[must_use]
+    pub fn last_transition(&self, fingerprint: Fingerprint) -> Transition {
+        Transition {
+            from: State::Inactive,
+            to: self.state,
+            ..end(fingerprint, self, self.since, None)
+        }
+    }
 }
 
 /// One change of state.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Transition {
-    /// When it happened.
     pub at: UnixMs,
-    /// Of which alert.
     pub fingerprint: Fingerprint,
     /// Rule group of its rule.
     pub group: String,
     pub labels: Labels,
     pub from: State,
-    /// What it became.
     pub to: State,
     /// Of the expression; `None` where it is not known or not finite.
     pub value: Option<f64>,
+    /// Why a firing ended; `None` for other transitions, and in the history of 0.3.0 and earlier.
+    pub reason: Option<EndReason>,
 }
 
-/// By fingerprint.
+/// The table, by fingerprint.
 pub type Active = BTreeMap<Fingerprint, TrackedAlert>;
 
-/// What the replicas showed at one look.
-#[derive(Debug, Clone, Copy)]
-pub struct Observation<'a> {
-    /// Pending and firing alerts.
-    pub seen: &'a BTreeMap<Fingerprint, SeenAlert>,
-    /// The previous look that brought an answer; 0 = never.
-    pub watched: UnixMs,
-    /// The clock.
-    pub now: UnixMs,
-    /// Since when the longest-running replica that answered has been ready.
-    pub oldest_replica: Option<UnixMs>,
+/// What a round changes for one alert.
+#[derive(Debug, Clone, PartialEq)]
+pub struct AlertChange {
+    pub fingerprint: Fingerprint,
+    /// Oldest first.
+    pub transitions: Vec<Transition>,
+    /// Its row afterwards; `None` if it has left the table.
+    pub row: Option<TrackedAlert>,
 }
 
-impl Observation<'_> {
-    /// After its start a replica needs two evaluations before it restores what was pending, and
-    /// a third before that fires again.
-    fn settled(&self, interval_ms: u64) -> bool {
-        let needed = 4 * interval_ms + 10_000;
-        self.oldest_replica.is_some_and(|since| self.now.since(since) >= needed)
-    }
-
-    /// The alert began anew after we last looked.
-    fn renewed(&self, known: &TrackedAlert, alert: &SeenAlert) -> bool {
-        let anew = alert.active_at > known.since;
-        let unseen = self.watched.0 > 0 && alert.active_at > self.watched;
-        let fell_back = known.state == State::Firing && alert.state == State::Pending;
-        anew && (unseen || fell_back)
-    }
+/// Whether the condition of an alert began anew since the last round.
+fn has_restarted(known: &TrackedAlert, alert: &SeenAlert, watched: UnixMs) -> bool {
+    watched.0 > 0 && alert.active_at > watched.max(known.since)
 }
 
-/// Alerts that may have changed, by name of their rule: those whose rules are worth reading.
+/// The names of the rules that a round has to read: those of alerts that may have changed.
 #[must_use]
-pub fn moved<'a>(known: &'a Active, look: &Observation<'a>) -> Vec<&'a str> {
-    let name = |labels: &'a Labels| labels.get("alertname").map_or("", String::as_str);
-    let gone = known.iter().filter(|(of, _)| !look.seen.contains_key(of));
-    let gone = gone.map(|(_, known)| name(&known.labels));
-    let changed = look.seen.iter().filter(|(of, alert)| match known.get(of) {
-        None => true,
-        Some(known) => known.state < alert.state || look.renewed(known, alert),
+pub fn needed_rules(table: &Active, snapshot: &Snapshot, watched: UnixMs) -> BTreeSet<String> {
+    let can_end = snapshot.coverage >= Coverage::Complete;
+    let gone = table.iter().filter(|(it, _)| can_end && !snapshot.alerts.contains_key(it));
+    let gone: BTreeSet<&str> = gone.map(|(_, known)| name(&known.labels)).collect();
+    let moved = snapshot.alerts.iter().filter(|(fingerprint, alert)| {
+        table.get(fingerprint).is_none_or(|known| {
+            known.state < snapshot.state(**fingerprint, alert)
+                || has_restarted(known, alert, watched)
+        })
     });
-    let mut names: Vec<&str> = gone.chain(changed.map(|(_, alert)| name(&alert.labels))).collect();
-    names.sort_unstable();
-    names.dedup();
-    names
+    let moved: BTreeSet<&str> = moved.map(|(_, alert)| name(&alert.labels)).collect();
+    gone.into_iter().flat_map(family).chain(moved.into_iter().map(str::to_owned)).collect()
 }
 
-/// All transitions since the last look, oldest first. `rules` are those of [`moved`]; an alert
-/// whose rule is not among them is left to the next look.
+/// For each of the evidence's replicas, the instances whose targets a round has to query, by evaluation.
 #[must_use]
-pub fn transitions(known: &Active, look: &Observation<'_>, rules: &SeenRules) -> Vec<Transition> {
-    let mut found = Vec::new();
-    for (fingerprint, was) in known.iter().filter(|(of, _)| !look.seen.contains_key(of)) {
-        found.extend(gone(*fingerprint, was, look, rules));
-    }
-    let homes = homes(rules);
-    for (fingerprint, alert) in look.seen {
-        if let Some(home) = homes.get(fingerprint) {
-            found.extend(active(*fingerprint, known.get(fingerprint), alert, look, home));
+pub fn needed_targets(
+    table: &Active,
+    evidence: &Evidence<'_>,
+) -> Vec<BTreeMap<Evaluation, BTreeSet<String>>> {
+    let mut needed = vec![BTreeMap::<_, BTreeSet<_>>::new(); evidence.replicas.len()];
+    let homes = homes(evidence.replicas);
+    for (fingerprint, known) in table.iter().filter(|(_, known)| known.state == State::Firing) {
+        let evaluations = match (evidence.snapshot.alerts.get(fingerprint), homes.get(fingerprint))
+        {
+            (None, _) => evidence.evaluations(*fingerprint, known).unwrap_or_default(),
+            (Some(alert), Some(home)) => interruption(known, alert, home, evidence),
+            (Some(_), None) => Vec::new(),
+        };
+        for (replica, evaluation) in evaluations {
+            let labels = evidence.monitor(known).map_or(&known.labels, |monitor| &monitor.labels);
+            let position = evidence.replicas.iter().position(|it| it.replica == replica.replica);
+            if let (Some(position), Some(instance)) = (position, labels.get("instance")) {
+                needed[position].entry(evaluation).or_default().insert(instance.clone());
+            }
         }
     }
-    // Those of one alert are in order and stay so.
-    found.sort_by_key(|transition| transition.at);
-    found
+    needed
 }
 
-/// Where an alert comes from.
+/// All changes since the last round. With `adopt`, firings that go on take the present definition as theirs.
+#[must_use]
+pub fn changes(table: &Active, evidence: &Evidence<'_>, adopt: bool) -> Vec<AlertChange> {
+    let snapshot = evidence.snapshot;
+    let (homes, successors) =
+        (homes(evidence.replicas), LazyCell::new(|| Successors::new(evidence)));
+    let mut changes = Vec::new();
+    if snapshot.coverage >= Coverage::Complete {
+        for (fingerprint, known) in table.iter().filter(|(it, _)| !snapshot.alerts.contains_key(it))
+        {
+            changes.extend(gone(*fingerprint, known, evidence, &successors));
+        }
+    }
+    for (fingerprint, alert) in &snapshot.alerts {
+        let known = table.get(fingerprint);
+        let transitions = match homes.get(fingerprint) {
+            Some(home) => advance(*fingerprint, known, alert, home, evidence),
+            None => Vec::new(),
+        };
+        let is_outdated = |it: &&TrackedAlert| {
+            it.state == State::Firing && (adopt || it.no_data || it.definition.is_none())
+        };
+        let row = match (transitions.last(), known.filter(is_outdated)) {
+            (Some(last), _) => row_after(last),
+            (None, Some(known)) => Some(TrackedAlert { no_data: false, ..known.clone() }),
+            (None, None) => continue,
+        };
+        let row = row.map(|row| with_origin(row, evidence, adopt));
+        if !transitions.is_empty() || row.as_ref() != known {
+            changes.push(AlertChange { fingerprint: *fingerprint, transitions, row });
+        }
+    }
+    changes
+}
+
+/// Records what a firing depends on, so that its end can be told from a change of that.
+fn with_origin(mut row: TrackedAlert, evidence: &Evidence<'_>, adopt: bool) -> TrackedAlert {
+    if row.state == State::Firing && (adopt || row.definition.is_none()) {
+        let owner = evidence.definitions.owner(&row.labels).map(|monitor| monitor.id.clone());
+        row.monitor = owner.or(row.monitor);
+        row.definition = Some(evidence.definitions.hash(&row.group, &row.labels));
+    }
+    row
+}
+
+/// The rule that an alert comes from.
 struct Home<'a> {
     group: &'a str,
     interval_ms: u64,
     rule: &'a SeenRule,
 }
 
-fn homes(rules: &SeenRules) -> BTreeMap<Fingerprint, Home<'_>> {
-    let mut homes = BTreeMap::new();
-    for (group, seen) in &rules.groups {
+/// Of several replicas, the one that evaluated last.
+fn homes(replicas: &[ReplicaRules]) -> HashMap<Fingerprint, Home<'_>> {
+    let mut homes: HashMap<Fingerprint, Home<'_>> = HashMap::new();
+    for (group, seen) in replicas.iter().flat_map(|it| &it.rules.groups) {
         for rule in &seen.rules {
             for fingerprint in rule.active.keys() {
-                let interval_ms = seen.interval_ms;
-                homes.entry(*fingerprint).or_insert(Home { group, interval_ms, rule });
+                if homes
+                    .get(fingerprint)
+                    .is_none_or(|it| it.rule.last_evaluation < rule.last_evaluation)
+                {
+                    homes.insert(*fingerprint, Home { group, interval_ms: seen.interval_ms, rule });
+                }
             }
         }
     }
     homes
 }
 
-fn gone(
+fn gone<'e>(
     fingerprint: Fingerprint,
-    was: &TrackedAlert,
-    look: &Observation<'_>,
-    rules: &SeenRules,
-) -> Option<Transition> {
-    let name = was.labels.get("alertname");
-    let group = rules.groups.get(&was.group);
-    let rule = group.and_then(|group| group.rules.iter().find(|rule| Some(&rule.name) == name));
-    if !look.settled(group.map_or(0, |group| group.interval_ms)) {
-        return None;
+    known: &TrackedAlert,
+    evidence: &Evidence<'e>,
+    successors: &LazyCell<Successors<'e>, impl FnOnce() -> Successors<'e>>,
+) -> Option<AlertChange> {
+    let ended = |at, reason| {
+        let transitions = vec![end(fingerprint, known, at, reason)];
+        Some(AlertChange { fingerprint, transitions, row: None })
+    };
+    if known.state != State::Firing {
+        let evaluations = evidence.evaluations(fingerprint, known)?;
+        let at = evaluations.iter().map(|(_, it)| it.at).max().unwrap_or(evidence.now);
+        return ended(at.min(evidence.now).max(known.since), None);
     }
-    // A rule that is gone has no evaluation that found its condition cleared.
-    let at = rule.and_then(|rule| rule.last_evaluation).unwrap_or(look.now);
-    let at = at.clamp(was.since, look.now.max(was.since));
-    Some(end(fingerprint, was, at))
+    match evidence.outcome(fingerprint, known, successors) {
+        Outcome::End(at, reason) => ended(at, Some(reason)),
+        Outcome::NoData if !known.no_data => {
+            let row = Some(TrackedAlert { no_data: true, ..known.clone() });
+            Some(AlertChange { fingerprint, transitions: Vec::new(), row })
+        }
+        Outcome::NoData | Outcome::Wait => None,
+    }
 }
 
-fn end(fingerprint: Fingerprint, was: &TrackedAlert, at: UnixMs) -> Transition {
-    let fired = was.state == State::Firing;
+fn end(
+    fingerprint: Fingerprint,
+    known: &TrackedAlert,
+    at: UnixMs,
+    reason: Option<EndReason>,
+) -> Transition {
     Transition {
         at,
         fingerprint,
-        group: was.group.clone(),
-        labels: was.labels.clone(),
-        from: was.state,
-        to: if fired { State::Resolved } else { State::Inactive },
+        group: known.group.clone(),
+        labels: known.labels.clone(),
+        from: known.state,
+        to: if known.state == State::Firing { State::Resolved } else { State::Inactive },
         value: None,
+        reason,
     }
 }
 
-fn active(
+/// The evaluation before the alert's present start, on the replicas that have run since the last round. Empty if the
+/// alert cannot have been inactive in between: a start within one interval is the same start, as the twin saw it.
+fn interruption<'e>(
+    known: &TrackedAlert,
+    alert: &SeenAlert,
+    home: &Home<'_>,
+    evidence: &Evidence<'e>,
+) -> Vec<(&'e ReplicaRules, Evaluation)> {
+    let interval_ms = home.interval_ms;
+    let at = UnixMs(alert.active_at.0.saturating_sub(interval_ms));
+    if !has_restarted(known, alert, evidence.watched) || at <= known.since {
+        return Vec::new();
+    }
+    let has_run =
+        |it: &&ReplicaRules| it.replica.ready_since.is_some_and(|it| it <= evidence.watched);
+    let witnesses = evidence.replicas.iter().filter(has_run);
+    witnesses.map(|replica| (replica, Evaluation { at, interval_ms })).collect()
+}
+
+/// Whether an alert that is active has ended and begun again since the last round.
+fn was_interrupted(
+    known: &TrackedAlert,
+    alert: &SeenAlert,
+    home: &Home<'_>,
+    evidence: &Evidence<'_>,
+) -> bool {
+    let evaluations = interruption(known, alert, home, evidence);
+    if evaluations.is_empty() || known.no_data || evidence.snapshot.coverage < Coverage::Complete {
+        return false;
+    }
+    let is_same_rule = || {
+        known
+            .definition
+            .is_none_or(|it| it == evidence.definitions.hash(&known.group, &known.labels))
+    };
+    known.state != State::Firing
+        || is_same_rule()
+            && matches!(evidence.target(known, &evaluations), Some(None | Some(TargetState::Up)))
+}
+
+/// The transitions of an alert that is active.
+fn advance(
     fingerprint: Fingerprint,
     known: Option<&TrackedAlert>,
     alert: &SeenAlert,
-    look: &Observation<'_>,
     home: &Home<'_>,
+    evidence: &Evidence<'_>,
 ) -> Vec<Transition> {
-    let mut life = Life { fingerprint, alert, home, now: look.now, found: Vec::new() };
-    let mut standing =
-        known.map_or((State::Inactive, UnixMs(0)), |known| (known.state, known.since));
-    // An end takes an evaluation of its own. A start within one interval is the same start, as the other replica saw it.
-    let can_have_ended =
-        |known: &TrackedAlert| alert.active_at.since(known.since) > home.interval_ms;
-    if let Some(was) = known.filter(|known| look.renewed(known, alert) && can_have_ended(known)) {
-        if !look.settled(home.interval_ms) {
-            return life.found;
+    let mut transitions = Vec::new();
+    let (mut state, mut since) =
+        known.map_or((State::Inactive, UnixMs(0)), |it| (it.state, it.since));
+    if let Some(known) = known.filter(|known| was_interrupted(known, alert, home, evidence)) {
+        let at = UnixMs(alert.active_at.0.saturating_sub(home.interval_ms));
+        (state, since) = (State::Inactive, at.min(evidence.now).max(since));
+        let reason = (known.state == State::Firing).then_some(EndReason::Recovered);
+        transitions.push(end(fingerprint, known, since, reason));
+    }
+    let is_firing = evidence.snapshot.state(fingerprint, alert) == State::Firing;
+    let steps = [
+        (State::Pending, alert.active_at, home.rule.for_ms > 0),
+        (State::Firing, fired_at(alert, home), is_firing),
+    ];
+    for (to, at, applies) in steps {
+        if applies && state < to {
+            since = at.min(evidence.now).max(since);
+            transitions.push(Transition {
+                at: since,
+                fingerprint,
+                group: home.group.to_owned(),
+                labels: alert.labels.clone(),
+                from: state,
+                to,
+                value: alert.value,
+                reason: None,
+            });
+            state = to;
         }
-        let last = end(fingerprint, was, alert.active_at.min(look.now).max(was.since));
-        standing = (State::Inactive, last.at);
-        life.found.push(last);
     }
-    if standing.0 < State::Pending && home.rule.for_ms > 0 {
-        standing = life.step(standing, State::Pending, alert.active_at);
-    }
-    if standing.0 < State::Firing && alert.state == State::Firing {
-        life.step(standing, State::Firing, fired_at(alert, home));
-    }
-    life.found
-}
-
-/// Transitions of an alert that is seen.
-struct Life<'a> {
-    fingerprint: Fingerprint,
-    alert: &'a SeenAlert,
-    home: &'a Home<'a>,
-    now: UnixMs,
-    found: Vec<Transition>,
-}
-
-impl Life<'_> {
-    /// Goes on from a state and its beginning to the next.
-    fn step(&mut self, (from, since): (State, UnixMs), to: State, at: UnixMs) -> (State, UnixMs) {
-        let at = at.min(self.now).max(since);
-        self.found.push(Transition {
-            at,
-            fingerprint: self.fingerprint,
-            group: self.home.group.to_owned(),
-            labels: self.alert.labels.clone(),
-            from,
-            to,
-            value: self.alert.value,
-        });
-        (to, at)
-    }
+    transitions
 }
 
 /// The evaluation at which the condition had held for `for`.
@@ -230,19 +340,17 @@ fn fired_at(alert: &SeenAlert, home: &Home<'_>) -> UnixMs {
     home.rule.last_evaluation.map_or(at, |last| at.min(last.max(alert.active_at)))
 }
 
+fn row_after(transition: &Transition) -> Option<TrackedAlert> {
+    let Transition { labels, group, to, at, .. } = transition;
+    (*to >= State::Pending).then(|| TrackedAlert::new(labels.clone(), group.clone(), *to, *at))
+}
+
 /// Takes a transition into account.
-pub fn apply(known: &mut Active, transition: &Transition) {
-    if transition.to < State::Pending {
-        known.remove(&transition.fingerprint);
-        return;
-    }
-    let now = TrackedAlert {
-        labels: transition.labels.clone(),
-        group: transition.group.clone(),
-        state: transition.to,
-        since: transition.at,
+pub fn apply(table: &mut Active, transition: &Transition) {
+    match row_after(transition) {
+        Some(row) => table.insert(transition.fingerprint, row),
+        None => table.remove(&transition.fingerprint),
     };
-    known.insert(transition.fingerprint, now);
 }
 
 #[cfg(test)]

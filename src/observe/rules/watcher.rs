@@ -1,66 +1,94 @@
-//! Follows the states of alerts on the leader and writes their changes down.
+//! Runs the rounds on the leader: queries the replicas, stores the changes, and publishes the table.
 //!
-//! Each look asks both replicas for their active alerts, which costs next to nothing while there
-//! are few, however many rules there are; only rules whose alerts changed are then read. A look
-//! never takes more than a twentieth of the time: with very many active alerts they become rarer.
-//! The first look of a leader also reads what nobody watched ([`missed`]).
+//! A round reads the active alerts of each replica, which costs next to nothing while there are few, however many
+//! rules there are. Rules and targets are read only for alerts that have changed.
 
 use super::{
     AlertLog,
+    definitions::Definitions,
+    ending::{Evidence, ReplicaRules},
     log::{Draft, LogState},
     missed::{self, Gap},
-    observed::{self, ExternalLabels, SeenRules},
-    track::{Observation, moved, transitions},
+    observed::{self, ExternalLabels, SeenRules, merge_alert},
+    response,
+    round::{Round, Rounds},
+    snapshot::{Alerts, Coverage, Gaps, Snapshot},
+    targets::{self, Evaluation, TargetState, Targets},
+    track::{self, AlertChange},
 };
-use crate::prometheus::{Prometheus, Replica, form};
+use crate::{
+    preview::samples::Instant as Vector,
+    prometheus::{Prometheus, QueryError, QueryRequest, Replica, data, form},
+};
+use futures_util::future::join_all;
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     sync::Arc,
     time::{Duration, Instant},
 };
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
-use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState};
-use watchkeep_store::{
-    Store, StoreError, WriteError,
-    command::{Command, Written},
+use watchkeep_base::{clock::now, error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_model::{
+    Kind, NodeId, Revision, UnixMs,
+    cluster::DeclaredState,
+    shard::{self, Shard},
 };
+use watchkeep_store::{Store, StoreError, WriteError, command::Command};
 
-/// From one look to the next.
-const EVERY: Duration = Duration::from_secs(2);
-/// At the most.
-const RAREST: Duration = Duration::from_secs(20);
-/// A look takes at most this part of the time.
-const SHARE: u32 = 20;
-const PATIENCE: Duration = Duration::from_secs(5);
-const WRITE_DEADLINE: Duration = Duration::from_secs(5);
-/// Transitions in one command.
-const BATCH: usize = 300;
-/// More changed rules than these are not named one by one.
-const MAX_NAMED: usize = 30;
-/// While alerts are active the head says at least so often until when they were watched.
+/// Between two rounds: twenty times as long as the last one took, within these limits.
+const PAUSE: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(20)];
+/// For a query, and for a write.
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// A change of rules or thresholds is not the cause of an end that comes this much later.
+const CHANGE_TAKES_EFFECT: Duration = Duration::from_mins(5);
+/// While alerts are active, the time of the last round is stored at least this often.
 const MARK_MS: u64 = 60_000;
-/// Old transitions are looked for so often.
-const SWEEP: Duration = Duration::from_secs(600);
+/// Between two removals of old transitions.
+const SWEEP: Duration = Duration::from_mins(10);
+/// Alerts in one write.
+const BATCH: usize = 300;
+/// With more changed rules than this, all rules are read.
+const MAX_NAMED: usize = 30;
 
-/// Writes the history; runs on every node and works on the leader.
+/// Runs on every node, and works on the leader.
 pub struct Watcher {
-    /// This node.
     pub node: NodeId,
-    /// Where the history is kept.
     pub store: Store,
-    /// The replicas.
     pub prometheus: Arc<dyn Prometheus>,
+    pub rounds: Rounds,
 }
 
-/// Why a look brought nothing.
 #[derive(Debug, thiserror::Error)]
-enum LookError {
+enum RoundError {
     #[error("reading the history")]
     Read(#[from] StoreError),
     #[error("writing the history")]
     Write(#[from] WriteError),
     #[error("no random bytes for a request id: {0}")]
     Random(getrandom::Error),
+}
+
+/// What a leader keeps between rounds.
+#[derive(Default)]
+struct Term {
+    /// `None` at first and after a failure, when it is not known what was written.
+    log: Option<LogState>,
+    gaps: Gaps,
+    /// The last round had complete coverage, so nothing was missed since.
+    is_watching: bool,
+    /// The rules and thresholds of the last round, and when they changed unless the firings have adopted that.
+    definitions: Option<(Arc<DeclaredState>, Option<Instant>)>,
+}
+
+impl Term {
+    /// True once, when the last change of rules and thresholds has had the time to take effect.
+    fn adopts(&mut self, state: &Arc<DeclaredState>) -> bool {
+        let kinds = [Kind::RuleGroup, Kind::Threshold];
+        let same = self.definitions.take().filter(|(known, _)| known.shares(state, &kinds));
+        let mut changed = same.map_or_else(|| Some(Instant::now()), |(_, changed)| changed);
+        let adopts = changed.take_if(|at| at.elapsed() >= CHANGE_TAKES_EFFECT).is_some();
+        self.definitions = Some((state.clone(), changed));
+        adopts
+    }
 }
 
 impl Watcher {
@@ -74,182 +102,230 @@ impl Watcher {
 
     async fn follow(&self) {
         let mut raft = self.store.raft();
-        loop {
-            if raft.wait_for(|status| status.is_leader).await.is_err() {
-                return;
-            }
-            let mut term = raft.clone();
+        while raft.wait_for(|status| status.is_leader).await.is_ok() {
             tokio::select! {
-                lost = term.wait_for(|status| !status.is_leader) => if lost.is_err() { return },
+                () = async { drop(raft.wait_for(|status| !status.is_leader).await) } => {}
                 () = self.lead() => {}
             }
+            self.rounds.publish(None);
         }
     }
 
-    /// While this node leads.
     async fn lead(&self) {
-        let mut book = None;
+        let mut term = Term::default();
         let mut swept: Option<Instant> = None;
-        let mut changes = self.store.changes();
         loop {
-            changes.mark_unchanged();
-            let begin = Instant::now();
-            let idle = match self.look(&mut book).await {
-                Ok(watched) => !watched,
-                Err(error) => {
-                    // What was written is not known: it is read again before the next look.
-                    book = None;
-                    let error = watchkeep_base::error_chain::ErrorChain(&error).to_string();
-                    tracing::debug!(error, "alert states were not looked at");
-                    false
-                }
-            };
-            if swept.is_none_or(|at| at.elapsed() >= SWEEP) && book.is_some() {
+            let began = Instant::now();
+            let mut result = self.round(&mut term).await;
+            let took = began.elapsed();
+            if result.is_ok() && swept.is_none_or(|at| at.elapsed() >= SWEEP) {
                 swept = Some(Instant::now());
-                if let Err(error) = self.sweep(&mut book).await {
-                    book = None;
-                    tracing::warn!(%error, "old alert states were not removed");
-                }
+                result = self.sweep(&mut term).await;
             }
-            let wait = (begin.elapsed() * SHARE).clamp(EVERY, RAREST);
-            if idle {
-                let slept = tokio::time::timeout(SWEEP, changes.changed()).await;
-                if matches!(slept, Ok(Err(_))) {
-                    return;
-                }
-                // Writes come in crowds.
-                tokio::time::sleep(EVERY).await;
-            } else {
-                tokio::time::sleep(wait).await;
+            if let Err(error) = result {
+                tracing::warn!(error = %ErrorChain(&error), "the table of firings was not updated");
             }
+            let pause = (took * 20).clamp(PAUSE[0], PAUSE[1]);
+            // Requests start a round early, but rounds never take more than half of the time.
+            tokio::time::sleep(took.min(PAUSE[0])).await;
+            let _ = tokio::time::timeout(pause, self.rounds.requested()).await;
         }
     }
 
-    /// One look; false when there is nothing to watch.
-    async fn look(&self, kept: &mut Option<LogState>) -> Result<bool, LookError> {
-        let begins = kept.is_none();
-        let mut book = match kept.take() {
-            Some(book) => book,
+    async fn round(&self, term: &mut Term) -> Result<(), RoundError> {
+        let mut log = match term.log.take() {
+            Some(log) => log,
             None => {
                 // A new leader may not have applied yet what the old one wrote.
-                self.store.barrier(WRITE_DEADLINE).await?;
+                self.store.barrier(TIMEOUT).await?;
                 self.log().load()?
             }
         };
         let state = self.store.state();
-        if book.active.is_empty() && !has_alerting_rules(&state) {
-            *kept = Some(book);
-            return Ok(false);
+        let (external, watched) = (ExternalLabels::of(&state), log.head.watched);
+        let mut snapshot = self.snapshot(&state, &external, &mut term.gaps).await;
+        let names = track::needed_rules(&log.active, &snapshot, watched);
+        let mut replicas = self.rules(&mut snapshot, &names, &external).await;
+        let is_complete = snapshot.coverage >= Coverage::Complete;
+        if is_complete && !term.is_watching {
+            log = self.add_missed(log, &snapshot, &external).await?;
         }
-        let external = ExternalLabels::of(&state);
-        let asked = UnixMs(now_unix_ms());
-        let (seen, answered) = observed::alerts(&*self.prometheus, &external, PATIENCE).await;
-        if !answered.is_empty() {
-            let now = UnixMs(now_unix_ms());
-            let oldest_replica = oldest(&self.prometheus.replicas(), &answered);
-            let watched = book.head.watched;
-            if begins {
-                let seen = missed::ObservedAlerts { alerts: &seen, asked, oldest_replica };
-                book = self.catch_up(book, now, &external, &seen).await?;
-            }
-            let look = Observation { seen: &seen, watched, now, oldest_replica };
-            book = self.write_down(book, &look, &external).await?;
-        } else if begins {
-            // Without a state the next look is a first one again, and catches up.
-            return Ok(true);
-        }
-        *kept = Some(book);
-        Ok(true)
-    }
+        term.is_watching = is_complete;
 
-    async fn write_down(
-        &self,
-        mut book: LogState,
-        look: &Observation<'_>,
-        external: &ExternalLabels,
-    ) -> Result<LogState, LookError> {
-        let names = moved(&book.active, look);
-        let found = if names.is_empty() {
-            Vec::new()
-        } else {
-            let rules = self.rules(&names, external).await;
-            // Without an answer nothing is known of their rules: the next look sees them again.
-            let known = !rules.answered.is_empty();
-            if known { transitions(&book.active, look, &rules) } else { Vec::new() }
-        };
-        for batch in found.chunks(BATCH) {
-            let (next, draft) = self.log().draft(&book, batch, look.now)?;
-            book = self.commit(next, draft).await?;
-        }
-        let unmarked = look.now.since(book.head.watched) >= MARK_MS;
-        if found.is_empty() && unmarked && !book.active.is_empty() {
-            let (next, draft) = self.log().draft(&book, &[], look.now)?;
-            book = self.commit(next, draft).await?;
-        }
-        // In memory it is always up to date; a new leader knows it to within a minute.
-        book.head.watched = look.now;
-        Ok(book)
-    }
+        let needed = with_evidence(&state, &snapshot, &replicas, watched, |evidence| {
+            track::needed_targets(&log.active, evidence)
+        });
+        let queries =
+            replicas.iter_mut().zip(needed).map(|(it, needed)| self.targets(&state, it, needed));
+        join_all(queries).await;
+        let adopt = term.adopts(&state);
+        let changes = with_evidence(&state, &snapshot, &replicas, watched, |evidence| {
+            track::changes(&log.active, evidence, adopt)
+        });
 
-    /// Writes down what began and ended since the last look, when another node led or none. It is
-    /// tried once: that alerts are watched from now on matters more.
-    async fn catch_up(
-        &self,
-        mut book: LogState,
-        now: UnixMs,
-        external: &ExternalLabels,
-        seen: &missed::ObservedAlerts<'_>,
-    ) -> Result<LogState, LookError> {
-        let Some(gap) = Gap::since(book.head.watched, now) else { return Ok(book) };
-        let evaluations = match gap.read(&*self.prometheus, external, PATIENCE).await {
-            Ok(evaluations) => evaluations,
-            Err(error) => {
-                tracing::warn!(%error, "the history lacks alerts that nobody watched");
-                return Ok(book);
-            }
-        };
-        let names = missed::names(&evaluations);
-        if names.is_empty() {
-            return Ok(book);
+        let watched = if is_complete { snapshot.at } else { watched };
+        for batch in changes.chunks(BATCH) {
+            log = self.write(log, batch, watched).await?;
         }
-        let rules = self.rules(&names, external).await;
-        let state = self.store.state();
-        let found = gap.transitions(&evaluations, &book.active, &rules, &state, seen);
-        for batch in found.chunks(BATCH) {
-            let (next, draft) = self.log().draft(&book, batch, now)?;
-            book = self.commit(next, draft).await?;
+        if watched.since(log.stored_watched) >= MARK_MS && !log.active.is_empty() {
+            log = self.write(log, &[], watched).await?;
         }
-        Ok(book)
-    }
-
-    async fn rules(&self, names: &[&str], external: &ExternalLabels) -> SeenRules {
-        let mut query = "?type=alert".to_owned();
-        if names.len() <= MAX_NAMED {
-            let named: Vec<(&str, &str)> =
-                names.iter().map(|name| ("rule_name[]", *name)).collect();
-            query = format!("{query}&{}", form(&named));
-        }
-        observed::rules(&*self.prometheus, &query, external, PATIENCE).await
-    }
-
-    async fn sweep(&self, kept: &mut Option<LogState>) -> Result<(), LookError> {
-        while let Some(book) = kept.take() {
-            let Some((next, draft)) = self.log().sweep(&book, UnixMs(now_unix_ms()))? else {
-                *kept = Some(book);
-                return Ok(());
-            };
-            *kept = Some(self.commit(next, draft).await?);
-        }
+        log.head.watched = watched;
+        self.rounds.publish(Some(Round::new(&log.active, snapshot)));
+        term.log = Some(log);
         Ok(())
     }
 
-    async fn commit(&self, mut next: LogState, draft: Draft) -> Result<LogState, LookError> {
+    async fn snapshot(
+        &self,
+        state: &DeclaredState,
+        external: &ExternalLabels,
+        gaps: &mut Gaps,
+    ) -> Snapshot {
+        let (at, request) = (now(), QueryRequest::get("/api/v1/alerts"));
+        let read = async |replica: Replica| {
+            // A dead machine would hold up every round for the time-out.
+            replica.ready_since?;
+            let response = self.query::<response::Alerts>(replica, &request).await.ok()?;
+            let mut alerts = Alerts::new();
+            response.alerts.into_iter().for_each(|alert| merge_alert(&mut alerts, alert, external));
+            Some(alerts)
+        };
+        let replicas = self.prometheus.replicas();
+        let responses = join_all(replicas.iter().copied().map(read)).await;
+        let shards = Shard::all(state).filter(|shard| shard.scrapes(state));
+        let shards: Vec<&str> = shards.map(Shard::prometheus).collect();
+        Snapshot::new(at, &shards, replicas.into_iter().zip(responses).collect(), gaps)
+    }
+
+    /// The rules with these names, of each replica in the snapshot. A shard that has stopped responding is missing.
+    async fn rules(
+        &self,
+        snapshot: &mut Snapshot,
+        names: &BTreeSet<String>,
+        external: &ExternalLabels,
+    ) -> Vec<ReplicaRules> {
+        if names.is_empty() {
+            return Vec::new();
+        }
+        let request = QueryRequest::get(format!("/api/v1/rules{}", rule_filter(names)));
+        let read = async |replica: Replica| {
+            let response = self.query::<response::Rules>(replica, &request).await.ok()?;
+            let mut rules = SeenRules::default();
+            response.groups.into_iter().for_each(|group| rules.add(group, external));
+            Some(ReplicaRules { replica, rules, targets: BTreeMap::new() })
+        };
+        let responses = join_all(snapshot.replicas.iter().copied().map(read)).await;
+        let found: Vec<ReplicaRules> = responses.into_iter().flatten().collect();
+        let has_responded =
+            |replica: &Replica| found.iter().any(|it| it.replica.component == replica.component);
+        if !snapshot.replicas.iter().all(has_responded) {
+            snapshot.coverage = Coverage::Missing;
+        }
+        found
+    }
+
+    async fn targets(
+        &self,
+        state: &DeclaredState,
+        replica: &mut ReplicaRules,
+        needed: BTreeMap<Evaluation, BTreeSet<String>>,
+    ) {
+        for (evaluation, instances) in needed {
+            // Thanos Rule has no series to query, and its rules have no single target.
+            if replica.replica.component == shard::RULE {
+                replica.targets.insert(evaluation, Targets::default());
+                continue;
+            }
+            let request = targets::request(state, evaluation, &instances);
+            let targets = match self.query::<Vector>(replica.replica, &request).await {
+                Ok(vector) => {
+                    let series = vector.result.into_iter();
+                    series.map(|it| (it.metric, TargetState::of(it.value.value))).collect()
+                }
+                // A refusal would come again in every round, and no alert would ever end.
+                Err(QueryError::Refused(error)) => {
+                    tracing::warn!(error, "alerts end without a check of their targets");
+                    Targets::default()
+                }
+                Err(_) => return,
+            };
+            replica.targets.insert(evaluation, targets);
+        }
+    }
+
+    async fn query<T: serde::de::DeserializeOwned>(
+        &self,
+        replica: Replica,
+        request: &QueryRequest,
+    ) -> Result<T, QueryError> {
+        data(&*self.prometheus, replica, request, TIMEOUT).await.inspect_err(|error| {
+            tracing::debug!(node = %replica.node, replica.component, %error, "a replica did not respond");
+        })
+    }
+
+    /// Adds to the history what began and ended since the last complete round. It is tried once.
+    async fn add_missed(
+        &self,
+        mut log: LogState,
+        snapshot: &Snapshot,
+        external: &ExternalLabels,
+    ) -> Result<LogState, RoundError> {
+        let Some(gap) = Gap::since(log.head.watched, now()) else { return Ok(log) };
+        let evaluations = match gap.read(&*self.prometheus, external, TIMEOUT).await {
+            Ok(evaluations) => evaluations,
+            Err(error) => {
+                tracing::warn!(%error, "the history lacks alerts that no leader saw");
+                return Ok(log);
+            }
+        };
+        let names: BTreeSet<String> =
+            missed::names(&evaluations).into_iter().map(str::to_owned).collect();
+        if names.is_empty() {
+            return Ok(log);
+        }
+        let rules =
+            observed::rules(&*self.prometheus, &rule_filter(&names), external, TIMEOUT).await;
+        let found =
+            gap.transitions(&evaluations, &log.active, &rules, &self.store.state(), snapshot);
+        for batch in found.chunks(BATCH) {
+            let (next, draft) = self.log().draft(log, batch, &[], snapshot.at)?;
+            log = next;
+            self.commit(&mut log, draft).await?;
+        }
+        Ok(log)
+    }
+
+    async fn write(
+        &self,
+        log: LogState,
+        changes: &[AlertChange],
+        watched: UnixMs,
+    ) -> Result<LogState, RoundError> {
+        let transitions: Vec<_> = changes.iter().flat_map(|it| it.transitions.clone()).collect();
+        let rows: Vec<_> =
+            changes.iter().filter_map(|it| Some((it.fingerprint, it.row.clone()?))).collect();
+        let (mut log, draft) = self.log().draft(log, &transitions, &rows, watched)?;
+        self.commit(&mut log, draft).await?;
+        Ok(log)
+    }
+
+    async fn sweep(&self, term: &mut Term) -> Result<(), RoundError> {
+        let Some(mut log) = term.log.take() else { return Ok(()) };
+        while let Some(draft) = self.log().sweep(&mut log, now())? {
+            self.commit(&mut log, draft).await?;
+        }
+        term.log = Some(log);
+        Ok(())
+    }
+
+    async fn commit(&self, log: &mut LogState, draft: Draft) -> Result<(), RoundError> {
         let actor = format!("node/{}", self.node);
         let command = Command::new(actor, "alert states", vec![draft.condition], draft.changes)
-            .map_err(LookError::Random)?;
-        let Written { index, .. } = self.store.write(command, WRITE_DEADLINE).await?;
-        next.revision = Some(watchkeep_model::Revision(index));
-        Ok(next)
+            .map_err(RoundError::Random)?;
+        log.revision = Some(Revision(self.store.write(command, TIMEOUT).await?.index));
+        log.stored_watched = log.head.watched;
+        Ok(())
     }
 
     fn log(&self) -> AlertLog {
@@ -257,29 +333,29 @@ impl Watcher {
     }
 }
 
-/// Since when the replica runs that runs longest; of several shards that of the youngest, which knows
-/// least.
-fn oldest(replicas: &[Replica], answered: &[NodeId]) -> Option<UnixMs> {
-    let mut of_shards: BTreeMap<&str, UnixMs> = BTreeMap::new();
-    for replica in replicas.iter().filter(|replica| answered.contains(&replica.node)) {
-        if let Some(since) = replica.ready_since {
-            let oldest = of_shards.entry(replica.component).or_insert(since);
-            *oldest = since.min(*oldest);
-        }
-    }
-    of_shards.into_values().max()
-}
-
-fn has_alerting_rules(state: &DeclaredState) -> bool {
-    state.of(Kind::RuleGroup).any(|group| {
-        let rules = group.spec.get("rules").and_then(|rules| rules.as_array());
-        rules.is_some_and(|rules| rules.iter().any(runs_and_alerts))
+fn with_evidence<T>(
+    state: &DeclaredState,
+    snapshot: &Snapshot,
+    replicas: &[ReplicaRules],
+    watched: UnixMs,
+    decide: impl FnOnce(&Evidence<'_>) -> T,
+) -> T {
+    decide(&Evidence {
+        snapshot,
+        replicas,
+        definitions: &Definitions::new(state),
+        watched,
+        now: now(),
     })
 }
 
-fn runs_and_alerts(rule: &serde_json::Value) -> bool {
-    let disabled = rule.get("disabled").and_then(serde_json::Value::as_bool);
-    rule.get("alert").is_some() && disabled != Some(true)
+fn rule_filter(names: &BTreeSet<String>) -> String {
+    if names.len() > MAX_NAMED {
+        return "?type=alert".to_owned();
+    }
+    let fields: Vec<(&str, &str)> =
+        names.iter().map(|name| ("rule_name[]", name.as_str())).collect();
+    format!("?type=alert&{}", form(&fields))
 }
 
 #[cfg(test)]

@@ -355,4 +355,15 @@ pub(super) const PAGES: &[Page] = &[
         "最近一次备份没有完成、没有保存到每个在线节点，或者较早的备份无法删除。之前的备份不受影响。",
         "请按提示改正，然后运行 `watchkeep snapshot now`。到期的备份每五分钟重试一次。",
     ),
+    p(
+        "WK-3080",
+        "An outage was not notified",
+        "These monitors have been down for longer than their alerts wait. Nobody was notified, and no maintenance, silence, inhibition, dependency, threshold or route explains that. The admins get one message about all of them.",
+        "Take care of the monitors first. `watchkeep alert why instance=NAME` shows how far an alert has come. If it has not fired, check its rule under *Rules*. Otherwise this is a fault of Watchkeep: keep the file of `watchkeep support` for the report.",
+    )
+    .zh(
+        "有故障未被通知",
+        "这些监控项的故障时间已超过其告警的等待时间，但没有通知任何人，也没有维护、静默、抑制、依赖、阈值或路由可以解释。管理员会收到一条汇总消息。",
+        "请先处理这些监控项。`watchkeep alert why instance=NAME` 会显示告警走到了哪一步。如果告警没有触发，请在 *规则* 页面检查规则；否则这是 Watchkeep 的缺陷，请保留 `watchkeep support` 生成的文件以便报告。",
+    ),
 ];

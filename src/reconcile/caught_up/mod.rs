@@ -1,12 +1,13 @@
-//! Whether a program that was started has its state again: what it knows in its memory alone goes
-//! with each restart and comes back with time.
+//! Whether a program has its state back after a start. This is the only definition of "caught up": restarts, upgrades
+//! and the table of firings all wait for it.
 //!
 //! | program | has caught up when |
 //! | --- | --- |
-//! | Prometheus | it has scraped every target, then evaluated every rule, and fires what it fired |
+//! | Prometheus | it has scraped every target, then evaluated every rule, and has restored its alerts |
 //! | Alertmanager | it has found its peers, and every alert has reached it once more |
 //!
-//! Invariant: this is said of a process, so whatever replaces it has to catch up anew.
+//! It is measured for each process. A node that is cut off sees its targets as down, so its Prometheus is measured again
+//! once the node has quorum.
 
 mod alertmanager;
 mod prometheus;
@@ -21,54 +22,122 @@ use std::{
 };
 use tokio::{
     sync::watch,
-    time::{sleep, timeout},
+    time::{Instant, sleep, timeout},
 };
-use watchkeep_model::observed::{ProcessState, ProcessStatus};
+use watchkeep_base::{clock::now, shutdown::Shutdown};
+use watchkeep_model::{
+    Kind, UnixMs,
+    firing::CatchUp,
+    host,
+    observed::{ProcessState, ProcessStatus},
+    shard::{self, Shard},
+};
 use watchkeep_observe::http::LocalHttp;
 use watchkeep_render::ProgramState;
+use watchkeep_store::Store;
 
-/// Between two questions.
-const LOOK: Duration = Duration::from_secs(1);
-/// It counts as caught up after this at the latest: one target or rule with a long interval must
-/// not hold up every restart.
+/// Between two queries.
+const POLL: Duration = Duration::from_secs(1);
+/// A program counts as caught up after this at the latest, or one stuck target would hold up every restart.
 const LIMIT: Duration = Duration::from_mins(5);
+/// Without quorum for this long, a node is cut off. An election takes less.
+const CUT_OFF: Duration = Duration::from_secs(5);
 
-/// Pids of the processes that have caught up, by name. Cheap to clone.
+/// A process that has caught up.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Measurement {
+    pid: u32,
+    /// False from when the node is cut off until the process has caught up again.
+    is_current: bool,
+}
+
+/// The processes of this node that have caught up, by name. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct CaughtUp {
-    pids: watch::Sender<BTreeMap<String, u32>>,
+    processes: watch::Sender<BTreeMap<String, Measurement>>,
     /// Those that were given what the process before them knew.
     given: Arc<Mutex<BTreeMap<String, u32>>>,
+    /// Scrapes count from this instant on; `None` while the node is cut off.
+    connected: watch::Sender<Option<UnixMs>>,
 }
 
 impl Default for CaughtUp {
     fn default() -> Self {
-        Self { pids: watch::Sender::new(BTreeMap::new()), given: Arc::default() }
+        let connected = watch::Sender::new(Some(UnixMs(0)));
+        Self { processes: watch::Sender::default(), given: Arc::default(), connected }
     }
 }
 
 impl CaughtUp {
-    /// Whether this very process has.
+    /// Whether this very process has caught up since its start.
     #[must_use]
     pub fn has(&self, process: &str, pid: Option<u32>) -> bool {
-        pid.is_some() && self.pids.borrow().get(process).copied() == pid
+        self.processes.borrow().get(process).is_some_and(|it| Some(it.pid) == pid)
     }
 
-    /// The last process that has; 0 before the first.
-    pub(super) fn last(&self, process: &str) -> u32 {
-        self.pids.borrow().get(process).copied().unwrap_or(0)
+    /// The process that the other nodes may rely on, or 0.
+    pub(super) fn current(&self, process: &str) -> u32 {
+        self.processes.borrow().get(process).filter(|it| it.is_current).map_or(0, |it| it.pid)
     }
 
-    /// Moves when another one has.
+    /// Of the Prometheus and Thanos Rule among `programs` that run.
     #[must_use]
-    pub fn watch(&self) -> watch::Receiver<BTreeMap<String, u32>> {
-        self.pids.subscribe()
+    pub fn of_replicas(&self, programs: &BTreeMap<String, ProcessStatus>) -> CatchUp {
+        let is_running =
+            |it: &&ProcessStatus| matches!(it.state, ProcessState::Starting | ProcessState::Ready);
+        let replicas = || programs.values().filter(|it| is_replica(&it.name)).filter(is_running);
+        if replicas().any(|it| !self.has(&it.name, it.pid)) {
+            CatchUp::AfterStart
+        } else if replicas().any(|it| self.current(&it.name) == 0) {
+            CatchUp::AfterCut
+        } else {
+            CatchUp::Done
+        }
     }
 
-    fn note(&self, process: &str, pid: u32) {
-        tracing::info!(process, pid, "process has caught up");
-        self.pids.send_modify(|pids| {
-            pids.insert(process.to_owned(), pid);
+    /// Changes with every measurement.
+    #[must_use]
+    pub fn watch(&self) -> watch::Receiver<BTreeMap<String, Measurement>> {
+        self.processes.subscribe()
+    }
+
+    /// Follows whether this node is cut off, until the shutdown. Call it before the programs are adopted.
+    pub fn follow_quorum(
+        &self,
+        store: Store,
+        shutdown: Shutdown,
+    ) -> impl Future<Output = ()> + use<> {
+        let connected = self.connected.clone();
+        // Outbound hosts are scraped through connections to this node, which they have to open again.
+        let hosts_are_back = |store: &Store| {
+            let has_outbound = store.state().of(Kind::Host).any(host::is_outbound);
+            has_outbound.then(|| UnixMs(now().0 + host::RECONNECT.as_secs() * 1_000))
+        };
+        connected.send_replace(Some(hosts_are_back(&store).unwrap_or_default()));
+        async move {
+            let started = Instant::now();
+            while timeout(POLL, shutdown.cancelled()).await.is_err() {
+                let age_ms = store.raft().borrow().quorum_age_ms;
+                let is_cut_off =
+                    age_ms.map_or_else(|| started.elapsed(), Duration::from_millis) >= CUT_OFF;
+                if is_cut_off == connected.borrow().is_some() {
+                    let since = (!is_cut_off).then(|| hosts_are_back(&store).unwrap_or_else(now));
+                    connected.send_replace(since);
+                }
+            }
+        }
+    }
+
+    fn note(&self, process: &str, measurement: Measurement) {
+        tracing::info!(process, pid = measurement.pid, "process has caught up");
+        self.processes.send_modify(|all| {
+            all.insert(process.to_owned(), measurement);
+        });
+    }
+
+    fn outdate(&self, process: &str) {
+        self.processes.send_if_modified(|all| {
+            all.get_mut(process).is_some_and(|it| std::mem::take(&mut it.is_current))
         });
     }
 
@@ -83,28 +152,45 @@ impl CaughtUp {
     }
 }
 
-/// Watches the processes of one component, one after the other, until it is dropped.
+fn is_replica(process: &str) -> bool {
+    let name = process.replace('-', "_");
+    name == shard::RULE || Shard::of_prometheus(&name).is_some()
+}
+
+/// Measures the processes of one component, one after the other, until it is dropped.
 pub(super) async fn watch_over(parts: Parts, wanted: watch::Receiver<DesiredComponent>) {
     let mut statuses = parts.supervisor.statuses();
+    let mut connection = parts.caught_up.connected.subscribe();
+    let mut measured = None;
     loop {
         let (name, state) = {
             let component = &wanted.borrow().component;
             (component.process.name.clone(), component.state.clone())
         };
+        let connected =
+            if is_replica(&name) { *connection.borrow_and_update() } else { Some(UnixMs(0)) };
         let ready = ready(statuses.borrow_and_update().get(&name));
-        let Some(pid) = ready.filter(|pid| !parts.caught_up.has(&name, Some(*pid))) else {
-            if statuses.changed().await.is_err() {
-                return;
+        let Some(pid) = ready.filter(|pid| measured != Some((*pid, connected))) else {
+            tokio::select! {
+                changed = statuses.changed() => if changed.is_err() { return },
+                _ = connection.changed() => {}
             }
             continue;
         };
+        if is_replica(&name) {
+            parts.caught_up.outdate(&name);
+        }
         let replaced = |all: &BTreeMap<String, ProcessStatus>| {
             all.get(&name).is_none_or(|status| status.pid != Some(pid))
         };
         let given = || parts.caught_up.is_given(&name, pid);
         tokio::select! {
-            () = catch_up(&parts.http, state.as_ref(), given) => parts.caught_up.note(&name, pid),
+            () = catch_up(&parts.http, state.as_ref(), connected.unwrap_or_default(), given) => {
+                parts.caught_up.note(&name, Measurement { pid, is_current: connected.is_some() });
+                measured = Some((pid, connected));
+            }
             ended = async { statuses.wait_for(replaced).await.is_err() } => if ended { return },
+            _ = connection.changed(), if is_replica(&name) => {}
         }
     }
 }
@@ -113,12 +199,17 @@ fn ready(status: Option<&ProcessStatus>) -> Option<u32> {
     status.filter(|status| status.state == ProcessState::Ready)?.pid
 }
 
-async fn catch_up(http: &LocalHttp, state: Option<&ProgramState>, given: impl Fn() -> bool) {
+async fn catch_up(
+    http: &LocalHttp,
+    state: Option<&ProgramState>,
+    since: UnixMs,
+    given: impl Fn() -> bool,
+) {
     let catching_up = async {
         match state {
             None => {}
             Some(ProgramState::Prometheus { url, min_uptime }) => {
-                tokio::join!(sleep(*min_uptime), prometheus::catch_up(http, url));
+                tokio::join!(sleep(*min_uptime), prometheus::catch_up(http, url, since));
             }
             Some(ProgramState::Rules { url }) => prometheus::evaluate(http, url).await,
             Some(ProgramState::Alertmanager { url }) => {
@@ -137,5 +228,5 @@ async fn answer(http: &LocalHttp, url: &str) -> String {
 }
 
 async fn a_moment() {
-    sleep(LOOK).await;
+    sleep(POLL).await;
 }

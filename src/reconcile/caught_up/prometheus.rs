@@ -4,19 +4,19 @@
 //! what fired before fires again at the third.
 
 use super::{a_moment, answer};
-use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
-use std::time::Duration;
+use std::{collections::HashSet, time::Duration};
 use tokio::time::{Instant, sleep};
 use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{UnixMs, duration::duration_ms};
 use watchkeep_observe::{exposition::samples, http::LocalHttp};
 
 /// Evaluations until a group fires again what it fired.
 const EVALUATIONS: f64 = 3.0;
 const LONGEST_REST: Duration = Duration::from_secs(10);
-/// What fired a moment ago and does not any more, although its condition holds.
-const PENDING_AGAIN: &str = "ALERTS{alertstate=\"pending\"} and ignoring (alertstate) \
-     last_over_time(ALERTS{alertstate=\"firing\"}[10m])";
+/// Targets and groups with longer intervals are not waited for: they would hold back all other alerts. The table of
+/// firings checks the evaluation and the target of each alert before it ends it.
+const SLOW: Duration = Duration::from_mins(1);
 
 #[derive(Deserialize)]
 struct QueryResponse<T> {
@@ -32,32 +32,25 @@ struct Targets {
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Target {
-    last_scrape: String,
+    /// 0 = never.
+    last_scrape: UnixMs,
+    #[serde(default)]
+    scrape_interval: String,
 }
 
-#[derive(Deserialize)]
-struct Vector {
-    result: Vec<serde::de::IgnoredAny>,
-}
-
-/// Returns once it does. `url`: `http://address:port`.
-pub(super) async fn catch_up(http: &LocalHttp, url: &str) {
+/// Returns once it has scraped every target after `since`, and then evaluated. `url`: `http://address:port`.
+pub(super) async fn catch_up(http: &LocalHttp, url: &str, since: UnixMs) {
     let targets = format!("{url}/api/v1/targets?state=active");
     let metrics = format!("{url}/metrics");
     loop {
         let began = Instant::now();
         let discovered = all_discovered(&answer(http, &metrics).await);
-        if all_scraped(&answer(http, &targets).await, discovered) {
+        if all_scraped(&answer(http, &targets).await, discovered, since) {
             break;
         }
         rest_after(began).await;
     }
     evaluate(http, url).await;
-    let query = utf8_percent_encode(PENDING_AGAIN, NON_ALPHANUMERIC);
-    let query = format!("{url}/api/v1/query?query={query}");
-    while !is_empty(&answer(http, &query).await) {
-        a_moment().await;
-    }
 }
 
 /// Returns once every rule group has restored its alerts, and was evaluated after this call. Also for Thanos Rule.
@@ -83,25 +76,30 @@ fn all_discovered(metrics: &str) -> bool {
 }
 
 /// A shard may have no targets, so an empty list counts once discovery has run.
-fn all_scraped(response: &str, discovered: bool) -> bool {
+fn all_scraped(response: &str, discovered: bool, since: UnixMs) -> bool {
     let Ok(response) = serde_json::from_str::<QueryResponse<Targets>>(response) else {
         return false;
     };
     let targets = response.data.active_targets;
-    // Go's zero time stands for never.
-    let scraped = |target: &Target| !target.last_scrape.starts_with("0001-");
+    let is_slow =
+        |it: &Target| duration_ms(&it.scrape_interval).map(Duration::from_millis) > Some(SLOW);
+    let scraped = |target: &Target| target.last_scrape > since || is_slow(target);
     (discovered || !targets.is_empty()) && targets.iter().all(scraped)
 }
 
 /// `since`: Unix time in seconds.
 fn all_evaluated(metrics: &str, since: f64) -> bool {
-    let mut times = samples(metrics, "prometheus_rule_group_iterations_total");
-    let mut last = samples(metrics, "prometheus_rule_group_last_evaluation_timestamp_seconds");
-    !metrics.is_empty() && times.all(|(_, n)| n >= EVALUATIONS) && last.all(|(_, at)| at >= since)
-}
-
-fn is_empty(answer: &str) -> bool {
-    serde_json::from_str::<QueryResponse<Vector>>(answer).is_ok_and(|it| it.data.result.is_empty())
+    let intervals = samples(metrics, "prometheus_rule_group_interval_seconds");
+    let slow: HashSet<&str> = intervals
+        .filter(|(_, seconds)| *seconds > SLOW.as_secs_f64())
+        .map(|(group, _)| group)
+        .collect();
+    let all_reach = |metric, least| {
+        samples(metrics, metric).all(|(group, value)| value >= least || slow.contains(group))
+    };
+    !metrics.is_empty()
+        && all_reach("prometheus_rule_group_iterations_total", EVALUATIONS)
+        && all_reach("prometheus_rule_group_last_evaluation_timestamp_seconds", since)
 }
 
 #[cfg(test)]
@@ -115,12 +113,25 @@ mod tests {
                 times.iter().map(|time| serde_json::json!({"lastScrape": time})).collect();
             serde_json::json!({"data": {"activeTargets": targets}}).to_string()
         };
+        let all_scraped = |response: &str, discovered| all_scraped(response, discovered, UnixMs(0));
         let (never, now) = ("0001-01-01T00:00:00Z", "2026-12-01T10:00:00.1Z");
         assert!(!all_scraped(&answer(&[]), false) && !all_scraped(&answer(&[now, never]), true));
         assert!(all_scraped(&answer(&[now, now]), false) && !all_scraped("starting", true));
         assert!(all_scraped(&answer(&[]), true), "a shard without targets");
         let synced = "prometheus_target_scrape_pool_sync_total{scrape_job=\"node\"} 1\n";
         assert!(all_discovered(synced) && !all_discovered("prometheus_ready 1\n"));
+    }
+
+    #[test]
+    fn scrapes_from_before_a_cut_do_not_count_and_slow_targets_are_not_waited_for() {
+        let has_scraped = |interval: &str, since| {
+            let target = serde_json::json!({"lastScrape": "1970-01-01T00:00:10Z", "scrapeInterval": interval});
+            let response = serde_json::json!({"data": {"activeTargets": [target]}});
+            all_scraped(&response.to_string(), true, UnixMs(since))
+        };
+        assert!(
+            has_scraped("1m", 9_000) && !has_scraped("1m", 11_000) && has_scraped("5m", 11_000)
+        );
     }
 
     #[test]
@@ -135,6 +146,8 @@ mod tests {
         };
         assert!(!all_evaluated(&metrics(2, 100), 50.0) && !all_evaluated(&metrics(3, 49), 50.0));
         assert!(all_evaluated(&metrics(3, 50), 50.0) && all_evaluated("no groups 1\n", 50.0));
+        let slow = "prometheus_rule_group_interval_seconds{rule_group=\"b;b\"} 300\n";
+        assert!(all_evaluated(&(metrics(0, 50) + slow), 50.0));
         assert!(!all_evaluated("", 50.0), "no answer");
     }
 }

@@ -265,7 +265,7 @@ impl ComponentTask {
             live_hash,
             refused: refusal.map(|refusal| refusal.words.clone()),
             refusal: refusal.and_then(|it| it.told(self.refused_since.unwrap_or(wanted.index))),
-            caught_up: Some(self.parts.caught_up.last(&component.process.name)),
+            caught_up: Some(self.parts.caught_up.current(&component.process.name)),
             failed_build: failing.filter(|_| self.is_other_build(component)).map(|failed| {
                 FailedBuild {
                     version: failed.build.clone(),

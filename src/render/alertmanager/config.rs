@@ -1,8 +1,6 @@
 //! `alertmanager.yml`: the tree of [`routing`], a webhook for each receiver, time intervals and
 //! inhibitions.
 
-mod pulse;
-
 use super::CONFIG;
 use crate::{
     Context, RenderError, dependencies, heartbeat,
@@ -107,7 +105,7 @@ pub(crate) fn branch(branch: &routing::Branch) -> Branch<'_> {
 
 fn below<'a>(branch: &'a routing::Branch, above: &Timing) -> Branch<'a> {
     let (own, timing) = (&branch.timing, branch.timing.or(above));
-    let has_pulse = own.group_interval.is_some() || own.repeat_interval.is_some();
+    let has_intervals = own.group_interval.is_some() || own.repeat_interval.is_some();
     Branch {
         receiver: branch.receiver.as_deref().unwrap_or(NOBODY),
         matchers: &branch.matchers,
@@ -115,11 +113,18 @@ fn below<'a>(branch: &'a routing::Branch, above: &Timing) -> Branch<'a> {
         group_by: &own.group_by,
         group_wait: &own.group_wait,
         group_interval: &own.group_interval,
-        repeat_interval: has_pulse.then(|| pulse::interval(&timing)).flatten(),
+        repeat_interval: has_intervals.then(|| repeat_interval(&timing)).flatten(),
         active_time_intervals: &branch.active_time_intervals,
         mute_time_intervals: &branch.mute_time_intervals,
         routes: branch.children.iter().map(|child| below(child, &timing)).collect(),
     }
+}
+
+/// Alertmanager repeats a group as often as it flushes it, and so keeps saying who may be notified now. The notifier
+/// decides for each alert whether that is news, or a repeat that is due.
+fn repeat_interval(timing: &Timing) -> Option<String> {
+    let intervals = [&timing.repeat_interval, &timing.group_interval].into_iter().flatten();
+    intervals.min_by_key(|text| watchkeep_model::duration::duration_ms(text)).cloned()
 }
 
 fn inhibit_rules(context: &Context<'_>) -> Result<Vec<InhibitRule>, RenderError> {

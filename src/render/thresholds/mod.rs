@@ -140,7 +140,9 @@ impl Thresholds {
     pub const SOURCES: [Kind; 6] =
         [Kind::Threshold, Kind::Target, Kind::Host, Kind::Exporter, Kind::Job, Kind::Project];
 
-    pub(crate) fn cached(state: &DeclaredState) -> Arc<Self> {
+    /// As [`Self::of`], computed once for all states with the same sources.
+    #[must_use]
+    pub fn cached(state: &DeclaredState) -> Arc<Self> {
         state.cached(&Self::SOURCES, |_| Self::of(state))
     }
 
@@ -211,16 +213,23 @@ impl Thresholds {
         found.filter(|_| rule.is_failed_probe()).map(|(delay, _)| delay.as_str())
     }
 
+    /// The threshold that applies to an alert with these labels.
+    #[must_use]
+    pub fn applying_to(&self, labels: &Labels) -> Option<&Threshold> {
+        let all = self.of_alert(labels.get("alertname")?);
+        all.iter().find(|it| it.matches(labels)).map(|it| &it.spec)
+    }
+
     fn of_alert(&self, name: &str) -> &[Override] {
         self.by_alert.get(name).map_or(&[], Vec::as_slice)
     }
 
     /// A rule's own expression with the number that applies to an alert, and whether that is a threshold's.
     fn for_alert(&self, expression: &str, labels: &Labels) -> Option<(String, bool)> {
-        let all = self.by_alert.get(labels.get("alertname")?)?;
+        self.by_alert.get(labels.get("alertname")?)?;
         let tree = promql::read(expression).ok()?;
         comparison::find(&tree)?;
-        let value = all.iter().find(|it| it.matches(labels)).and_then(|it| it.spec.value);
+        let value = self.applying_to(labels).and_then(|it| it.value);
         let expression = comparison::for_graph(&tree, value, |tree| promql::print(tree).ok())?;
         Some((expression, value.is_some()))
     }

@@ -12,14 +12,16 @@ use watchkeep_model::{
 };
 use watchkeep_notify::{
     Inbound,
-    episodes::table::Episode,
     receipt::{
-        self, Filter,
+        Filter,
         tally::{Fate, Sums, Tally},
+        {self},
     },
-    secret::{self, SecretError},
+    record::{delivery::DeliveryId, episode::Episode},
+    secret::{
+        SecretError, {self},
+    },
     sending::{
-        delivery::DeliveryId,
         push::{Push, PushError, Pushed},
         test_send::{TestAttempt, TestError, TestResult},
     },

@@ -72,7 +72,7 @@ async fn runs_beside(release: &Path, net: &'static str) {
     end_leftovers(dir.path());
 }
 
-fn unpack(release: &Path, dir: &Path) -> PathBuf {
+pub(super) fn unpack(release: &Path, dir: &Path) -> PathBuf {
     let path = dir.join("watchkeep-released");
     needs::installed("zstd");
     // By another process: one that this one has written may be busy for a moment.

@@ -4,6 +4,7 @@
 //! with its passphrase, and what the release itself exported from both. They were made for this.
 
 mod beside;
+mod open_alerts;
 
 use crate::harness::{
     needs,

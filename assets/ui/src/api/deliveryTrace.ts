@@ -30,6 +30,12 @@ export type TraceFinding =
   | "limited"
   | "quiet_hours"
   | "waiting"
+  | "grouping"
+  | "too_short"
+  | "unwatched"
+  | "no_data"
+  | "outside_alertmanager"
+  | "unexplained"
   | "nothing_sent"
   | "sent_forgotten"
   | "changed";

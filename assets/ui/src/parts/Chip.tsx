@@ -72,11 +72,32 @@ const alertStates: Record<AlertPhase, [Tone, TablerIcon]> = {
   inactive: ["ok", IconCircleCheck],
 };
 
-export function AlertStateChip({ state, maintenance }: { state: AlertPhase; maintenance?: unknown }) {
+interface AlertStatus {
+  state: AlertPhase;
+  maintenance?: unknown;
+  no_data?: boolean;
+  end_reason?: string | null;
+}
+
+const otherEnds = ["replaced", "removed", "changed"] as const;
+
+/** The reason of an end that was no recovery. */
+export function otherEnd(reason: string | null | undefined) {
+  return otherEnds.find((other) => other === reason);
+}
+
+export function AlertStateChip({ alert }: { alert: AlertStatus }) {
   const { t } = useTranslation();
-  if (maintenance) return <Chip tone="muted" icon={IconTool} text={t("alerts.maintenance")} />;
-  const [tone, icon] = alertStates[state];
-  return <Chip tone={tone} icon={icon} text={t(`alerts.state.${state}`)} />;
+  if (alert.maintenance) return <Chip tone="muted" icon={IconTool} text={t("alerts.maintenance")} />;
+  if (alert.no_data && alert.state === "firing") {
+    return (
+      <Chip tone="unknown" icon={IconQuestionMark} text={t("health.unknown")} title={t("alerts.no_data")} />
+    );
+  }
+  const end = otherEnd(alert.end_reason);
+  if (end) return <Chip tone="muted" icon={IconTag} text={t(`alerts.end.${end}`)} />;
+  const [tone, icon] = alertStates[alert.state];
+  return <Chip tone={tone} icon={icon} text={t(`alerts.state.${alert.state}`)} />;
 }
 
 const healths: Record<Health, [Tone, TablerIcon]> = {

@@ -8,8 +8,7 @@ use watchkeep_channel::message::Item;
 use watchkeep_model::{Kind, UnixMs, fingerprint::Fingerprint};
 use watchkeep_notify::{
     content::link::{PURPOSE, Signer, Ticket},
-    people::handling,
-    sending::delivery::DeliveryId,
+    record::{delivery::DeliveryId, handling},
 };
 use watchkeep_web::testing::site::*;
 

@@ -5,7 +5,7 @@ use crate::testing::site;
 use crate::tests::*;
 use serde_json::json;
 use watchkeep_model::{Kind, UnixMs, fingerprint::Fingerprint};
-use watchkeep_notify::people::handling;
+use watchkeep_notify::record::handling;
 use watchkeep_web::testing::site::*;
 
 /// Of an alert that fires.

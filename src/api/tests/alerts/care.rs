@@ -104,7 +104,7 @@ async fn an_alert_says_that_somebody_has_silenced_it() {
     let deps = site.front.deps().unwrap();
     let said = |alert: &str| {
         let care =
-            watchkeep_notify::people::handling::read(&deps.store, alert.parse().unwrap()).unwrap();
+            watchkeep_notify::record::handling::read(&deps.store, alert.parse().unwrap()).unwrap();
         care.map(|(_, care)| (care.done[0].by.id.clone(), care.done[0].text.clone()))
     };
     let text = "Silenced until 2999-01-01 00:00 UTC: a new disk".to_owned();
@@ -127,7 +127,7 @@ async fn that_several_alerts_are_silenced_is_one_write() {
     let deps = site.front.deps().unwrap();
     let written = [SHOP, BANK].map(|alert| {
         let care =
-            watchkeep_notify::people::handling::read(&deps.store, alert.parse().unwrap()).unwrap();
+            watchkeep_notify::record::handling::read(&deps.store, alert.parse().unwrap()).unwrap();
         care.map(|(revision, care)| (revision, care.done.len()))
     });
     assert!(written[0].is_some_and(|(_, n)| n == 1), "{written:?}");
@@ -169,7 +169,7 @@ async fn what_fires_anew_is_nobodys_and_what_is_over_can_only_be_commented() {
     let fingerprint = SHOP.parse().unwrap();
     let later = watchkeep_model::UnixMs::parse(&later).unwrap();
     let holder =
-        watchkeep_notify::people::handling::holder(&deps.store, fingerprint, later).unwrap();
+        watchkeep_notify::record::handling::holder(&deps.store, fingerprint, later).unwrap();
     assert_eq!(holder, None);
     // Remembered as over.
     let past = "00000000000000f9";

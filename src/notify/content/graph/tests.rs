@@ -79,6 +79,7 @@ impl Prometheus for Hangs {
         let replica = |n| Replica {
             node: watchkeep_model::NodeId(n),
             component: "prometheus",
+            has_caught_up: true,
             ready_since: Some(UnixMs(0)),
         };
         (1..=3).map(replica).collect()

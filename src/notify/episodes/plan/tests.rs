@@ -1,46 +1,59 @@
 use super::*;
-use crate::{intake::payload::parse, testing::body};
+use crate::{
+    episodes::submission::{Doubt, NotifiedLocally, Webhook, split},
+    intake::payload::parse,
+    testing::{body, round},
+};
 use proptest::prelude::*;
-use watchkeep_model::NodeId;
+use std::collections::BTreeSet;
+use watchkeep_model::{NodeId, fixture::Declared};
+use watchkeep_observe::rules::{round::Status as TableStatus, snapshot::Coverage};
+
+mod own;
 
 const LIMITS: Limits = Limits { late_ms: 90_000, idle_ms: 30_000_000 };
 
-/// One receiver after another is told over the same book.
+/// Plans one webhook after the other over the same episodes.
 struct Rehearsal {
-    book: EpisodeTable,
-    next: u128,
+    book: EpisodeBatch,
+    state: DeclaredState,
     told: BTreeSet<NotifiedLocally>,
     ways: Vec<Destination>,
+    table: Table,
     doubt: Option<Doubt>,
-    /// Nodes whose replica answers, and whether it fires `X`.
-    fires: Vec<(NodeId, bool)>,
-    waiting: usize,
+    is_retry: bool,
+    is_suppressed: bool,
+    /// Of the last webhook.
+    n_held: usize,
 }
 
 impl Rehearsal {
     fn new(channels: &[(&str, bool)]) -> Self {
-        let way = |(channel, send_resolved): &(&str, bool)| Destination {
+        let destination = |(channel, send_resolved): &(&str, bool)| Destination {
             channel: (*channel).to_owned(),
             kind: "webhook".to_owned(),
             send_resolved: *send_resolved,
             ..Destination::default()
         };
-        let ways = channels.iter().map(way).collect();
+        let mut declared = Declared::new();
+        declared.members(3);
         Self {
-            book: EpisodeTable::default(),
-            next: 0,
+            book: EpisodeBatch::default(),
+            state: DeclaredState::clone(&declared.state()),
             told: BTreeSet::new(),
-            ways,
+            ways: channels.iter().map(destination).collect(),
+            table: Table::default(),
             doubt: None,
-            fires: Vec::new(),
-            waiting: 0,
+            is_retry: false,
+            is_suppressed: false,
+            n_held: 0,
         }
     }
 
-    /// By channel `a`, while there was no quorum.
-    fn spool_told(&mut self, status: Status) {
-        let (channel, to) = ("a".to_owned(), String::new());
-        self.told = [NotifiedLocally { channel, to, status }].into();
+    /// Over channel `a`, while there was no quorum.
+    fn spool_sent(&mut self, statuses: &[Status]) {
+        let sent = |&status| NotifiedLocally { channel: "a".to_owned(), to: String::new(), status };
+        self.told = statuses.iter().map(sent).collect();
     }
 
     fn post(
@@ -49,28 +62,18 @@ impl Rehearsal {
         webhook: &Webhook,
         at: u64,
     ) -> Vec<(NotificationKind, String, usize)> {
-        let x = fingerprint("X");
-        let fires = |fires: bool| fires.then_some((x, UnixMs(0))).into_iter().collect();
-        let replicas = self.fires.iter().map(|(node, yes)| (*node, fires(*yes))).collect();
-        let question = PlanInput {
-            receiver,
-            webhook,
-            received: UnixMs(at),
-            ways: &self.ways,
-            told: &self.told,
+        let submission = split(receiver, webhook.clone(), UnixMs(at)).remove(0);
+        let input = PlanInput {
+            submission: &Submission { told: self.told.clone(), doubt: self.doubt, ..submission },
+            state: &self.state,
+            authority: Authority::Table { table: &self.table, is_retry: self.is_retry },
+            destinations: &self.ways,
             limits: LIMITS,
             is_repeat_due: &|_, since_ms| since_ms >= 14_400_000,
-            doubt: self.doubt,
-            memory: None,
-            has_waited: false,
-            sight: Some(&ReplicaAlerts { replicas, ..ReplicaAlerts::default() }),
+            is_suppressed: &|_| self.is_suppressed,
         };
-        let next = &mut self.next;
-        let plan = plan(question, &mut self.book, &mut || {
-            *next += 1;
-            DeliveryId(*next)
-        });
-        self.waiting = plan.waiting.len();
+        let plan = plan(input, &mut self.book);
+        self.n_held = plan.held.len();
         let all = plan.deliveries.into_iter().chain(plan.unreachable);
         all.map(|delivery| (delivery.about, delivery.channel, delivery.items.len())).collect()
     }
@@ -86,7 +89,7 @@ fn webhook(alerts: &[(&str, &str)], reason: &str) -> Webhook {
     for alert in &mut webhook.alerts {
         alert.starts_at = UnixMs(10_000);
         alert.ends_at = alert.ends_at.map(|_| UnixMs(60_000));
-        alert.generator_url = "http://10.0.0.3:8420/prometheus/graph?g0.expr=up".to_owned();
+        alert.generator_url = "http://elsewhere/prometheus/graph?g0.expr=up".to_owned();
     }
     webhook
 }
@@ -187,90 +190,6 @@ fn alert_is_repeated_after_its_interval_whatever_alertmanager_has_to_say_in_betw
     );
     // The other Alertmanagers say it too.
     assert_eq!(rehearsal.post("ops", &firing(&["Y"], ""), 14_413_000), []);
-}
-
-const CUT: NodeId = NodeId(3);
-
-#[test]
-fn what_only_a_node_saw_that_was_cut_off_is_kept_and_not_told() {
-    let mut rehearsal = Rehearsal::new(&[("a", true)]);
-    rehearsal.fires = vec![(NodeId(1), false), (CUT, true)];
-    rehearsal.doubt = Some(Doubt { node: CUT, for_ms: 1, gap_ms: 0 });
-    let firing = webhook(&[("X", "firing")], "");
-    assert_eq!((rehearsal.post("ops", &firing, 11_000), rehearsal.waiting), (vec![], 1));
-    rehearsal.fires = vec![(NodeId(1), false), (CUT, false)];
-    rehearsal.doubt = Some(Doubt { node: CUT, for_ms: 0, gap_ms: 0 });
-    assert_eq!((rehearsal.post("ops", &firing, 12_000), rehearsal.waiting), (vec![], 0));
-    let episode = rehearsal.book.latest(fingerprint("X")).unwrap();
-    assert!(episode.span.ends_at.is_some() && episode.told.is_empty());
-    // The next time it is real, and everybody sees it.
-    rehearsal.doubt = None;
-    let mut again = firing.clone();
-    again.alerts[0].starts_at = UnixMs(20_000);
-    assert_eq!(rehearsal.post("ops", &again, 21_000), [(NotificationKind::Firing, "a".into(), 1)]);
-}
-
-#[test]
-fn whom_a_node_told_that_was_cut_off_learns_that_it_was_nothing_and_nobody_else() {
-    let mut rehearsal = Rehearsal::new(&[("a", true), ("b", true)]);
-    rehearsal.fires = vec![(NodeId(1), false), (CUT, false)];
-    rehearsal.doubt = Some(Doubt { node: CUT, for_ms: 0, gap_ms: 0 });
-    rehearsal.spool_told(Status::Firing);
-    let firing = webhook(&[("X", "firing")], "");
-    assert_eq!(
-        rehearsal.post("ops", &firing, 11_000),
-        [(NotificationKind::Resolved, "a".into(), 1)]
-    );
-}
-
-#[test]
-fn whom_a_node_told_of_both_ends_hears_nothing_more_however_long_the_beginning_waits() {
-    let mut rehearsal = Rehearsal::new(&[("a", true), ("b", true)]);
-    rehearsal.fires = vec![(NodeId(1), false), (CUT, false)];
-    rehearsal.doubt = Some(Doubt { node: CUT, for_ms: 0, gap_ms: 0 });
-    rehearsal.spool_told(Status::Resolved);
-    assert_eq!(rehearsal.post("ops", &webhook(&[("X", "resolved")], ""), 61_000), []);
-    rehearsal.spool_told(Status::Firing);
-    let much_later = 61_000 + 2 * LIMITS.late_ms;
-    assert_eq!(rehearsal.post("ops", &webhook(&[("X", "firing")], ""), much_later), []);
-}
-
-#[test]
-fn end_that_looks_like_an_echo_of_the_last_one_counts_if_nobody_fires_the_alert() {
-    let mut rehearsal = Rehearsal::new(&[("a", true)]);
-    let (firing, resolved) = (webhook(&[("X", "firing")], ""), webhook(&[("X", "resolved")], ""));
-    let over = [(NotificationKind::Resolved, "a".into(), 1)];
-    rehearsal.post("ops", &firing, 11_000);
-    assert_eq!(rehearsal.post("ops", &resolved, 61_000), over);
-    let mut again = firing.clone();
-    again.alerts[0].starts_at = UnixMs(65_000);
-    assert_eq!(rehearsal.post("ops", &again, 66_000), [(NotificationKind::Firing, "a".into(), 1)]);
-    // Alertmanager has joined both into one that began with the first.
-    let mut joined = resolved.clone();
-    joined.alerts[0].ends_at = Some(UnixMs(75_000));
-    rehearsal.fires = vec![(NodeId(1), true)];
-    assert_eq!(rehearsal.post("ops", &joined, 76_000), []);
-    rehearsal.fires = vec![(NodeId(1), false)];
-    assert_eq!(rehearsal.post("ops", &joined, 77_000), over);
-}
-
-#[test]
-fn end_waits_for_the_last_replica_and_whom_the_spool_told_of_it_learns_that_it_goes_on() {
-    let mut rehearsal = Rehearsal::new(&[("a", true), ("b", true)]);
-    let (firing, resolved) = (webhook(&[("X", "firing")], ""), webhook(&[("X", "resolved")], ""));
-    assert_eq!(rehearsal.post("ops", &firing, 11_000).len(), 2);
-    rehearsal.fires = vec![(NodeId(1), true), (CUT, false)];
-    assert_eq!((rehearsal.post("ops", &resolved, 61_000), rehearsal.waiting), (vec![], 1));
-    rehearsal.spool_told(Status::Resolved);
-    assert_eq!(
-        rehearsal.post("ops", &resolved, 62_000),
-        [(NotificationKind::Repeat, "a".into(), 1)]
-    );
-    rehearsal.told.clear();
-    rehearsal.fires = vec![(CUT, false)];
-    let over =
-        [(NotificationKind::Resolved, "a".into(), 1), (NotificationKind::Resolved, "b".into(), 1)];
-    assert_eq!(rehearsal.post("ops", &resolved, 63_000), over);
 }
 
 #[test]

@@ -58,7 +58,7 @@ async fn what_another_message_tells_before_it_is_tried_shows_no_attempt() {
 #[test]
 fn an_attempt_that_nobody_ended_is_uncertain_once_its_message_is() {
     let mut delivery =
-        crate::sending::destination::Destination::default().delivery("ops", Vec::new(), at(1));
+        crate::audience::destination::Destination::default().delivery("ops", Vec::new(), at(1));
     delivery.begin(at(1), NodeId(1), 1);
     let receipt = ended(Receipt::of(&delivery, &[], State::Merged, String::new()));
     let outcome = receipt.attempts[0].outcome.as_ref().unwrap();

@@ -1,15 +1,16 @@
 use super::*;
 use crate::{
     cluster::Cluster,
-    episodes::rules::Span,
     intake::payload::parse,
     receipt::{Receipt, State},
+    record::episode::Span,
     sending::related_deliveries::{FailoverGuard, PassingOn},
     testing::{Memory, Shared, body},
 };
 use serde_json::json;
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 use watchkeep_base::clock::now;
+use watchkeep_model::Kind;
 use watchkeep_model::fixture::Declared;
 use watchkeep_store::command::{Change, Space};
 
@@ -30,7 +31,7 @@ fn firing(names: &[&str]) -> Vec<Episode> {
         let seen_at = starts_at;
         let span =
             Span { number: 1, starts_at, ends_at: None, floor: None, closed_at: None, seen_at };
-        Episode { v: 1, span, alert, told: BTreeMap::new(), people: BTreeMap::new() }
+        Episode::new(span, alert)
     };
     alerts.map(episode).collect()
 }

@@ -1,13 +1,16 @@
 //! What of a lane goes next: a message, or a digest of several.
 
 use super::{Entry, Lane, LaneKey, Queue, Task};
-use crate::people::admins::ADMINS;
-use crate::sending::{
-    delivery::{Delivery, DeliveryId},
-    schedule::{Tuning, is_followed},
+use crate::{
+    audience::admins::ADMINS,
+    record::delivery::{Delivery, DeliveryId},
+    sending::schedule::{Tuning, is_followed},
 };
 use watchkeep_channel::{
-    self as channel, alert::Status, message::MAX_ITEMS, rate_limit::RateLimit,
+    alert::Status,
+    message::MAX_ITEMS,
+    rate_limit::RateLimit,
+    {self as channel},
 };
 use watchkeep_model::UnixMs;
 

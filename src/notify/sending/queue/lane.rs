@@ -1,7 +1,7 @@
 //! One lane: what waits, or is being sent, to a channel, or to one of its recipients.
 
 use super::budget::BudgetKey;
-use crate::sending::delivery::{Delivery, DeliveryId};
+use crate::record::delivery::{Delivery, DeliveryId};
 use std::collections::{BTreeSet, HashSet};
 use watchkeep_channel::message::Item;
 use watchkeep_model::UnixMs;

@@ -3,7 +3,7 @@
 mod rate_limited;
 
 use super::*;
-use crate::people::recipients::InPerson;
+use crate::record::person::InPerson;
 use watchkeep_channel::{alert::Fingerprint, message::NotificationKind, outcome::Outcome};
 use watchkeep_model::NodeId;
 

@@ -1,10 +1,61 @@
 //! When alerts fired: each firing with its beginning and its end, put together from the transitions.
 
-use super::{AlertLog, Filter, STRIDE};
-use crate::rules::observed::State;
-use std::collections::BTreeMap;
-use watchkeep_model::{UnixMs, fingerprint::Fingerprint, label::Labels};
-use watchkeep_store::StoreError;
+use super::{
+    AlertLog, Filter, STRIDE,
+    key::{after, state_key},
+    row::{decode, entry},
+};
+use crate::rules::{observed::State, track::TrackedAlert};
+use bytes::Bytes;
+use std::collections::{BTreeMap, BTreeSet};
+use watchkeep_model::{
+    Revision, UnixMs, fingerprint::Fingerprint, firing::EndReason, label::Labels,
+};
+use watchkeep_store::{StoreError, command::Space};
+
+/// The end of a firing.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct End {
+    pub at: UnixMs,
+    /// `None` in the history of 0.3.0 and earlier.
+    pub reason: Option<EndReason>,
+}
+
+/// The table's row of one alert. `read` is [`watchkeep_store::Store::row`].
+///
+/// # Errors
+/// Those of `read`.
+pub fn tracked(
+    read: impl FnOnce(Space, &[u8]) -> Result<Option<(Revision, Bytes)>, StoreError>,
+    fingerprint: Fingerprint,
+) -> Result<Option<TrackedAlert>, StoreError> {
+    Ok(read(Space::AlertState, &state_key(fingerprint))?.and_then(|(_, row)| decode(&row)))
+}
+
+/// The latest end of each of `alerts`, back to `since`. `read` is [`watchkeep_store::Store::rows`].
+///
+/// # Errors
+/// Those of `read`.
+pub fn last_ends(
+    read: impl Fn(Space, &[u8], usize) -> Result<Vec<(Bytes, Revision, Bytes)>, StoreError>,
+    alerts: &BTreeSet<Fingerprint>,
+    since: UnixMs,
+) -> Result<BTreeMap<Fingerprint, End>, StoreError> {
+    let (mut ends, mut start) = (BTreeMap::new(), Vec::new());
+    loop {
+        let rows = read(Space::AlertLog, &start, STRIDE)?;
+        let Some((last, ..)) = rows.last() else { return Ok(ends) };
+        start = after(last);
+        for it in rows.iter().filter_map(|(key, _, row)| Some(entry(key, row)?.transition)) {
+            if it.at < since || ends.len() == alerts.len() {
+                return Ok(ends);
+            }
+            if it.to == State::Resolved && alerts.contains(&it.fingerprint) {
+                ends.entry(it.fingerprint).or_insert(End { at: it.at, reason: it.reason });
+            }
+        }
+    }
+}
 
 /// An alert from when it began to fire until it did no more.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use crate::rules::{
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use watchkeep_model::{fingerprint::Fingerprint, label::Labels};
+use watchkeep_model::{fingerprint::Fingerprint, firing::EndReason, label::Labels};
 use watchkeep_store::command::{Change, Space};
 
 /// Labels that are longer as JSON are cut to the usual ones.
@@ -23,6 +23,9 @@ pub(super) struct Row {
     to: State,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     value: Option<f64>,
+    /// Older nodes ignore it. Level 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    reason: Option<EndReason>,
 }
 
 impl Row {
@@ -34,6 +37,7 @@ impl Row {
             from: transition.from,
             to: transition.to,
             value: transition.value,
+            reason: transition.reason,
         }
     }
 }
@@ -57,8 +61,8 @@ fn cut(labels: &Labels) -> Labels {
 pub(super) fn entry(key: &[u8], value: &[u8]) -> Option<Entry> {
     let id = EntryId::of_key(key)?;
     let row: Row = decode(value)?;
-    let Row { fingerprint, group, labels, from, to, value } = row;
-    let transition = Transition { at: id.at, fingerprint, group, labels, from, to, value };
+    let Row { fingerprint, group, labels, from, to, value, reason } = row;
+    let transition = Transition { at: id.at, fingerprint, group, labels, from, to, value, reason };
     Some(Entry { id, transition })
 }
 

@@ -16,7 +16,7 @@ fn transition(n: u64, alert: &str, from: State, to: State) -> Transition {
     .into();
     let fingerprint = Fingerprint::of(&labels);
     let (at, group) = (UnixMs(T0 + n * 1000), "g".to_owned());
-    Transition { at, fingerprint, group, labels, from, to, value: Some(2.5) }
+    Transition { at, fingerprint, group, labels, from, to, value: Some(2.5), reason: None }
 }
 
 async fn write(log: &AlertLog, draft: Draft) -> Result<(), WriteError> {
@@ -35,7 +35,7 @@ async fn write(log: &AlertLog, draft: Draft) -> Result<(), WriteError> {
 
 async fn note(log: &AlertLog, transitions: &[Transition]) {
     let book = log.load().unwrap();
-    let (_, draft) = log.draft(&book, transitions, UnixMs(T0)).unwrap();
+    let (_, draft) = log.draft(book.clone(), transitions, &[], UnixMs(T0)).unwrap();
     write(log, draft).await.unwrap();
 }
 
@@ -144,8 +144,8 @@ async fn of_two_nodes_that_believe_to_lead_one_writes_and_the_other_is_told() {
     let dir = tempfile::tempdir().unwrap();
     let log = AlertLog::new(testing::single(dir.path()).await);
     let book = log.load().unwrap();
-    let (_, mine) = log.draft(&book, &life("Down", 0), UnixMs(T0)).unwrap();
-    let (_, theirs) = log.draft(&book, &life("Down", 0), UnixMs(T0)).unwrap();
+    let (_, mine) = log.draft(book.clone(), &life("Down", 0), &[], UnixMs(T0)).unwrap();
+    let (_, theirs) = log.draft(book.clone(), &life("Down", 0), &[], UnixMs(T0)).unwrap();
     write(&log, mine).await.unwrap();
     assert!(matches!(write(&log, theirs).await, Err(WriteError::Precondition(_))));
     assert_eq!(log.page(&Filter::default(), None, 100).unwrap().0.len(), 3);
@@ -157,12 +157,12 @@ async fn what_is_too_old_goes_and_the_rest_stays() {
     let log = AlertLog::new(testing::single(dir.path()).await);
     note(&log, &life("Old", 0)).await;
     note(&log, &life("New", 100)).await;
-    let book = log.load().unwrap();
-    assert!(log.sweep(&book, UnixMs(T0 + KEEP_MS - 1)).unwrap().is_none());
+    let mut book = log.load().unwrap();
+    assert!(log.sweep(&mut book, UnixMs(T0 + KEEP_MS - 1)).unwrap().is_none());
     let now = UnixMs(T0 + KEEP_MS + 60_000);
-    let (next, draft) = log.sweep(&book, now).unwrap().unwrap();
+    let draft = log.sweep(&mut book, now).unwrap().unwrap();
     write(&log, draft).await.unwrap();
-    assert_eq!(next.head.entries, 3);
+    assert_eq!(book.head.entries, 3);
     let left = log.page(&Filter::default(), None, 100).unwrap().0;
     assert!(left.iter().all(|entry| entry.transition.labels["alertname"] == "New"));
     assert_eq!(left.len(), 3);

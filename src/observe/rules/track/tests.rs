@@ -1,15 +1,20 @@
 //! Looks in order, and the transitions they bring.
 
 use super::*;
-use crate::rules::SeenGroup;
+use crate::{
+    prometheus::Replica,
+    rules::{SeenGroup, SeenRules, definitions::Definitions, snapshot::Gaps},
+};
 use proptest::prelude::*;
-use watchkeep_model::NodeId;
+use watchkeep_model::{NodeId, fixture};
+
+mod ends;
 
 /// Evaluations every 10 s; the clock is in seconds.
 const INTERVAL: u64 = 10;
 
 fn labels() -> Labels {
-    [("alertname".to_owned(), "A".to_owned()), ("instance".to_owned(), "i".to_owned())].into()
+    [("alertname".to_owned(), "A".to_owned())].into()
 }
 
 fn at(seconds: u64) -> UnixMs {
@@ -22,12 +27,20 @@ struct Watched {
     for_s: u64,
     last: u64,
     ready_since: u64,
+    has_caught_up: bool,
     log: Vec<String>,
 }
 
 impl Watched {
     fn new(for_s: u64) -> Self {
-        Self { known: Active::new(), for_s, last: 0, ready_since: 1, log: Vec::new() }
+        Self {
+            known: Active::new(),
+            for_s,
+            last: 0,
+            ready_since: 1,
+            has_caught_up: true,
+            log: Vec::new(),
+        }
     }
 
     /// At `now` the alert is seen as `state` since `active`, if at all.
@@ -56,20 +69,30 @@ impl Watched {
         let group = SeenGroup { interval_ms: INTERVAL * 1000, rules: vec![rule] };
         let groups = [("g".to_owned(), group)].into();
         let rules = SeenRules { groups, answered: vec![NodeId(1)] };
-        let look = Observation {
-            seen: &seen,
-            watched: at(self.last),
-            now: at(now),
-            oldest_replica: Some(at(self.ready_since)),
+        let replica = Replica {
+            node: NodeId(1),
+            component: "prometheus",
+            ready_since: Some(at(self.ready_since)),
+            has_caught_up: self.has_caught_up,
         };
-        let found = transitions(&self.known, &look, &rules);
-        assert!(found.is_empty() || !moved(&self.known, &look).is_empty(), "{found:?} unasked");
+        let responses = vec![(replica, Some(seen))];
+        let snapshot = &Snapshot::new(at(now), &["prometheus"], responses, &mut Gaps::default());
+        let (state, watched) = (fixture::empty(), at(self.last));
+        let replicas = &[ReplicaRules { replica, rules, targets: BTreeMap::new() }];
+        let definitions = &Definitions::new(&state);
+        let evidence = Evidence { snapshot, replicas, definitions, watched, now: at(now) };
+        let found = changes(&self.known, &evidence, false);
+        let found: Vec<_> = found.into_iter().flat_map(|it| it.transitions).collect();
+        let is_read = !needed_rules(&self.known, snapshot, watched).is_empty();
+        assert!(found.is_empty() || is_read, "{found:?} without reading a rule");
         for transition in found {
             apply(&mut self.known, &transition);
             let (from, to) = (transition.from.as_str(), transition.to.as_str());
             self.log.push(format!("{} {from}>{to}", transition.at.0 / 1000));
         }
-        self.last = now;
+        if self.has_caught_up {
+            self.last = now;
+        }
         self
     }
 }
@@ -113,15 +136,13 @@ fn a_prometheus_that_just_started_does_not_resolve_what_fired() {
     let mut rule = Watched::new(10);
     rule.look(101, None).look(112, Some((FIRING, 90)));
     rule.log.clear();
-    rule.ready_since = 120;
-    rule.look(121, None).look(131, Some((PENDING, 130))).look(141, Some((PENDING, 130)));
-    rule.look(151, Some((FIRING, 130)));
+    (rule.ready_since, rule.has_caught_up) = (120, false);
+    rule.look(121, None).look(131, Some((PENDING, 130)));
+    rule.has_caught_up = true;
+    rule.look(141, Some((PENDING, 130))).look(151, Some((FIRING, 130)));
     assert!(rule.log.is_empty(), "{:?}", rule.log);
-    // But when it is gone for good, it is told once the replica has run for a while.
-    rule.look(161, None).look(169, None);
-    assert!(rule.log.is_empty(), "{:?}", rule.log);
-    rule.look(171, None);
-    assert_eq!(rule.log, ["170 firing>resolved"]);
+    rule.look(161, None);
+    assert_eq!(rule.log, ["160 firing>resolved"]);
 }
 
 #[test]
@@ -130,7 +151,7 @@ fn what_ended_and_began_again_while_nobody_watched_is_two_firings() {
     rule.look(101, None).look(112, Some((FIRING, 90)));
     rule.log.clear();
     rule.look(500, Some((FIRING, 400)));
-    assert_eq!(rule.log, ["400 firing>resolved", "400 inactive>pending", "410 pending>firing"]);
+    assert_eq!(rule.log, ["390 firing>resolved", "400 inactive>pending", "410 pending>firing"]);
 }
 
 #[test]
@@ -160,17 +181,6 @@ fn a_firing_is_not_from_before_its_condition_held() {
     rule.look(1001, None).look(1030, None).look(1035, Some((FIRING, 1035)));
     rule.look(1062, Some((FIRING, 1062))).look(1063, None).look(1064, Some((FIRING, 1064)));
     assert_eq!(rule.log.last().map(String::as_str), Some("1064 inactive>firing"), "{:?}", rule.log);
-}
-
-#[test]
-fn a_rule_that_is_deleted_ends_its_alerts() {
-    let mut rule = Watched::new(0);
-    rule.look(101, None).look(112, Some((FIRING, 110)));
-    let (seen, rules) = (BTreeMap::new(), SeenRules::default());
-    let look =
-        Observation { seen: &seen, watched: at(112), now: at(200), oldest_replica: Some(at(1)) };
-    let found = transitions(&rule.known, &look, &rules);
-    assert_eq!((found.len(), found[0].to, found[0].at), (1, State::Resolved, at(200)));
 }
 
 proptest! {

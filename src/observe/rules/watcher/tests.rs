@@ -1,10 +1,7 @@
 //! The watcher over a real store and replicas that answer what a test says.
 
 use super::*;
-use crate::{
-    prometheus::{QueryRequest, Replica},
-    rules::{Filter, State},
-};
+use crate::rules::{Filter, State};
 use bytes::Bytes;
 use futures_util::{FutureExt as _, future::BoxFuture};
 use serde_json::{Value, json};
@@ -12,6 +9,7 @@ use std::sync::{
     Mutex,
     atomic::{AtomicBool, Ordering},
 };
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::label::Labels;
 use watchkeep_store::{command::Change, testing};
 
@@ -41,6 +39,7 @@ impl Prometheus for Says {
             node: NodeId(node),
             component: "prometheus",
             ready_since: Some(UnixMs(1)),
+            has_caught_up: true,
         };
         [1, 2].map(replica).to_vec()
     }
@@ -83,15 +82,16 @@ struct Stage {
     _dir: tempfile::TempDir,
     says: Arc<Says>,
     watcher: Watcher,
-    book: Option<LogState>,
+    term: Term,
 }
 
 async fn stage() -> Stage {
     let dir = tempfile::tempdir().unwrap();
     let store = testing::single(dir.path()).await;
     let says = Arc::new(Says::default());
-    let watcher = Watcher { node: NodeId(1), store, prometheus: says.clone() };
-    Stage { _dir: dir, says, watcher, book: None }
+    let watcher =
+        Watcher { node: NodeId(1), store, prometheus: says.clone(), rounds: Rounds::default() };
+    Stage { _dir: dir, says, watcher, term: Term::default() }
 }
 
 impl Stage {
@@ -108,27 +108,17 @@ impl Stage {
             preconditions: condition,
             changes: vec![change],
         };
-        self.watcher.store.write(command, WRITE_DEADLINE).await.unwrap();
+        self.watcher.store.write(command, TIMEOUT).await.unwrap();
     }
 
-    async fn look(&mut self) -> bool {
-        self.watcher.look(&mut self.book).await.unwrap()
+    async fn look(&mut self) {
+        self.watcher.round(&mut self.term).await.unwrap();
     }
 
     fn told(&self) -> Vec<&'static str> {
         let page = self.watcher.log().page(&Filter::default(), None, 100).unwrap();
         page.0.iter().rev().map(|entry| entry.transition.to.as_str()).collect()
     }
-}
-
-#[tokio::test]
-async fn nothing_is_asked_while_there_are_no_alerting_rules() {
-    let mut stage = stage().await;
-    assert!(!stage.look().await);
-    assert!(stage.says.asked.lock().unwrap().is_empty());
-    stage.declare().await;
-    assert!(stage.look().await);
-    assert_eq!(stage.says.asked.lock().unwrap().len(), 2);
 }
 
 #[tokio::test]
@@ -157,7 +147,7 @@ async fn a_new_leader_goes_on_where_the_old_one_stopped() {
     let since = now_unix_ms() - 30_000;
     stage.says.set(Some(("firing", since)));
     stage.look().await;
-    let of_the_old_leader = stage.book.take();
+    let of_the_old_leader = std::mem::take(&mut stage.term);
     stage.look().await;
     assert_eq!(stage.told(), ["pending", "firing"]);
     // The alert clears; the new leader writes that, and the old one, which does not know that it
@@ -165,8 +155,8 @@ async fn a_new_leader_goes_on_where_the_old_one_stopped() {
     stage.says.set(None);
     stage.look().await;
     let mut stale = of_the_old_leader;
-    let refused = stage.watcher.look(&mut stale).await.unwrap_err();
-    assert!(matches!(refused, LookError::Write(WriteError::Precondition(_))), "{refused}");
+    let refused = stage.watcher.round(&mut stale).await.unwrap_err();
+    assert!(matches!(refused, RoundError::Write(WriteError::Precondition(_))), "{refused}");
     assert_eq!(stage.told(), ["pending", "firing", "resolved"]);
     let page = stage.watcher.log().page(&Filter::default(), None, 1).unwrap().0;
     assert_eq!((page[0].transition.from, page[0].transition.to), (State::Firing, State::Resolved));
@@ -194,9 +184,12 @@ async fn an_alert_that_came_and_went_while_nobody_watched_is_written_by_the_next
             from,
             to,
             value: None,
+            reason: None,
         };
-        let draft = stage.watcher.log().draft(&book, &[transition], UnixMs(at(80))).unwrap();
-        book = stage.watcher.commit(draft.0, draft.1).await.unwrap();
+        let (next, draft) =
+            stage.watcher.log().draft(book, &[transition], &[], UnixMs(at(80))).unwrap();
+        book = next;
+        stage.watcher.commit(&mut book, draft).await.unwrap();
     }
     *stage.says.past.lock().unwrap() = vec![
         ("firing", at(100), at(91)),
@@ -217,7 +210,7 @@ async fn an_alert_that_came_and_went_while_nobody_watched_is_written_by_the_next
     let fired = stage.watcher.log().fired(UnixMs(now), 1).unwrap();
     assert_eq!(fired[&("g".to_owned(), "Down".to_owned())].times, 2);
     // Whoever leads next finds the same past and adds nothing.
-    stage.book = None;
+    stage.term = Term::default();
     stage.look().await;
     assert_eq!(stage.told(), whole);
 }

@@ -75,7 +75,7 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
             <SeverityChip severity={alert.severity} />
           </td>
           <td data-wide>
-            <AlertStateChip state={alert.state} maintenance={alert.maintenance} />
+            <AlertStateChip alert={alert} />
             <Holder alert={alert} />
           </td>
         </>
@@ -99,7 +99,7 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
         {narrow ? (
           <span className={`${cells.sub} ${style.facts}`} data-wrap>
             <SeverityChip severity={alert.severity} />{" "}
-            {alert.state === "firing" ? null : <AlertStateChip state={alert.state} />}{" "}
+            {alert.state === "firing" && !alert.no_data ? null : <AlertStateChip alert={alert} />}{" "}
             {summary.includes(subject) ? null : `${subject} · `}
             <Ago at={alert.starts_at} />
             <Holder alert={alert} />

@@ -69,7 +69,7 @@ function Details({ alert: one }: { alert: Alert }) {
     <>
       <div className={style.chips}>
         <SeverityChip severity={one.severity} />
-        <AlertStateChip state={one.state} maintenance={one.maintenance} />
+        <AlertStateChip alert={one} />
         <Text span size="sm" c="dimmed">
           <Ago
             at={over ? one.updated_at : one.starts_at}

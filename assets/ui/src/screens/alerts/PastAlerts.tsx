@@ -11,7 +11,7 @@ import type { Transition } from "../../api/types";
 import { intervalOf, usualRanges, written } from "../../app/timeRange";
 import { useScope } from "../../app/useScope";
 import { Card } from "../../parts/Card";
-import { SeverityChip } from "../../parts/Chip";
+import { AlertStateChip, SeverityChip } from "../../parts/Chip";
 import { distinguishingLabels } from "../../parts/distinguishingLabels";
 import { Empty } from "../../parts/Empty";
 import { TimeRange } from "../../parts/graphs/TimeRange";
@@ -133,7 +133,7 @@ export function PastAlerts() {
 
 function Row({ over, apart }: { over: Transition; apart: readonly string[] }) {
   const { i18n } = useTranslation();
-  const { started, at, handled_by } = over;
+  const { started, at, handled_by, end_reason } = over;
   const lasted = started ? duration((Date.parse(at) - Date.parse(started)) / 1000, i18n.language) : "–";
   return (
     <tr>
@@ -148,7 +148,10 @@ function Row({ over, apart }: { over: Transition; apart: readonly string[] }) {
           className={cells.link}
         >
           {over.alert}
-        </Link>
+        </Link>{" "}
+        {end_reason && end_reason !== "recovered" ? (
+          <AlertStateChip alert={{ state: "resolved", end_reason }} />
+        ) : null}
         <span className={cells.sub}>{subjectOf(over)}</span>
       </td>
       <td data-wide>

@@ -10,6 +10,7 @@ import {
   IconInbox,
   IconMessage,
   IconSend,
+  IconTag,
   IconUserCheck,
   IconUserMinus,
   IconUserOff,
@@ -20,6 +21,7 @@ import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import type { Alert, TimelineEntry, TimelineEvent } from "../../api/types";
 import { Ago } from "../../parts/Ago";
+import { otherEnd } from "../../parts/Chip";
 import { humanNumber } from "../../parts/number";
 import { answerWords, receiverWords } from "../../parts/receipt";
 import style from "./Alerts.module.css";
@@ -66,6 +68,8 @@ export function Receipts({ alert }: { alert: Alert }) {
 
 function One({ entry }: { entry: TimelineEntry }) {
   const { t } = useTranslation();
+  const end = otherEnd(entry.end);
+  if (end) return <Step icon={IconTag} head={t(`alerts.end.${end}`)} at={entry.at} />;
   const [icon, tone] = looks[entry.what] ?? [IconClock, undefined];
   const answer = answerWords(t, { ...entry, answer: entry.text });
   return (
@@ -94,7 +98,9 @@ function One({ entry }: { entry: TimelineEntry }) {
           })}
         </div>
       )}
-      {entry.end ? <div>{t(`timeline.end.${entry.end}`, { defaultValue: entry.end })}</div> : null}
+      {entry.end && entry.what === "delivered" ? (
+        <div>{t(`timeline.end.${entry.end}`, { defaultValue: entry.end })}</div>
+      ) : null}
       {entry.text === "" || entry.attempt != null ? null : (
         <div className={entry.what === "failed" ? style.reason : undefined}>
           {entry.what === "pending" || entry.what === "firing"

@@ -75,7 +75,7 @@ function Row({ alert }: { alert: Alert }) {
         </span>
       </td>
       <td>
-        <AlertStateChip state={alert.state} maintenance={alert.maintenance} />
+        <AlertStateChip alert={alert} />
       </td>
       <td data-wide data-quiet>
         <Ago at={alert.starts_at} />

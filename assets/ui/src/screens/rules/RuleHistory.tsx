@@ -11,7 +11,7 @@ import { alertHistory } from "../../api/rules";
 import type { HistoryEntry, RuleState, Transition } from "../../api/types";
 import { Ago } from "../../parts/Ago";
 import { Card } from "../../parts/Card";
-import { Chip } from "../../parts/Chip";
+import { AlertStateChip, Chip, otherEnd } from "../../parts/Chip";
 import { Diff } from "../../parts/Diff";
 import { distinguishingLabels } from "../../parts/distinguishingLabels";
 import { Empty } from "../../parts/Empty";
@@ -103,6 +103,8 @@ function StateOf({ transition }: { transition: Transition }) {
   const { t } = useTranslation();
   if (transition.state === "firing" || transition.state === "pending")
     return <RuleStateChip state={transition.state as RuleState} />;
+  if (otherEnd(transition.end_reason))
+    return <AlertStateChip alert={{ state: "resolved", end_reason: transition.end_reason ?? null }} />;
   const back = transition.from_state === "pending" ? "inactive" : "resolved";
   return <Chip tone="ok" icon={IconCircleCheck} text={t(`rules.state.${back}`)} />;
 }

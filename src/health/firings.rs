@@ -1,0 +1,72 @@
+//! Corrects the alerts that the Alertmanagers hold by the table of firings.
+//!
+//! An Alertmanager forgets its alerts when it restarts, drops those whose target has no data, and keeps for minutes those
+//! whose end it has missed.
+
+use super::{alert::KnownAlert, past_alert::of_episode};
+use std::{
+    cell::LazyCell,
+    collections::{BTreeSet, HashSet},
+};
+use watchkeep_model::{
+    UnixMs, cluster::DeclaredState, fingerprint::Fingerprint, maintenance::OpenWindows,
+};
+use watchkeep_notify::record::{episode::latest_episode, handling::is_open};
+use watchkeep_observe::rules::{AlertLog, State, log::last_ends};
+use watchkeep_render::routing::{self, Matching, is_silenced};
+use watchkeep_store::{Store, StoreError};
+
+/// An Alertmanager drops an alert that Prometheus no longer sends within this time.
+const MAX_STALE_MS: u64 = 300_000;
+
+/// Removes the alerts that have ended, and adds the firings that were notified or have no data. Blocking.
+///
+/// # Errors
+/// The store cannot be read.
+pub fn correct(
+    alerts: &mut Vec<KnownAlert>,
+    store: &Store,
+    state: &DeclaredState,
+    now: UnixMs,
+) -> Result<(), StoreError> {
+    let table = AlertLog::new(store.clone()).active()?;
+    let id = |alert: &KnownAlert| alert.fingerprint.parse::<Fingerprint>().ok();
+    let held: HashSet<Fingerprint> = alerts.iter().filter_map(id).collect();
+    let untracked: BTreeSet<_> =
+        held.iter().copied().filter(|it| !table.contains_key(it)).collect();
+    let since = UnixMs(now.0.saturating_sub(MAX_STALE_MS));
+    let ends = last_ends(|space, start, limit| store.rows(space, start, limit), &untracked, since)?;
+    alerts.retain(|alert| {
+        let end = id(alert).and_then(|id| ends.get(&id));
+        end.is_none_or(|end| UnixMs::parse(&alert.starts_at).is_ok_and(|start| start > end.at))
+    });
+
+    let windows = LazyCell::new(|| OpenWindows::at(state, now));
+    let tree = LazyCell::new(|| routing::tree(state).ok());
+    let matching = LazyCell::new(|| Matching::of(tree.as_ref()?).ok());
+    for (id, firing) in
+        table.into_iter().filter(|(id, it)| it.state == State::Firing && !held.contains(id))
+    {
+        let episode = latest_episode(store, id)?.filter(is_open);
+        // Alertmanager is about to get any other.
+        if episode.is_none() && !firing.no_data {
+            continue;
+        }
+        let is_silenced =
+            is_silenced(state, &firing.labels, now) || windows.covering(&firing.labels).is_some();
+        let paths = matching.as_ref().map(|it| it.paths(&firing.labels)).unwrap_or_default();
+        let receivers = paths.iter().filter_map(|path| path.last()?.receiver.clone()).collect();
+        let known = episode
+            .as_ref()
+            .map_or_else(|| KnownAlert::with(id.to_string(), firing.labels), of_episode);
+        alerts.push(KnownAlert {
+            state: if is_silenced { "silenced" } else { "firing" }.to_owned(),
+            starts_at: firing.since.to_string(),
+            updated_at: now.to_string(),
+            no_data: firing.no_data,
+            receivers,
+            ..known
+        });
+    }
+    Ok(())
+}

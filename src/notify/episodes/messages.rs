@@ -1,0 +1,118 @@
+//! Messages that no webhook asks for: ends, and repeats of alerts without data. They are grouped as the routes say. Pure.
+
+use super::{batch::EpisodeBatch, timing::routes_to};
+use crate::{
+    audience::{
+        destination::{Destination, OnCallChoice, in_parts},
+        on_call, recipients,
+    },
+    record::{
+        delivery::Delivery,
+        episode::{Episode, expiry},
+    },
+};
+use std::collections::{BTreeMap, HashMap};
+use watchkeep_channel::{
+    alert::{Fingerprint, Severity},
+    message::{Item, MAX_ITEMS, NotificationKind},
+};
+use watchkeep_model::{UnixMs, cluster::DeclaredState, label::Labels};
+use watchkeep_render::routing::{Matching, tells};
+
+/// An end waits for the muted hours of its route to pass, if they do within this many minutes.
+const LONGEST_MUTE: u64 = 7 * 24 * 60;
+
+/// Marks the receivers that still lack the end of a closed episode as notified, and returns them.
+pub(super) fn take_owed_ends(
+    episodes: &mut EpisodeBatch,
+    alert: Fingerprint,
+    only_steps: bool,
+    now: UnixMs,
+) -> Vec<(String, Fingerprint)> {
+    let Some(episode) = episodes.latest(alert).filter(|it| it.span.ends_at.is_some()) else {
+        return Vec::new();
+    };
+    let owed =
+        episode.told.iter().filter(|(_, it)| it.resolved.is_none() && (it.by_step || !only_steps));
+    let owed: Vec<_> = owed.map(|(receiver, _)| (receiver.clone(), alert)).collect();
+    for (receiver, _) in &owed {
+        episodes.update(alert, |episode| {
+            episode.told.entry(receiver.clone()).and_modify(|it| it.resolved = Some(now));
+        });
+    }
+    owed
+}
+
+/// The deliveries of one kind about the latest episodes of alerts, each to a receiver.
+pub(super) fn deliveries(
+    state: &DeclaredState,
+    matching: Option<&Matching<'_>>,
+    episodes: &mut EpisodeBatch,
+    (kind, now): (NotificationKind, UnixMs),
+    wanted: Vec<(String, Fingerprint)>,
+) -> Vec<Delivery> {
+    let mut unmuted = HashMap::new();
+    let mut groups: BTreeMap<(String, Labels, UnixMs), Vec<(Severity, Item)>> = BTreeMap::new();
+    for (receiver, alert) in wanted {
+        let Some(episode) = episodes.latest(alert) else { continue };
+        let labels = &episode.alert.labels;
+        let routes = routes_to(matching, &receiver, labels);
+        let group_by =
+            routes.first().and_then(|(_, timing)| timing.group_by.as_deref()).unwrap_or_default();
+        let is_key = |name: &String| group_by.iter().any(|it| it == name || it == "...");
+        let group = labels.clone().into_iter().filter(|(name, _)| is_key(name)).collect();
+        let times = routes.iter().map(|(route, _)| {
+            let (active, mute) = (&route.active_time_intervals, &route.mute_time_intervals);
+            *unmuted
+                .entry((active, mute))
+                .or_insert_with(|| first_unmuted(state, active, mute, now))
+        });
+        let at = times.min().unwrap_or(now);
+        groups
+            .entry((receiver, group, at))
+            .or_default()
+            .push((Severity::of(labels), episode.item()));
+    }
+
+    let mut current: HashMap<String, Vec<Destination>> = HashMap::new();
+    let mut deliveries = Vec::new();
+    for ((receiver, group_labels, at), mut items) in groups {
+        items.sort_unstable();
+        let worst = items[0].0;
+        let items: Vec<Item> = items.into_iter().map(|(_, item)| item).collect();
+        let current = current
+            .entry(receiver.clone())
+            .or_insert_with(|| recipients::ways(state, &receiver, now));
+        let on_call = current
+            .iter()
+            .filter(|it| it.chosen == OnCallChoice::OnCall && kind != NotificationKind::Resolved);
+        for contact in on_call.filter_map(Destination::on_call) {
+            items.iter().for_each(|it| {
+                episodes.update(it.fingerprint, |it| it.add_contact(&receiver, contact))
+            });
+        }
+        let own: Vec<&Episode> = items.iter().filter_map(|item| episodes.get(*item)).collect();
+        let expires_at = own.iter().map(|it| expiry(&it.alert, at)).max().unwrap_or(at);
+        let former = on_call::former(state, &receiver, own.into_iter(), current, now);
+        let destinations = current.iter().chain(&former);
+        for destination in
+            destinations.filter(|it| it.send_resolved || kind != NotificationKind::Resolved)
+        {
+            for part in
+                destination.select(kind, &receiver, &items, |it| episodes.get(it)).chunks(MAX_ITEMS)
+            {
+                let (group_labels, new) =
+                    (group_labels.clone(), destination.delivery(&receiver, part.to_vec(), now));
+                let whole = Delivery { about: kind, group_labels, expires_at, next_at: at, ..new };
+                deliveries.extend(in_parts(destination, &whole, worst));
+            }
+        }
+    }
+    deliveries
+}
+
+/// Time intervals begin and end on full minutes.
+fn first_unmuted(state: &DeclaredState, active: &[String], mute: &[String], now: UnixMs) -> UnixMs {
+    let minutes = (0..=LONGEST_MUTE).map(|n| now.max(UnixMs((now.0 / 60_000 + n) * 60_000)));
+    minutes.into_iter().find(|at| tells(state, active, mute, *at)).unwrap_or(now)
+}

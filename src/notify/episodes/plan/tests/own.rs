@@ -1,0 +1,136 @@
+//! Alerts of the cluster's own rules, which the table of firings decides.
+
+use super::*;
+use NotificationKind::{Firing, Repeat, Resolved};
+
+/// A webhook about `X` from a node's Prometheus, which began to fire at second 10.
+fn own(rehearsal: &Rehearsal, status: &str) -> Webhook {
+    let mut webhook = webhook(&[("X", status)], "");
+    let member = rehearsal.state.members.values().next().unwrap();
+    webhook.alerts[0].generator_url = format!("{}/prometheus/graph?g0.expr=up", member.url);
+    webhook
+}
+
+impl Rehearsal {
+    /// The latest round began at this second.
+    fn after_round(
+        &mut self,
+        second: u64,
+        coverage: Coverage,
+        status: Option<TableStatus>,
+    ) -> &mut Self {
+        let alerts = status.map(|status| (fingerprint("X"), status, UnixMs(10_000)));
+        self.table.round = Some(round(UnixMs(second * 1_000), coverage, alerts.as_slice()).into());
+        self
+    }
+
+    /// `notified`, `held` or `dropped`.
+    fn outcome(&mut self) -> &'static str {
+        match (self.post("ops", &own(self, "firing"), 70_000).len(), self.n_held) {
+            (0, 0) => "dropped",
+            (0, _) => "held",
+            _ => "notified",
+        }
+    }
+
+    fn retried(&mut self) -> &mut Self {
+        self.is_retry = true;
+        self
+    }
+}
+
+fn new() -> Rehearsal {
+    Rehearsal::new(&[("a", true), ("b", true)])
+}
+
+#[test]
+fn a_firing_is_notified_at_once_unless_a_replica_may_be_wrong() {
+    assert_eq!(new().after_round(9, Coverage::Steady, None).outcome(), "notified");
+    assert_eq!(
+        new().after_round(20, Coverage::Missing, Some(TableStatus::Confirmed)).outcome(),
+        "notified"
+    );
+    assert_eq!(new().outcome(), "held", "before the first round");
+    assert_eq!(new().after_round(9, Coverage::Complete, None).outcome(), "held");
+    assert_eq!(new().after_round(20, Coverage::Steady, None).outcome(), "held");
+    let mut cut_off = Rehearsal { doubt: Some(Doubt::of(NodeId(3))), ..new() };
+    assert_eq!(cut_off.after_round(9, Coverage::Steady, None).outcome(), "held");
+    assert_eq!(cut_off.retried().after_round(80, Coverage::Missing, None).outcome(), "held");
+}
+
+#[test]
+fn a_later_round_decides_about_what_was_held() {
+    let outcome = |coverage, status| new().retried().after_round(80, coverage, status).outcome();
+    assert_eq!(outcome(Coverage::Complete, Some(TableStatus::Confirmed)), "notified");
+    assert_eq!(outcome(Coverage::Complete, None), "dropped");
+    assert_eq!(outcome(Coverage::CatchingUp, None), "held");
+    assert_eq!(outcome(Coverage::Missing, None), "notified");
+    let mut silenced = Rehearsal { is_suppressed: true, ..new() };
+    assert_eq!(
+        silenced
+            .retried()
+            .after_round(80, Coverage::Complete, Some(TableStatus::Confirmed))
+            .outcome(),
+        "dropped"
+    );
+}
+
+#[test]
+fn a_resolved_webhook_ends_nothing() {
+    let mut rehearsal = new();
+    rehearsal.after_round(9, Coverage::Steady, None).outcome();
+    assert_eq!(rehearsal.post("ops", &own(&rehearsal, "resolved"), 71_000), []);
+    assert_eq!(rehearsal.book.latest(fingerprint("X")).unwrap().span.ends_at, None);
+}
+
+#[test]
+fn an_alertmanager_that_has_missed_the_end_opens_nothing() {
+    let mut rehearsal = new();
+    rehearsal.after_round(9, Coverage::Steady, None).outcome();
+    rehearsal
+        .book
+        .update(fingerprint("X"), |it| it.span = it.span.closed(UnixMs(60_000), UnixMs(61_000)));
+    assert_eq!(rehearsal.retried().after_round(80, Coverage::Missing, None).outcome(), "held");
+    assert_eq!(rehearsal.after_round(80, Coverage::Complete, None).outcome(), "dropped");
+    assert_eq!(
+        rehearsal.after_round(80, Coverage::Complete, Some(TableStatus::Confirmed)).outcome(),
+        "notified"
+    );
+}
+
+#[test]
+fn a_false_alarm_of_a_node_without_quorum_ends_only_for_those_who_got_it_and_only_once() {
+    for (sent, expected) in [
+        (&[Status::Firing][..], vec![(Resolved, "a".into(), 1)]),
+        (&[Status::Firing, Status::Resolved], vec![]),
+    ] {
+        let mut rehearsal = Rehearsal { doubt: Some(Doubt::of(NodeId(3))), ..new() };
+        rehearsal.after_round(80, Coverage::Complete, None).spool_sent(sent);
+        assert_eq!(rehearsal.post("ops", &own(&rehearsal, "firing"), 11_000), expected);
+        assert_eq!(rehearsal.post("ops", &own(&rehearsal, "firing"), 11_000), []);
+    }
+}
+
+#[test]
+fn a_false_all_clear_of_a_node_without_quorum_is_taken_back() {
+    let mut rehearsal = new();
+    rehearsal.after_round(20, Coverage::Complete, Some(TableStatus::Confirmed)).outcome();
+    rehearsal.spool_sent(&[Status::Resolved]);
+    assert_eq!(
+        rehearsal.post("ops", &own(&rehearsal, "resolved"), 71_000),
+        [(Repeat, "a".into(), 1)]
+    );
+
+    // It is not known at the hand-over that the alert goes on.
+    let mut rehearsal = Rehearsal::new(&[("a", true)]);
+    rehearsal.after_round(20, Coverage::Complete, Some(TableStatus::Confirmed)).outcome();
+    rehearsal
+        .after_round(71, Coverage::CatchingUp, Some(TableStatus::Unconfirmed))
+        .spool_sent(&[Status::Resolved]);
+    assert_eq!(rehearsal.post("ops", &own(&rehearsal, "resolved"), 71_000), []);
+    rehearsal.after_round(80, Coverage::Complete, Some(TableStatus::Confirmed)).spool_sent(&[]);
+    assert_eq!(
+        rehearsal.post("ops", &own(&rehearsal, "firing"), 81_000),
+        [(Firing, "a".into(), 1)]
+    );
+}

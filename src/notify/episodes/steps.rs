@@ -1,0 +1,326 @@
+//! Escalation: the steps of a policy's line follow each other until somebody acknowledges the alert.
+//!
+//! Future steps are rows, in order of time. One write removes a row, queues its messages, and adds the row of the next
+//! step, so no step is lost or repeated when the leader changes. Alerts that were notified together stay together.
+
+use super::{
+    firings::{Firings, Table},
+    timing,
+};
+use crate::{
+    audience::{
+        destination::{Destination, in_parts},
+        recipients,
+    },
+    cluster::{Cluster, decode, encode},
+    receipt::{Receipt, State},
+    record::{
+        delivery::Delivery,
+        episode::{Episode, Notified, episode_key, expiry},
+        handling::{self, AlertAction},
+    },
+};
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
+use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_channel::{
+    alert::{Alert, Severity},
+    message::{Item, NotificationKind},
+};
+use watchkeep_model::{
+    Kind, Resource, Revision, UnixMs, cluster::DeclaredState, duration::duration_ms, label::Labels,
+    maintenance::OpenWindows,
+};
+use watchkeep_observe::rules::round::Status;
+use watchkeep_render::routing::{Matching, tells};
+use watchkeep_store::{
+    StoreError, WriteError,
+    command::{Change, Precondition, Space},
+};
+
+/// Between two checks for steps that are due.
+const EVERY: Duration = Duration::from_secs(1);
+/// A step whose firing no replica confirms is checked again after this time.
+const RECHECK_MS: u64 = 5_000;
+/// Rows in one check.
+const AT_ONCE: usize = 100;
+const DEADLINE: Duration = Duration::from_secs(5);
+
+/// One step that is to come.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+struct Next {
+    after_ms: u64,
+    /// Its name, or `rotation/NAME`.
+    receiver: String,
+}
+
+/// Row of [`Space::Step`]: alerts that were notified together, and their remaining steps.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct Row {
+    v: u8,
+    items: Vec<Item>,
+    /// At least one; the first is due at the time in the key.
+    steps: Vec<Next>,
+    /// Time intervals of the line, which hold for its steps.
+    active: Vec<String>,
+    mute: Vec<String>,
+}
+
+impl Row {
+    /// The write that has its first step due at `at`. The same row has the same key.
+    fn put(&self, at: UnixMs) -> Change {
+        let row = encode(self);
+        let mut key = at.0.to_be_bytes().to_vec();
+        key.extend_from_slice(&Sha256::digest(&row)[..8]);
+        Change::PutRow(Space::Step, key.into(), row)
+    }
+}
+
+/// Whether any policy has steps: only then the route of an alert is needed.
+#[must_use]
+pub(crate) fn is_declared(state: &DeclaredState) -> bool {
+    let has_steps = |policy: &Resource| {
+        let lines = policy.spec.get("lines").and_then(|lines| lines.as_array());
+        lines.is_some_and(|lines| lines.iter().any(|line| line.get("steps").is_some()))
+    };
+    state.of(Kind::Policy).any(has_steps)
+}
+
+/// The rows of the first steps for alerts that `receiver` is notified of at `now`.
+pub(crate) fn begin(
+    matching: &Matching<'_>,
+    receiver: &str,
+    begun: &[Item],
+    alerts: &[Alert],
+    now: UnixMs,
+) -> Vec<Change> {
+    let begun: BTreeSet<Item> = begun.iter().copied().collect();
+    let mut rows: BTreeMap<Row, BTreeSet<Item>> = BTreeMap::new();
+    for alert in alerts {
+        let paths = matching.paths(&alert.labels);
+        let lines = paths.iter().filter_map(|path| path.last());
+        let own = lines.filter(|line| line.receiver.as_deref() == Some(receiver));
+        for line in own.filter(|line| !line.steps.is_empty()) {
+            let steps = line.steps.iter().filter_map(|step| {
+                let after_ms = duration_ms(&step.after)?;
+                Some(Next { after_ms, receiver: step.addressee() })
+            });
+            let row = Row {
+                v: 1,
+                items: Vec::new(),
+                steps: steps.collect(),
+                active: line.active_time_intervals.clone(),
+                mute: line.mute_time_intervals.clone(),
+            };
+            let items = begun.iter().filter(|item| item.fingerprint == alert.fingerprint);
+            rows.entry(row).or_default().extend(items);
+        }
+    }
+    let rows = rows.into_iter().filter(|(row, items)| !row.steps.is_empty() && !items.is_empty());
+    rows.map(|(row, items)| {
+        let at = UnixMs(now.0.saturating_add(row.steps[0].after_ms));
+        Row { items: items.into_iter().collect(), ..row }.put(at)
+    })
+    .collect()
+}
+
+fn worst<'a>(episodes: impl Iterator<Item = &'a Episode>) -> Severity {
+    let severities = episodes.map(|episode| Severity::of(&episode.alert.labels));
+    severities.min().unwrap_or(Severity::Warning)
+}
+
+/// Takes the steps that are due while this node leads.
+pub(crate) async fn run(cluster: Arc<dyn Cluster>, firings: Firings, shutdown: Shutdown) {
+    loop {
+        tokio::select! {
+            () = shutdown.cancelled() => return,
+            () = tokio::time::sleep(EVERY) => {}
+        }
+        if !cluster.leadership().borrow().is_leader {
+            continue;
+        }
+        take_due(&*cluster, &firings.table(), UnixMs(now_unix_ms())).await;
+    }
+}
+
+pub(super) async fn take_due(cluster: &dyn Cluster, table: &Table, now: UnixMs) {
+    let due =
+        due(cluster, now).inspect_err(|error| tracing::error!(%error, "steps cannot be read"));
+    for step in due.unwrap_or_default() {
+        // An episode or the leader has changed meanwhile. The next check decides again.
+        if let Err(error) = take(cluster, table, step, now).await {
+            tracing::debug!(%error, "a step was not taken");
+        }
+    }
+}
+
+type DueStep = (Bytes, Revision, Option<Row>);
+
+fn due(cluster: &dyn Cluster, now: UnixMs) -> Result<Vec<DueStep>, StoreError> {
+    let rows = cluster.rows(Space::Step, &[], AT_ONCE)?;
+    let is_due = |key: &Bytes| key.get(..8).is_none_or(|at| at <= &now.0.to_be_bytes()[..]);
+    let due = rows.into_iter().take_while(|(key, ..)| is_due(key));
+    Ok(due.map(|(key, revision, row)| (key, revision, decode(&row, "next step"))).collect())
+}
+
+/// What a step does with one of its alerts.
+enum StepResult {
+    Notify(Revision, Box<Episode>),
+    Wait(UnixMs),
+    Over,
+}
+
+#[derive(Debug, thiserror::Error)]
+enum EscalationError {
+    #[error(transparent)]
+    Read(#[from] StoreError),
+    #[error(transparent)]
+    Write(#[from] WriteError),
+}
+
+/// Takes the first step of a row in one write.
+async fn take(
+    cluster: &dyn Cluster,
+    table: &Table,
+    (key, revision, row): DueStep,
+    now: UnixMs,
+) -> Result<(), EscalationError> {
+    let mut conditions = vec![Precondition::Row(Space::Step, key.clone(), Some(revision))];
+    let mut changes = vec![Change::DeleteRow(Space::Step, key)];
+    let state = cluster.state();
+    if let Some((row, step)) = row.and_then(|row| row.steps.first().cloned().map(|it| (row, it))) {
+        let (mut notified, mut waiting) = (Vec::new(), BTreeMap::<UnixMs, Vec<Item>>::new());
+        let is_muted = !tells(&state, &row.active, &row.mute, now);
+        let maintenance = OpenWindows::at(&state, now);
+        let is_suppressed =
+            |labels: &Labels| is_muted || timing::is_suppressed(&state, &maintenance, labels, now);
+        for item in &row.items {
+            match decide(cluster, table, *item, &step, &is_suppressed, now)? {
+                StepResult::Notify(revision, episode) => notified.push((revision, *episode)),
+                StepResult::Wait(until) => waiting.entry(until).or_default().push(*item),
+                StepResult::Over => {}
+            }
+        }
+        for (until, items) in waiting {
+            changes.push(Row { items, ..row.clone() }.put(until));
+        }
+        if let (Some(next), false) = (row.steps.get(1), notified.is_empty()) {
+            let items = notified.iter().map(|(_, episode)| episode.item()).collect();
+            let at = UnixMs(now.0.saturating_add(next.after_ms));
+            changes.push(Row { items, steps: row.steps[1..].to_vec(), ..row.clone() }.put(at));
+        }
+        changes.extend(notify(&state, &step.receiver, &mut notified, now));
+        for (revision, episode) in &notified {
+            let key = episode_key(episode.item());
+            conditions.push(Precondition::Row(Space::Episode, key.clone(), Some(*revision)));
+            changes.push(Change::PutRow(Space::Episode, key, encode(episode)));
+        }
+    }
+    cluster.write("nobody took an alert", conditions, changes, DEADLINE).await?;
+    Ok(())
+}
+
+fn decide(
+    cluster: &dyn Cluster,
+    table: &Table,
+    item: Item,
+    step: &Next,
+    is_suppressed: &impl Fn(&Labels) -> bool,
+    now: UnixMs,
+) -> Result<StepResult, StoreError> {
+    let found = cluster.row(Space::Episode, &episode_key(item))?;
+    let found =
+        found.and_then(|(revision, row)| Some((revision, decode::<Episode>(&row, "episode")?)));
+    let Some((revision, mut episode)) = found.filter(|(_, episode)| handling::is_open(episode))
+    else {
+        return Ok(StepResult::Over);
+    };
+    let again = |since: UnixMs| UnixMs(since.0.saturating_add(step.after_ms));
+    if table.is_own(&episode.alert, &cluster.state()) {
+        match table.status(&episode.alert) {
+            Some(Status::Confirmed) => episode.no_data = false,
+            Some(Status::NoData { is_reported: false }) => episode.no_data = true,
+            Some(Status::NoData { is_reported: true }) => return Ok(StepResult::Wait(again(now))),
+            Some(Status::Pending | Status::Unconfirmed) | None => {
+                return Ok(StepResult::Wait(UnixMs(now.0 + RECHECK_MS)));
+            }
+        }
+    }
+    let firing = handling::began(&episode.span);
+    let is_held = handling::holder(cluster, item.fingerprint, firing)?.is_some();
+    if is_held || is_suppressed(&episode.alert.labels) {
+        return Ok(StepResult::Wait(again(now)));
+    }
+    // The wait begins anew when an acknowledgement is taken back.
+    let care = handling::read(cluster, item.fingerprint)?;
+    let released = care.and_then(|(_, care)| {
+        Some(
+            care.done
+                .iter()
+                .rfind(|done| done.what == AlertAction::Released && done.at >= firing)?
+                .at,
+        )
+    });
+    match released.map(again).filter(|until| *until > now) {
+        Some(until) => Ok(StepResult::Wait(until)),
+        None => Ok(StepResult::Notify(revision, Box::new(episode))),
+    }
+}
+
+/// The deliveries of a step, which it records in the episodes; a receipt if its receiver has no channel.
+fn notify(
+    state: &DeclaredState,
+    receiver: &str,
+    episodes: &mut [(Revision, Episode)],
+    now: UnixMs,
+) -> Vec<Change> {
+    let mut items: BTreeMap<NotificationKind, BTreeSet<Item>> = BTreeMap::new();
+    let mut expires_at = now;
+    for (_, episode) in episodes.iter_mut() {
+        expires_at = expires_at.max(expiry(&episode.alert, now));
+        let before = episode.told.get(receiver);
+        let about =
+            if before.is_some() { NotificationKind::Repeat } else { NotificationKind::Firing };
+        items.entry(about).or_default().insert(episode.item());
+        let by_step = before.is_none_or(|notified| notified.by_step);
+        episode.told.insert(receiver.to_owned(), Notified { firing: now, resolved: None, by_step });
+    }
+    let destinations = recipients::ways(state, receiver, now);
+    for contact in destinations.iter().filter_map(Destination::on_call) {
+        for (_, episode) in episodes.iter_mut() {
+            episode.add_contact(receiver, contact);
+        }
+    }
+    let worst = worst(episodes.iter().map(|(_, episode)| episode));
+    let mut changes = Vec::new();
+    for (about, items) in &items {
+        if destinations.is_empty() {
+            let nobody =
+                Destination::default().delivery(receiver, items.iter().copied().collect(), now);
+            let own = episodes.iter().filter(|(_, episode)| items.contains(&episode.item()));
+            let own: Vec<Episode> = own.map(|(_, episode)| episode.clone()).collect();
+            let why = recipients::why_nobody(state, receiver);
+            let mut receipt = Receipt::of(&nobody, &own, State::Failed, why);
+            receipt.ended = Some(now);
+            let key = nobody.id.receipt_key();
+            changes.push(Change::PutRow(Space::Receipt, key, encode(&receipt)));
+        }
+        for destination in &destinations {
+            let message = destination.delivery(receiver, items.iter().copied().collect(), now);
+            let message = Delivery { about: *about, expires_at, ..message };
+            changes.extend(in_parts(destination, &message, worst).iter().map(|delivery| {
+                Change::PutRow(Space::Delivery, delivery.id.key(), encode(delivery))
+            }));
+        }
+    }
+    changes
+}
+
+#[cfg(test)]
+mod tests;

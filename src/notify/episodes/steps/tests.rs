@@ -1,0 +1,155 @@
+use super::*;
+use crate::{
+    flow_tests::{Node, declared, within},
+    record::handling::ActionRequest,
+    testing::{
+        Shared,
+        decisions::{Decisions, TAKE, act, at},
+    },
+};
+use serde_json::json;
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::{NodeId, fixture::Declared};
+
+const WAYS: [&str; 3] = ["ops", "lead", "boss"];
+
+/// Of `ops` alerts go to `lead` and then to `boss`, each with a channel of its own below `url`.
+fn ladder(url: &str, after: &str) -> Declared {
+    let channels = WAYS.map(|name| (name, format!("{url}/hook/{name}")));
+    let mut declared = declared(&channels);
+    for name in WAYS {
+        declared.put(Kind::Receiver, name, json!({"channels": [name]}));
+    }
+    let step = |receiver: &str| json!({"after": after, "receiver": receiver});
+    let line = json!({"receiver": "ops", "steps": [step("lead"), step("boss")]});
+    declared.put(Kind::Policy, "all", json!({"receiver": "ops", "lines": [line]}));
+    declared
+}
+
+impl Decisions {
+    /// What the leader does at `minute`; who is to be told what since the first minute.
+    async fn look(&self, minute: u64) -> Vec<(String, NotificationKind)> {
+        for step in due(&*self.0, at(minute)).unwrap() {
+            take(&*self.0, &Table::default(), step, at(minute)).await.unwrap();
+        }
+        self.queued()
+    }
+}
+
+fn told(all: &[(&str, NotificationKind)]) -> Vec<(String, NotificationKind)> {
+    all.iter().map(|(receiver, about)| ((*receiver).to_owned(), *about)).collect()
+}
+
+#[tokio::test]
+async fn while_nobody_takes_an_alert_the_next_is_told_and_all_of_them_of_its_end() {
+    use NotificationKind::{Firing, Resolved};
+    let decisions = Decisions::new(ladder("http://127.0.0.1:1", "10m"));
+    decisions.post("firing", 0, 1).await;
+    assert_eq!(decisions.look(10).await, told(&[("ops", Firing)]));
+    let second = told(&[("lead", Firing), ("ops", Firing)]);
+    assert_eq!(decisions.look(11).await, second);
+    assert_eq!(decisions.look(20).await, second, "once");
+    decisions.act(act("ann", 20, TAKE), 0).await;
+    assert_eq!(decisions.look(21).await, second, "somebody has it");
+    // Given back: ten minutes from then on.
+    decisions.act(act("ann", 25, ActionRequest::Release), 0).await;
+    assert_eq!(decisions.look(34).await, second);
+    let third = told(&[("boss", Firing), ("lead", Firing), ("ops", Firing)]);
+    assert_eq!(decisions.look(35).await, third);
+    assert_eq!(decisions.look(500).await, third);
+    decisions.post("resolved", 0, 501).await;
+    let both = WAYS.map(|name| [(name, Firing), (name, Resolved)]).concat();
+    let mut both = told(&both);
+    both.sort();
+    assert_eq!(decisions.look(502).await, both);
+}
+
+#[tokio::test]
+async fn a_step_tells_whoever_is_on_call_and_that_it_is_over() {
+    let mut declared = ladder("http://127.0.0.1:1", "10m");
+    declared.put(Kind::Contact, "ann", json!({"channels": ["boss"]}));
+    declared.put(Kind::Rotation, "night", json!({"contacts": ["ann"], "starts": "2027-01-15"}));
+    let steps = json!([{"after": "10m", "rotation": "night"}]);
+    let line = json!({"receiver": "ops", "steps": steps});
+    declared.put(Kind::Policy, "all", json!({"receiver": "ops", "lines": [line]}));
+    let decisions = Decisions::new(declared);
+    decisions.post("firing", 0, 1).await;
+    let both = |about| [("ops", about), ("rotation/night", about)];
+    assert_eq!(decisions.look(11).await, told(&both(NotificationKind::Firing)));
+    decisions.post("resolved", 0, 12).await;
+    let mut all =
+        told(&[both(NotificationKind::Firing), both(NotificationKind::Resolved)].concat());
+    all.sort();
+    assert_eq!(decisions.look(13).await, all);
+}
+
+#[tokio::test]
+async fn what_is_over_goes_no_further() {
+    let decisions = Decisions::new(ladder("http://127.0.0.1:1", "10m"));
+    decisions.post("firing", 0, 1).await;
+    decisions.post("resolved", 0, 5).await;
+    let all = told(&[("ops", NotificationKind::Firing), ("ops", NotificationKind::Resolved)]);
+    assert_eq!(decisions.look(60).await, all);
+    assert!(due(&*decisions.0, UnixMs(u64::MAX)).unwrap().is_empty());
+}
+
+#[tokio::test]
+async fn silenced_alerts_and_receivers_that_are_gone_wake_nobody() {
+    let mut declared = ladder("http://127.0.0.1:1", "10m");
+    declared.put(
+        Kind::Silence,
+        "work",
+        json!({"matchers": [{"name": "alertname", "value": "X"}], "comment": "planned",
+            "startsAt": at(5).to_string(), "endsAt": at(15).to_string()}),
+    );
+    let decisions = Decisions::new(declared);
+    decisions.post("firing", 0, 1).await;
+    assert_eq!(decisions.look(11).await, told(&[("ops", NotificationKind::Firing)]));
+    decisions.0.shared.declared.lock().unwrap().remove(Kind::Channel, "lead");
+    assert_eq!(decisions.look(21).await, told(&[("ops", NotificationKind::Firing)]));
+    assert_eq!(decisions.0.shared.count(Space::Receipt), 1, "it says why `lead` was not told");
+    let after = told(&[("boss", NotificationKind::Firing), ("ops", NotificationKind::Firing)]);
+    assert_eq!(decisions.look(31).await, after);
+}
+
+#[tokio::test]
+async fn steps_wait_for_the_end_of_a_maintenance() {
+    let mut declared = ladder("http://127.0.0.1:1", "10m");
+    // The alerts of these tests have neither a project nor an instance.
+    let target =
+        json!({"job": "node", "project": "", "targets": ["a:1"], "labels": {"instance": ""}});
+    declared.put(Kind::Target, "a", target);
+    let starts = watchkeep_model::wall_clock::written(at(5), None).replace('Z', "");
+    declared.put(
+        Kind::Maintenance,
+        "work",
+        json!({"monitors": ["a:1"], "starts": starts, "duration": "10m"}),
+    );
+    let decisions = Decisions::new(declared);
+    decisions.post("firing", 0, 1).await;
+    assert_eq!(decisions.look(11).await, told(&[("ops", NotificationKind::Firing)]));
+    let after = told(&[("lead", NotificationKind::Firing), ("ops", NotificationKind::Firing)]);
+    assert_eq!(decisions.look(21).await, after);
+}
+
+#[tokio::test]
+async fn a_leader_that_dies_at_each_step_loses_none_and_doubles_none() {
+    let inbox = Inbox::start("127.0.0.1:0".parse().unwrap()).await.unwrap();
+    let shared = Shared::new(ladder(&inbox.url(), "2s"));
+    let mut leader = Node::start(&shared, 1).await;
+    assert_eq!(leader.post(&[("X", "firing", 1_000)], "").await, 200);
+    for step in 1..=3 {
+        within("the next receiver", inbox.arrived(step)).await;
+        // The message is there; its outcome may not be written yet, and would be sent again.
+        leader.ended(usize::try_from(step).unwrap()).await;
+        let next = Node::start(&shared, step + 1).await;
+        shared.lead(NodeId(step + 1));
+        std::mem::replace(&mut leader, next).kill();
+    }
+    assert_eq!(leader.post(&[("X", "resolved", 1_000)], "").await, 200);
+    within("the end", inbox.arrived(6)).await;
+    leader.ended(6).await;
+    let mut all: Vec<String> = inbox.messages(0).into_iter().map(|it| it.receiver).collect();
+    all.sort();
+    assert_eq!(all, ["boss", "boss", "lead", "lead", "ops", "ops"]);
+}

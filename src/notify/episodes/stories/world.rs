@@ -1,0 +1,143 @@
+//! The monitors of a story, and what is declared for them.
+
+use super::{DELAY, GROUP_INTERVAL, GROUP_WAIT, STEP};
+use crate::testing::Shared;
+use serde_json::{Value, json};
+use std::{collections::BTreeSet, sync::Arc};
+use watchkeep_model::{Kind, fixture::Declared, label::Labels};
+use watchkeep_story::{self as story, Action, Project, Story, Suppression};
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct MonitorState {
+    pub(super) is_failing: bool,
+    pub(super) is_removed: bool,
+    pub(super) has_threshold: bool,
+    pub(super) revision: usize,
+    pub(super) suppressions: BTreeSet<Suppression>,
+}
+
+pub(super) struct World<'s> {
+    pub(super) story: &'s Story,
+    pub(super) monitors: Vec<MonitorState>,
+    pub(super) stopped_agents: BTreeSet<usize>,
+    pub(super) shared: Arc<Shared>,
+}
+
+/// Name and `for` of each rule.
+pub(super) const RULES: [(&str, u64); 3] =
+    [("SiteDown", DELAY), ("CheckCritical", DELAY), ("JobFailed", 0)];
+
+/// The monitor that an alert is about.
+pub(super) fn monitor_of(labels: &Labels) -> usize {
+    labels["instance"].trim_start_matches('m').parse().unwrap()
+}
+
+impl<'s> World<'s> {
+    pub(super) fn new(story: &'s Story) -> Self {
+        let mut declared = Declared::new();
+        declared.members(3);
+        let seconds = |ms: u64| format!("{}s", ms / 1_000);
+        let timing =
+            json!({"group_wait": seconds(GROUP_WAIT), "group_interval": seconds(GROUP_INTERVAL)});
+        declared.put(Kind::Settings, "default", json!({"alertmanager": timing}));
+        declared.put(
+            Kind::Channel,
+            "hook",
+            json!({"type": "webhook", "url": "http://127.0.0.1:1/"}),
+        );
+        declared.put(
+            Kind::RuleGroup,
+            "g",
+            json!({"rules": RULES.map(|(name, _)| json!({"alert": name, "expr": "ok == 0"}))}),
+        );
+        for project in Project::ALL.map(Project::name) {
+            let step = format!("{project}-step");
+            declared.put(Kind::Project, project, json!({}));
+            declared.put(Kind::Receiver, project, json!({"channels": ["hook"]}));
+            declared.put(Kind::Receiver, &step, json!({"channels": ["hook"]}));
+            let steps = json!([{"after": seconds(STEP), "receiver": step}]);
+            let line =
+                json!({"matchers": ["escalates=\"true\""], "receiver": project, "steps": steps});
+            declared.put(
+                Kind::Policy,
+                project,
+                json!({"projects": [project], "receiver": project, "lines": [line]}),
+            );
+        }
+        let monitors = vec![MonitorState::default(); story.monitors.len()];
+        let world = Self {
+            story,
+            monitors,
+            stopped_agents: BTreeSet::new(),
+            shared: Shared::new(declared),
+        };
+        (0..story.monitors.len()).for_each(|monitor| world.declare(monitor));
+        world
+    }
+
+    pub(super) fn rule(&self, monitor: usize) -> (&'static str, u64) {
+        match self.story.monitors[monitor].kind {
+            story::Kind::Site => RULES[0],
+            story::Kind::Check { .. } => RULES[1],
+            story::Kind::Job => RULES[2],
+        }
+    }
+
+    /// Those of its alert.
+    pub(super) fn labels(&self, monitor: usize, revision: usize) -> Labels {
+        let story::Monitor { project, escalates, .. } = self.story.monitors[monitor];
+        let labels = json!({"alertname": self.rule(monitor).0, "instance": format!("m{monitor}"), "job": "story",
+            "project": project.name(), "revision": revision.to_string(), "escalates": escalates.to_string()});
+        serde_json::from_value(labels).unwrap()
+    }
+
+    pub(super) fn apply(&mut self, action: Action) {
+        let Some(monitor) = action.monitor() else {
+            match action {
+                Action::StopAgent(agent) => self.stopped_agents.insert(agent),
+                Action::StartAgent(agent) => self.stopped_agents.remove(&agent),
+                other => unreachable!("{other:?}"),
+            };
+            return;
+        };
+        let state = &mut self.monitors[monitor];
+        match action {
+            Action::Fail(_) | Action::Recover(_) => {
+                return state.is_failing = action == Action::Fail(monitor);
+            }
+            Action::Suppress(_, by) => drop(state.suppressions.insert(by)),
+            Action::Unsuppress(_, by) => drop(state.suppressions.remove(&by)),
+            Action::SetThreshold(_) | Action::RemoveThreshold(_) => state.has_threshold ^= true,
+            Action::Remove(_) | Action::Restore(_) => state.is_removed ^= true,
+            Action::Relabel(_) => state.revision += 1,
+            other => unreachable!("{other:?}"),
+        }
+        self.declare(monitor);
+    }
+
+    /// A maintenance is declared as the silence that it becomes.
+    fn declare(&self, monitor: usize) {
+        let (state, name) = (&self.monitors[monitor], format!("m{monitor}"));
+        let labels = self.labels(monitor, state.revision);
+        let mut declared = self.shared.declared.lock().unwrap();
+        let mut set = |kind, exists: bool, spec: Value| match exists {
+            true => declared.put(kind, &name, spec),
+            false => declared.remove(kind, &name),
+        };
+        let own = json!({"revision": labels["revision"], "escalates": labels["escalates"]});
+        set(
+            Kind::Target,
+            !state.is_removed,
+            json!({"job": "story", "project": labels["project"], "targets": [name], "labels": own}),
+        );
+        let matcher = format!("instance=\"{name}\"");
+        set(
+            Kind::Threshold,
+            state.has_threshold,
+            json!({"alert": labels["alertname"], "matchers": [matcher], "never": true}),
+        );
+        let silence = json!({"matchers": [{"name": "instance", "value": name}], "comment": "story",
+            "starts_at": "2020-01-01T00:00:00Z", "ends_at": "2040-01-01T00:00:00Z"});
+        set(Kind::Silence, !state.suppressions.is_empty(), silence);
+    }
+}

@@ -1,0 +1,206 @@
+//! The alerts of each node's Prometheus, past the forwarder. The heartbeat's check reads them, and so does a leader of
+//! 0.3.0 or earlier before it ends an episode.
+
+use crate::cluster::Cluster;
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use serde_json::{Value, json};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::SocketAddr,
+    path::PathBuf,
+    sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
+    time::{Duration, Instant},
+};
+use tokio::sync::OnceCell;
+use watchkeep_base::{basic_auth, redact::Secret};
+use watchkeep_model::{
+    NodeId, UnixMs,
+    firing::CatchUp,
+    process::{LOGIN_FILE, LOGIN_USER},
+    rpc::{CallError, Refusal, Service},
+    shard::Shard,
+};
+use watchkeep_observe::{
+    http::LocalHttp,
+    prometheus::{Prometheus, QueryRequest, Replica},
+};
+use watchkeep_render::{Placement, cross_target};
+
+/// The method of [`Replicas`]; an older binary refuses it, and its replica has no say.
+pub(crate) const METHOD: &str = "notify/alerts";
+const ALERTS: &str = "/api/v1/alerts";
+const PATIENCE: Duration = Duration::from_secs(2);
+/// A node that could not be reached is not asked again for so long.
+const UNREACHED: Duration = Duration::from_secs(5);
+
+/// Says whether this node's replicas have caught up. Cheap to clone.
+#[derive(Clone, Default)]
+pub(crate) struct LocalReplicas(pub(crate) Arc<OnceLock<Box<dyn Fn() -> CatchUp + Send + Sync>>>);
+
+impl LocalReplicas {
+    pub(crate) fn catch_up(&self) -> CatchUp {
+        self.0.get().map_or(CatchUp::Done, |catch_up| catch_up())
+    }
+}
+
+/// Cheap to clone.
+#[derive(Clone)]
+pub(crate) struct Replicas {
+    cluster: Arc<dyn Cluster>,
+    password_file: PathBuf,
+    unreached: Arc<Mutex<BTreeMap<NodeId, Instant>>>,
+    /// Made when it is first needed: the password is not there before the programs are.
+    http: Arc<OnceCell<LocalHttp>>,
+}
+
+impl Replicas {
+    pub(crate) fn new(cluster: Arc<dyn Cluster>, data_dir: &std::path::Path) -> Self {
+        let password_file = data_dir.join(LOGIN_FILE);
+        Self { cluster, password_file, unreached: Arc::default(), http: Arc::default() }
+    }
+
+    fn unreached(&self) -> MutexGuard<'_, BTreeMap<NodeId, Instant>> {
+        self.unreached.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    async fn client(&self) -> Result<LocalHttp, String> {
+        let password = tokio::fs::read_to_string(&self.password_file).await;
+        let password = Secret::new(password.map_err(|error| error.to_string())?.trim().to_owned());
+        let shown = basic_auth::header(LOGIN_USER, &password);
+        LocalHttp::new(PATIENCE, shown).map_err(|error| error.to_string())
+    }
+
+    /// Pending and firing alerts of this node's Prometheus and Thanos Rule, in one response.
+    async fn own(&self) -> Result<Bytes, String> {
+        let state = self.cluster.state();
+        let me = self.cluster.node();
+        let member = state.members.get(&me).ok_or("this node is not a member")?;
+        let http = self.http.get_or_try_init(|| self.client()).await?;
+        let mut shards: Vec<Shard> = Placement::of(&state).on(me).map(|(shard, _)| shard).collect();
+        if shards.is_empty() {
+            shards.push(Shard::FIRST);
+        }
+        let has_rule = shards.contains(&Shard::FIRST) && cross_target::has_evaluator(&state);
+        let ports = shards.into_iter().map(|shard| shard.ports(&member.ports).prometheus);
+        let mut said = Vec::new();
+        for port in ports.chain(has_rule.then_some(member.ports.thanos_rule)) {
+            let address = SocketAddr::new(member.loopback, port);
+            let answer = http.get(&format!("http://{address}{ALERTS}")).await;
+            said.push(answer.map_err(|error| error.to_string())?);
+        }
+        together(said).map_err(|error| error.to_string())
+    }
+}
+
+/// The alerts of several answers in one.
+fn together(mut said: Vec<String>) -> serde_json::Result<Bytes> {
+    if said.len() == 1 {
+        return Ok(said.remove(0).into());
+    }
+    let mut alerts = Vec::new();
+    for answer in &said {
+        let mut answer: Value = serde_json::from_str(answer)?;
+        // Thanos Rule capitalises it.
+        for field in ["alerts", "Alerts"] {
+            if let Value::Array(theirs) = answer["data"][field].take() {
+                alerts.extend(theirs);
+            }
+        }
+    }
+    Ok(json!({"status": "success", "data": {"alerts": alerts}}).to_string().into())
+}
+
+impl Prometheus for Replicas {
+    /// One a node: it speaks for all that run there. Each shard has its two on different nodes, so that
+    /// what one node says is still confirmed by another.
+    fn replicas(&self) -> Vec<Replica> {
+        let placement = Placement::of(&self.cluster.state());
+        let mut unreached = self.unreached();
+        unreached.retain(|_, at| at.elapsed() < UNREACHED);
+        let nodes: BTreeSet<NodeId> = placement.prometheus.into_values().collect();
+        nodes
+            .into_iter()
+            .map(|node| {
+                let ready_since = (!unreached.contains_key(&node)).then_some(UnixMs(0));
+                Replica {
+                    node,
+                    component: Shard::FIRST.prometheus(),
+                    ready_since,
+                    has_caught_up: false,
+                }
+            })
+            .collect()
+    }
+
+    fn ask(
+        &self,
+        replica: Replica,
+        _: &QueryRequest,
+    ) -> BoxFuture<'_, Result<(u16, Bytes), String>> {
+        let node = replica.node;
+        Box::pin(async move {
+            let answer = if node == self.cluster.node() {
+                self.own().await?
+            } else {
+                let called = self.cluster.call(node, METHOD, Bytes::new(), PATIENCE).await;
+                if let Err(CallError::Unreachable { .. } | CallError::Timeout { .. }) = &called {
+                    self.unreached().insert(node, Instant::now());
+                }
+                called.map_err(|error| error.to_string())?
+            };
+            Ok((200, answer))
+        })
+    }
+}
+
+/// Serves the alerts of this node to the others.
+pub(crate) struct OwnReplica {
+    pub(crate) replicas: Replicas,
+    pub(crate) local: LocalReplicas,
+}
+
+impl Service for OwnReplica {
+    fn handle(&self, _: NodeId, _: &str, _: Bytes) -> BoxFuture<'static, Result<Bytes, Refusal>> {
+        let (replicas, local) = (self.replicas.clone(), self.local.clone());
+        Box::pin(async move {
+            let has_caught_up = local.catch_up() == CatchUp::Done;
+            let alerts = replicas.own().await.map_err(Refusal)?;
+            Ok(if has_caught_up { alerts } else { unsettled(alerts) })
+        })
+    }
+}
+
+/// Marks the response of a replica that has not caught up.
+fn unsettled(response: Bytes) -> Bytes {
+    match serde_json::from_slice::<Value>(&response) {
+        Ok(Value::Object(mut response)) => {
+            response.insert("unsettled".to_owned(), true.into());
+            Value::Object(response).to_string().into()
+        }
+        _ => response,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_speaks_for_all_its_prometheus() {
+        let said = |names: &[&str]| json!({"data": {"alerts": names}}).to_string();
+        let one = together(vec![said(&["a"])]).unwrap();
+        assert_eq!(one, said(&["a"]), "as it came");
+        let all: Value =
+            serde_json::from_slice(&together(vec![said(&["a"]), said(&["b"])]).unwrap()).unwrap();
+        assert_eq!(all["data"]["alerts"], json!(["a", "b"]));
+    }
+
+    #[test]
+    fn an_answer_may_say_that_it_is_of_little_worth() {
+        let said = Bytes::from(json!({"status": "success", "data": {"alerts": []}}).to_string());
+        let marked = unsettled(said);
+        let marked: Value = serde_json::from_slice(&marked).unwrap();
+        assert_eq!((&marked["data"], &marked["unsettled"]), (&json!({"alerts": []}), &json!(true)));
+    }
+}

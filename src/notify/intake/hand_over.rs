@@ -1,0 +1,175 @@
+//! The way back to the cluster: every spooled webhook is handed to the leader together with what was told of it.
+//! Handing one over twice changes nothing, so a crash in between does no harm.
+
+use super::Intake;
+use crate::{
+    cluster::decode,
+    episodes::submission::{Doubt, NotifiedLocally, Submission},
+    local::{
+        Local, TICK,
+        spool::{Entry, Spool},
+    },
+    receipt::{Receipt, State},
+    record::delivery::{Delivery, DeliveryId},
+    sending::sender::LEASE,
+};
+use bytes::Bytes;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
+use watchkeep_base::{backoff::Backoff, clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_channel::{
+    alert::{Alert, Status},
+    message::NotificationKind,
+};
+use watchkeep_model::UnixMs;
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Space},
+};
+
+/// After this an attempt that never ended is given up: longer than any channel's time limit.
+const ATTEMPT_MS: u64 = 150_000;
+
+/// Lets the spool be sent from while there is no quorum, and hands it over when there is.
+pub(crate) async fn run(local: Arc<Local>, intake: Intake, shutdown: Shutdown) {
+    let mut backoff = Backoff::new(TICK, Duration::from_secs(10));
+    let mut wait = TICK;
+    loop {
+        tokio::select! {
+            () = shutdown.cancelled() => return,
+            () = tokio::time::sleep(wait) => {}
+        }
+        wait = TICK;
+        let empty = local.spool.is_empty().unwrap_or_else(|error| {
+            tracing::error!(%error, "spool cannot be read");
+            true
+        });
+        let lost = local.main.quorum_lost_for();
+        local.lead(!empty && lost.is_some_and(|lost| lost >= intake.hold));
+        if empty || lost.is_some() {
+            continue;
+        }
+        match hand_over(&local, &intake).await {
+            Ok(()) => backoff.reset(),
+            Err(error) => {
+                tracing::debug!(error, "spool not handed over yet");
+                wait = backoff.next_wait();
+            }
+        }
+    }
+}
+
+/// Hands every entry to the leader, in order.
+async fn hand_over(local: &Arc<Local>, intake: &Intake) -> Result<(), String> {
+    // What the local sender has not begun by now it cannot begin any more.
+    let fence = Change::PutRow(Space::Lease, Bytes::from_static(LEASE), Bytes::new());
+    let fenced = local.spool.clone().apply(Vec::new(), vec![fence]).await;
+    fenced.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
+    let reading = local.clone();
+    let entries = tokio::task::spawn_blocking(move || prepared(&reading.spool))
+        .await
+        .map_err(|error| error.to_string())?
+        .map_err(|error| error.to_string())?
+        .ok_or("something is still being sent")?;
+    let count = entries.len();
+    // Also after a cut so short that nothing else tells of it.
+    let doubt = Doubt::of(local.main.node());
+    for (number, entry, mut submission) in entries {
+        submission.doubt = Some(doubt);
+        intake.replicate(&submission).await.map_err(|error| error.to_string())?;
+        let spool = local.spool.clone();
+        tokio::task::spawn_blocking(move || spool.forget(number, &entry))
+            .await
+            .map_err(|error| error.to_string())?
+            .map_err(|error| error.to_string())?;
+    }
+    tracing::info!(count, "alerts taken without quorum were handed to the cluster");
+    Ok(())
+}
+
+type Prepared = Vec<(u64, Entry, Submission)>;
+
+/// All entries with what was told of them; `None` while an attempt is under way.
+fn prepared(spool: &Spool) -> Result<Option<Prepared>, StoreError> {
+    let now = UnixMs(now_unix_ms());
+    let entries = spool.entries()?;
+    let mut outcomes = BTreeMap::new();
+    for id in entries.iter().flat_map(|(_, entry)| &entry.deliveries) {
+        if let Some((_, bytes)) = spool.row(Space::Receipt, &id.receipt_key())? {
+            outcomes.extend(decode::<Receipt>(&bytes, "receipt").map(|receipt| (*id, receipt)));
+        } else if let Some((_, bytes)) = spool.row(Space::Delivery, &id.key())? {
+            let delivery = decode::<Delivery>(&bytes, "delivery");
+            let sending = delivery.filter(Delivery::is_uncertain).is_some_and(|delivery| {
+                let begun = delivery.attempts.last().map(|attempt| attempt.at);
+                begun.is_some_and(|at| now.since(at) < ATTEMPT_MS)
+            });
+            if sending {
+                return Ok(None);
+            }
+        }
+    }
+    let with_told = |(number, entry): (u64, Entry)| {
+        let submission = told(&entry, &outcomes);
+        (number, entry, submission)
+    };
+    let mut prepared: Prepared = entries.into_iter().map(with_told).collect();
+    add_later_ends(&mut prepared);
+    Ok(Some(prepared))
+}
+
+/// Tells the leader with each firing whether its end was sent from here, too. It would send that end again otherwise.
+fn add_later_ends(prepared: &mut Prepared) {
+    let mut ends: BTreeMap<_, BTreeSet<NotifiedLocally>> = BTreeMap::new();
+    for (.., submission) in prepared.iter_mut().rev() {
+        let key = |alert: &Alert| (submission.receiver.clone(), alert.fingerprint);
+        let (firing, resolved): (Vec<_>, Vec<_>) =
+            submission.webhook.alerts.iter().partition(|alert| alert.status == Status::Firing);
+        let later =
+            firing.into_iter().map(|alert| ends.get(&key(alert)).cloned().unwrap_or_default());
+        let for_all = later.reduce(|a, b| &a & &b).filter(|_| resolved.is_empty());
+        for alert in resolved {
+            let sent = submission.told.iter().filter(|it| it.status == Status::Resolved);
+            ends.entry(key(alert)).or_default().extend(sent.cloned());
+        }
+        submission.told.extend(for_all.into_iter().flatten());
+    }
+}
+
+fn told(entry: &Entry, outcomes: &BTreeMap<DeliveryId, Receipt>) -> Submission {
+    let mut submission = entry.submission.clone();
+    for receipt in entry.deliveries.iter().filter_map(|id| outcomes.get(id)) {
+        if was_told(receipt, outcomes) {
+            let status = match receipt.about {
+                NotificationKind::Firing | NotificationKind::Repeat => Status::Firing,
+                NotificationKind::Resolved => Status::Resolved,
+            };
+            submission.told.insert(NotifiedLocally {
+                channel: receipt.channel.clone(),
+                to: receipt.to.clone(),
+                status,
+            });
+        }
+        submission.receipts.push(receipt.clone());
+    }
+    submission
+}
+
+/// It was delivered, or the delivery it was merged into was.
+fn was_told(receipt: &Receipt, outcomes: &BTreeMap<DeliveryId, Receipt>) -> bool {
+    let mut receipt = receipt;
+    // Merging goes from later to earlier or the other way, but never in a circle; bounded anyway.
+    for _ in 0..100 {
+        match (receipt.state, receipt.merged_into) {
+            (State::Delivered | State::Accepted, _) => return true,
+            (State::Merged, Some(into)) => match outcomes.get(&into) {
+                Some(next) => receipt = next,
+                None => return false,
+            },
+            _ => return false,
+        }
+    }
+    false
+}

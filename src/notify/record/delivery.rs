@@ -1,0 +1,181 @@
+//! A delivery: one notification on its way over one channel, as it lies in the queue.
+//!
+//! ```text
+//!            claim (durable)          answer
+//! waiting ───────────────────► sending ──────► delivered │ rejected ──► receipt, row removed
+//!    ▲                           │ retry, limited, unknown
+//!    └───────────────────────────┘ until `expires_at`; then receipt `failed`
+//! ```
+
+mod id;
+
+pub use id::DeliveryId;
+
+use super::person::InPerson;
+use serde::{Deserialize, Serialize};
+use watchkeep_channel::{
+    alert::Status,
+    message::{Item, NotificationKind},
+    outcome::{Class, Outcome},
+};
+use watchkeep_model::{NodeId, UnixMs, label::Labels};
+
+/// In place of a Raft term, of a node without quorum.
+pub const ALONE: u64 = 0;
+
+/// One try to send.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Attempt {
+    /// From 1.
+    pub n: u32,
+    /// When it began.
+    pub at: UnixMs,
+    /// Who sent.
+    pub node: NodeId,
+    /// In which Raft term; [`ALONE`] from a local spool.
+    pub term: u64,
+    /// How it ended; `None` = not known (yet).
+    pub outcome: Option<Outcome>,
+}
+
+/// One notification to one channel.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Delivery {
+    /// The same on every attempt.
+    pub id: DeliveryId,
+    /// When the alerts came in.
+    pub created: UnixMs,
+    /// Whom.
+    pub receiver: String,
+    /// Over what.
+    pub channel: String,
+    /// `spec.type` of the channel when it was queued.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub kind: String,
+    /// Whom of the channel's recipients; empty for channels that have none.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub to: String,
+    pub about: NotificationKind,
+    /// Labels of Alertmanager's group.
+    #[serde(default)]
+    pub group_labels: Labels,
+    /// What is told; their content is in the episodes. At most [`MAX_ITEMS`].
+    pub items: Vec<Item>,
+    /// Alerts that Alertmanager left out.
+    #[serde(default)]
+    pub truncated_alerts: u64,
+    /// Notifications merged into this one.
+    #[serde(default)]
+    pub merged: u32,
+    /// Alerts of merged notifications that had no room any more.
+    #[serde(default)]
+    pub omitted: u64,
+    /// The schedule ends here.
+    pub expires_at: UnixMs,
+    /// Not before.
+    pub next_at: UnixMs,
+    /// Attempts so far.
+    #[serde(default)]
+    pub n_attempts: u32,
+    /// The latest [`KEPT_ATTEMPTS`] of them.
+    #[serde(default)]
+    pub attempts: Vec<Attempt>,
+    /// From the spool of a node that had no quorum.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub local: bool,
+    /// Who it is for, where a channel reaches them in person. Level 3.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub person: Option<Box<InPerson>>,
+    /// It tells nobody anew, but changes the message of this name that the service has.
+    /// Level 4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub changes: Option<String>,
+}
+
+/// Attempts kept for the receipt.
+pub const KEPT_ATTEMPTS: usize = 30;
+
+impl Delivery {
+    /// What shares limits, order and merging: a channel, and a recipient where it has several.
+    #[must_use]
+    pub fn lane(&self) -> (&str, &str) {
+        (&self.channel, &self.to)
+    }
+
+    /// Begins the next attempt.
+    pub fn begin(&mut self, at: UnixMs, node: NodeId, term: u64) {
+        self.n_attempts = self.n_attempts.saturating_add(1);
+        if self.attempts.len() >= KEPT_ATTEMPTS {
+            self.attempts.remove(0);
+        }
+        self.attempts.push(Attempt { n: self.n_attempts, at, node, term, outcome: None });
+    }
+
+    /// Takes back the latest attempt, which was not made (yet).
+    pub fn withdraw(&mut self) -> Option<Attempt> {
+        let attempt = self.attempts.pop()?;
+        self.n_attempts = self.n_attempts.saturating_sub(1);
+        Some(attempt)
+    }
+
+    /// Goes on with an attempt that was taken back.
+    pub fn resume(&mut self, attempt: Attempt) {
+        self.n_attempts = attempt.n;
+        self.attempts.push(attempt);
+    }
+
+    /// Notes how the latest attempt ended.
+    pub fn end(&mut self, outcome: Outcome) {
+        if let Some(attempt) = self.attempts.last_mut() {
+            attempt.outcome = Some(outcome);
+        }
+    }
+
+    /// The latest attempt began and nobody knows how it ended.
+    #[must_use]
+    pub fn is_uncertain(&self) -> bool {
+        self.attempts.last().is_some_and(|attempt| attempt.outcome.is_none())
+    }
+
+    /// Why the latest attempt was refused for good, as the service has said after it had taken the message.
+    #[must_use]
+    pub fn refusal(&self) -> Option<&Outcome> {
+        self.last_outcome().filter(|outcome| outcome.class == Class::Rejected)
+    }
+
+    /// How the latest attempt ended, if that is known.
+    #[must_use]
+    pub fn last_outcome(&self) -> Option<&Outcome> {
+        self.attempts.last()?.outcome.as_ref()
+    }
+
+    /// Attempts that ended in [`Outcome::is_soft_refusal`].
+    #[must_use]
+    pub fn soft_refusals(&self) -> usize {
+        let outcomes = self.attempts.iter().filter_map(|attempt| attempt.outcome.as_ref());
+        outcomes.filter(|outcome| outcome.is_soft_refusal()).count()
+    }
+
+    /// It is still retried, but nothing counts on it any more: its fallback has begun.
+    #[must_use]
+    pub fn was_soft_refused(&self) -> bool {
+        self.soft_refusals() > 0
+    }
+
+    /// It waits for the end of a person's quiet hours or a route's muted hours, or comes right after it.
+    #[must_use]
+    pub fn is_put_off(&self) -> bool {
+        let until = self.person.as_ref().and_then(|person| person.quiet_until);
+        let is_muted = self.about == NotificationKind::Resolved && self.next_at > self.created;
+        (until.is_some() || is_muted) && self.n_attempts == 0
+    }
+
+    /// The status a message about this has while nothing changed since.
+    #[must_use]
+    pub const fn status(&self) -> Status {
+        match self.about {
+            NotificationKind::Firing | NotificationKind::Repeat => Status::Firing,
+            NotificationKind::Resolved => Status::Resolved,
+        }
+    }
+}

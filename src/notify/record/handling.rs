@@ -1,0 +1,355 @@
+//! Who looks after an alert: taken by somebody, given to another person, commented, given back.
+//!
+//! ```text
+//!            take, give                    take over, give
+//! nobody's ─────────────► somebody's ─────────────────────► somebody else's
+//!     ▲                       │ given back, or it fires anew       │
+//!     └───────────────────────┴────────────────────────────────────┘
+//! ```
+//!
+//! One row an alert, beside its episodes: whoever rewrites those need not know of it. It counts for the
+//! firing during which it was written, told apart by when that began; so alerts of which nobody is told
+//! (silenced, without a route), and which therefore have no episode, can be looked after, too. While
+//! somebody has an alert its repeats are not told ([`is_held`]).
+
+use super::episode::{Episode, Span, latest_episode};
+use crate::cluster::{Rows, after, decode, encode};
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+use std::collections::HashMap;
+use watchkeep_channel::alert::Fingerprint;
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_observe::rules::{State, log};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
+
+/// Longest comment, in characters.
+pub const TEXT_MAX: usize = 2_000;
+/// What was done longest ago goes when a row would be larger.
+const ROW_BYTES: usize = 128 << 10;
+/// Rows read at once.
+const STRIDE: usize = 500;
+
+/// Somebody who does something about an alert.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Person {
+    /// As in the audit: an account, `token/NAME`; else `contact/NAME`, `channel/NAME` or the address
+    /// to which a message went.
+    pub id: String,
+    /// For people.
+    pub name: String,
+}
+
+/// Who has an alert.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Holder {
+    #[serde(flatten)]
+    pub person: Person,
+    /// Since when.
+    pub since: UnixMs,
+}
+
+/// What was done.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertAction {
+    /// Somebody took it.
+    Acknowledged,
+    /// It was given to another person.
+    Assigned,
+    /// Something was said about it.
+    Commented,
+    /// It was given back: it is nobody's.
+    Released,
+}
+
+/// One thing that somebody did.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ActionRecord {
+    pub at: UnixMs,
+    pub by: Person,
+    pub what: AlertAction,
+    /// To whom it was given.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<Person>,
+    /// The comment; may be empty.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub text: String,
+}
+
+/// Row of [`Space::Care`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Handling {
+    /// Format of this row.
+    v: u8,
+    /// It counts for a firing that began by then.
+    until: UnixMs,
+    /// Who has it; `None` = nobody.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub holder: Option<Holder>,
+    /// Oldest first, also of firings before this one; the oldest may be missing.
+    #[serde(default)]
+    pub done: Vec<ActionRecord>,
+}
+
+/// What somebody wants to do.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ActionRequest {
+    /// Take it.
+    Take {
+        /// Also from somebody else.
+        over: bool,
+    },
+    /// Give it to this person.
+    Give(Person),
+    /// Say something.
+    Comment,
+    /// Give it back.
+    Release,
+}
+
+/// Somebody's wish.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Act {
+    pub by: Person,
+    pub at: UnixMs,
+    pub wish: ActionRequest,
+    /// A comment; may be empty.
+    pub text: String,
+}
+
+/// Somebody else has it already.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{} has been handling this alert since {}", .0.person.name, .0.since)]
+pub struct AlreadyHandled(pub Holder);
+
+impl Handling {
+    /// For the firing that began at `firing`. Of a row for an earlier one what was done is kept, and
+    /// the alert is nobody's.
+    #[must_use]
+    pub fn of(row: Option<Self>, firing: UnixMs, now: UnixMs) -> Self {
+        match row {
+            Some(row) if row.counts_for(firing) => row,
+            row => Self {
+                v: 1,
+                until: now.max(firing),
+                holder: None,
+                done: row.map(|row| row.done).unwrap_or_default(),
+            },
+        }
+    }
+
+    /// Whether it was written during the firing that began at `firing`.
+    fn counts_for(&self, firing: UnixMs) -> bool {
+        firing <= self.until
+    }
+
+    /// Does it; false when everything is so already.
+    ///
+    /// # Errors
+    /// [`AlreadyHandled`]: it would be taken from somebody.
+    pub fn act(&mut self, act: &Act) -> Result<bool, AlreadyHandled> {
+        let has = |person: &Person| {
+            self.holder.as_ref().is_some_and(|holder| holder.person.id == person.id)
+        };
+        let (what, to) = match &act.wish {
+            ActionRequest::Take { .. } if has(&act.by) => return Ok(false),
+            ActionRequest::Take { over } => {
+                if let (Some(holder), false) = (&self.holder, over) {
+                    return Err(AlreadyHandled(holder.clone()));
+                }
+                (AlertAction::Acknowledged, None)
+            }
+            ActionRequest::Give(to) if has(to) => return Ok(false),
+            ActionRequest::Give(to) => (AlertAction::Assigned, Some(to.clone())),
+            ActionRequest::Comment => (AlertAction::Commented, None),
+            ActionRequest::Release if self.holder.is_none() => return Ok(false),
+            ActionRequest::Release => (AlertAction::Released, None),
+        };
+        let holder = |person: &Person| Some(Holder { person: person.clone(), since: act.at });
+        match what {
+            AlertAction::Acknowledged => self.holder = holder(&act.by),
+            AlertAction::Assigned => self.holder = to.as_ref().and_then(holder),
+            AlertAction::Released => self.holder = None,
+            AlertAction::Commented => {}
+        }
+        let text = act.text.chars().take(TEXT_MAX).collect();
+        self.done.push(ActionRecord { at: act.at, by: act.by.clone(), what, to, text });
+        Ok(true)
+    }
+
+    /// The write that keeps it, if the row is still as it was when it was read.
+    #[must_use]
+    pub fn write(
+        mut self,
+        fingerprint: Fingerprint,
+        read: Option<Revision>,
+    ) -> (Precondition, Change) {
+        let mut bytes = encode(&self);
+        while bytes.len() > ROW_BYTES && self.done.len() > 1 {
+            self.done.drain(..self.done.len().div_ceil(8));
+            bytes = encode(&self);
+        }
+        let key = key(fingerprint);
+        (Precondition::Row(Space::Care, key.clone(), read), Change::PutRow(Space::Care, key, bytes))
+    }
+}
+
+fn key(fingerprint: Fingerprint) -> Bytes {
+    Bytes::copy_from_slice(&fingerprint.0.to_be_bytes())
+}
+
+/// What is kept of an alert, for whichever firing, and when it was last written.
+///
+/// # Errors
+/// The store cannot be read.
+pub fn read(
+    rows: &dyn Rows,
+    fingerprint: Fingerprint,
+) -> Result<Option<(Revision, Handling)>, StoreError> {
+    let row = rows.row(Space::Care, &key(fingerprint))?;
+    Ok(row.and_then(|(revision, bytes)| Some((revision, decode(&bytes, "who has an alert")?))))
+}
+
+/// When the present firing of an alert began: as its open episode or the table of firings says, else `starts_at`.
+///
+/// # Errors
+/// The store cannot be read.
+pub fn firing(
+    rows: &dyn Rows,
+    fingerprint: Fingerprint,
+    starts_at: UnixMs,
+) -> Result<UnixMs, StoreError> {
+    let latest = latest_episode(rows, fingerprint)?;
+    let open = latest.filter(|episode| episode.span.ends_at.is_none());
+    if let Some(episode) = open {
+        return Ok(began(&episode.span));
+    }
+    let tracked = log::tracked(|space, key| rows.row(space, key), fingerprint)?;
+    Ok(tracked.filter(|it| it.state == State::Firing).map_or(starts_at, |it| it.since))
+}
+
+/// A Prometheus that was cut off comes back with the start of a firing that was over: the one that it
+/// opens begins after that end.
+#[must_use]
+pub fn began(span: &Span) -> UnixMs {
+    span.floor.map_or(span.starts_at, |floor| span.starts_at.max(UnixMs(floor.0.saturating_add(1))))
+}
+
+/// Who has the alert that fires since `starts_at`.
+///
+/// # Errors
+/// The store cannot be read.
+pub fn holder(
+    rows: &dyn Rows,
+    fingerprint: Fingerprint,
+    starts_at: UnixMs,
+) -> Result<Option<Holder>, StoreError> {
+    let Some((_, care)) = read(rows, fingerprint)? else { return Ok(None) };
+    held_at(rows, fingerprint, starts_at, care)
+}
+
+fn held_at(
+    rows: &dyn Rows,
+    fingerprint: Fingerprint,
+    starts_at: UnixMs,
+    care: Handling,
+) -> Result<Option<Holder>, StoreError> {
+    if care.holder.is_none() {
+        return Ok(None);
+    }
+    let firing = firing(rows, fingerprint, starts_at)?;
+    Ok(care.holder.filter(|_| firing <= care.until))
+}
+
+/// What was last said about the alert that fires since `starts_at`, and by whom, for people.
+///
+/// # Errors
+/// The store cannot be read.
+pub fn comment(
+    rows: &dyn Rows,
+    fingerprint: Fingerprint,
+    starts_at: UnixMs,
+) -> Result<Option<String>, StoreError> {
+    let Some((_, care)) = read(rows, fingerprint)? else { return Ok(None) };
+    let firing = firing(rows, fingerprint, starts_at)?;
+    let mut since = care.done.iter().rev().take_while(|done| done.at >= firing);
+    let said = since.find(|done| !done.text.trim().is_empty());
+    Ok(said.map(|done| format!("{}: {}", done.by.name, done.text.trim())))
+}
+
+/// Who has which of these alerts, each with the start of its firing. One pass over all rows: there are
+/// as many as people have had alerts lately.
+///
+/// # Errors
+/// The store cannot be read.
+pub fn holders(
+    rows: &dyn Rows,
+    firing: impl Iterator<Item = (Fingerprint, UnixMs)>,
+) -> Result<HashMap<Fingerprint, Holder>, StoreError> {
+    let mut held: HashMap<Fingerprint, Handling> = HashMap::new();
+    let mut start = Vec::new();
+    loop {
+        let found = rows.rows(Space::Care, &start, STRIDE)?;
+        let Some((last, ..)) = found.last() else { break };
+        start = after(last);
+        for (key, _, bytes) in &found {
+            let fingerprint = <[u8; 8]>::try_from(&key[..]).map(u64::from_be_bytes);
+            let care =
+                decode::<Handling>(bytes, "who has an alert").filter(|it| it.holder.is_some());
+            if let (Ok(fingerprint), Some(care)) = (fingerprint, care) {
+                held.insert(Fingerprint(fingerprint), care);
+            }
+        }
+    }
+    let mut holders = HashMap::new();
+    if held.is_empty() {
+        return Ok(holders);
+    }
+    for (fingerprint, starts_at) in firing {
+        let Some(care) = held.remove(&fingerprint) else { continue };
+        if let Some(holder) = held_at(rows, fingerprint, starts_at, care)? {
+            holders.insert(fingerprint, holder);
+        }
+    }
+    Ok(holders)
+}
+
+/// Whether somebody has the alert of an open episode: its repeats are not told. What cannot be read is
+/// nobody's: a message too many is better than one too few.
+pub(crate) fn is_held(rows: &dyn Rows, fingerprint: Fingerprint) -> bool {
+    match holder(rows, fingerprint, UnixMs(u64::MAX)) {
+        Ok(holder) => holder.is_some(),
+        Err(error) => {
+            tracing::error!(%error, "who has an alert cannot be read");
+            false
+        }
+    }
+}
+
+/// Whether nothing was done since `oldest`, and nobody has the alert while it fires.
+pub(crate) fn is_past(
+    rows: &dyn Rows,
+    key: &[u8],
+    row: &[u8],
+    oldest: UnixMs,
+) -> Result<bool, StoreError> {
+    let care = decode::<Handling>(row, "who has an alert");
+    let (Some(care), Ok(key)) = (care, key.try_into()) else { return Ok(true) };
+    if care.done.last().is_some_and(|done| done.at >= oldest) {
+        return Ok(false);
+    }
+    let fingerprint = Fingerprint(u64::from_be_bytes(key));
+    Ok(held_at(rows, fingerprint, UnixMs(u64::MAX), care)?.is_none())
+}
+
+/// Whether somebody can still take what this episode is about.
+#[must_use]
+pub fn is_open(episode: &Episode) -> bool {
+    episode.span.ends_at.is_none() && episode.span.closed_at.is_none()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,290 @@
+//! Templates that fail while messages are made. Each is a fault of the cluster until it is changed, and whoever
+//! looks after it is told once.
+//!
+//! ```text
+//! wording, channel ─► Failed ─► a row ─► faults of the cluster
+//!                                └─► a message to the owner, in the same write
+//! ```
+//!
+//! The message is one of ours: no receiver's template has a part in it, and it never goes over a channel whose own
+//! template it is about. So it cannot fail for the same reason, and no loop begins.
+
+use super::{notice::Notice, term::SendingTerm};
+use crate::{
+    audience::{destination::Destination, on_call, recipients},
+    cluster::{Rows, decode, encode},
+    content::link,
+};
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{
+    Kind, NodeId, Revision, UnixMs,
+    cluster::DeclaredState,
+    language::Language,
+    observed,
+    spec::{Project, Settings, Team},
+    wording::Fault,
+};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
+
+/// A template fails.
+const CODE: &str = "WK-5005";
+/// Lies before `KIND/NAME` in the keys of the rows: among the leases, where a binary that does not know them
+/// leaves them alone.
+const PREFIX: &str = "notify/template/";
+/// Rows read at once; far more than anybody looks at.
+const MOST: usize = 1_000;
+
+/// A template that could not be filled in.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct TemplateFailure {
+    /// A receiver or a channel holds it.
+    pub(crate) kind: Kind,
+    /// Of that object.
+    pub(crate) name: String,
+    /// As it was when it failed.
+    pub(crate) template: String,
+    pub(crate) fault: Fault,
+    /// The alert that it does not fit; `None` = it is of a whole message.
+    pub(crate) alert: Option<String>,
+}
+
+/// What is kept of it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+struct Row {
+    /// Format of this row. Level 4.
+    v: u8,
+    /// Whoever looks after it was told of this one. Level 4.
+    template: String,
+    /// What is wrong and what to do. Level 4.
+    message: String,
+    /// When it was seen first. Level 4.
+    since: UnixMs,
+}
+
+impl TemplateFailure {
+    /// Of the channel that has sent a message without it, if there was a fault.
+    pub(crate) fn of_channel(
+        state: &DeclaredState,
+        name: &str,
+        fault: Option<Fault>,
+    ) -> Option<Self> {
+        let fault = fault?;
+        let template = declared(state, Kind::Channel, name)?.to_owned();
+        Some(Self { kind: Kind::Channel, name: name.to_owned(), template, fault, alert: None })
+    }
+
+    /// For the receipt of a message that was sent with the usual texts.
+    pub(crate) fn in_receipt(&self) -> String {
+        format!("the usual text was sent: the receiver's template failed ({})", self.fault)
+    }
+
+    fn object(&self) -> String {
+        format!("{}/{}", self.kind, self.name)
+    }
+
+    /// Among the faults of the cluster.
+    fn message(&self) -> String {
+        let after = self.alert.as_ref().map(|alert| format!(" for alert {alert}"));
+        let advice = self.advice(Language::En);
+        format!("the template failed{} in {}. {advice}", after.unwrap_or_default(), self.fault)
+    }
+
+    /// Title and text for the owner.
+    fn said(&self, language: Language) -> (String, String) {
+        let (name, Fault { line, reason }) = (&self.name, &self.fault);
+        let advice = self.advice(language);
+        let alert = |before: &str, after: &str| {
+            let named = self.alert.as_ref().map(|alert| format!("{before}{alert}{after}"));
+            named.unwrap_or_default()
+        };
+        match language {
+            Language::En => (
+                format!("The template of {} {name} fails", self.kind),
+                format!("Line {line}{}: {reason}. {advice}", alert(", alert ", "")),
+            ),
+            Language::Zh => {
+                let kind = if self.kind == Kind::Channel { "通知渠道" } else { "接收人" };
+                let alert = alert("（告警 ", "）");
+                (
+                    format!("{kind} {name} 的模板出错"),
+                    format!("第 {line} 行{alert}：{reason}。{advice}"),
+                )
+            }
+        }
+    }
+
+    const fn advice(&self, language: Language) -> &'static str {
+        match (self.kind, language) {
+            (Kind::Channel, Language::En) => {
+                "Until you correct it, messages are sent in the usual format, which an interface of your \
+                 own may refuse. `Send a test` in the channel tries the new one."
+            }
+            (Kind::Channel, Language::Zh) => {
+                "改正之前，消息按默认格式发送，自有接口可能拒收。改好后，可在该通知渠道中用“发送测试”验证。"
+            }
+            (_, Language::En) => {
+                "Until you correct it, such alerts are sent with the usual text. A label that not every \
+                 alert has is written `{{ labels.NAME|default(\"-\") }}`."
+            }
+            (_, Language::Zh) => {
+                "改正之前，这类告警按默认内容发送。并非每条告警都有的标签，请写成 `{{ labels.NAME|default(\"-\") }}`。"
+            }
+        }
+    }
+}
+
+/// Notes that a template has failed and tells its owner, unless the same one has failed before. `receiver` was to
+/// get the message.
+pub(crate) async fn report(sending: &SendingTerm, receiver: &str, failed: &TemplateFailure) {
+    let (cluster, now) = (&*sending.cluster, UnixMs(now_unix_ms()));
+    let state = cluster.state();
+    let is_declared = declared(&state, failed.kind, &failed.name) == Some(failed.template.as_str());
+    // A node on its own leaves it to the cluster, where templates are changed.
+    if cluster.below().is_some() || !is_declared {
+        return;
+    }
+    let object = failed.object();
+    let key = Bytes::from(format!("{PREFIX}{object}"));
+    let (revision, known) = match cluster.row(Space::Lease, &key) {
+        Ok(found) => found.unzip(),
+        Err(error) => {
+            tracing::warn!(object, %error, "a failing template is not reported");
+            return;
+        }
+    };
+    let known = known.and_then(|row| decode::<Row>(&row, "failing template"));
+    if known.is_some_and(|known| known.template == failed.template) {
+        return;
+    }
+    tracing::warn!(object, reason = %failed.fault, "a template failed");
+    let (template, message) = (failed.template.clone(), failed.message());
+    let row = Row { v: 1, template, message, since: now };
+    let (n_queued, told) = tell(&state, cluster.node(), receiver, failed, now);
+    let unchanged = Precondition::Row(Space::Lease, key.clone(), revision);
+    let mut changes = vec![Change::PutRow(Space::Lease, key, encode(&row))];
+    changes.extend(told);
+    let deadline = sending.tuning.write_deadline;
+    match cluster.write("a template failed", vec![unchanged], changes, deadline).await {
+        Ok(_) => sending.metrics.enqueued(n_queued),
+        // The next message that needs it finds it, too.
+        Err(error) => tracing::debug!(%error, "a failing template is reported later"),
+    }
+}
+
+/// The templates that fail as they are declared now.
+///
+/// # Errors
+/// The store cannot be read.
+pub fn faults(rows: &dyn Rows, state: &DeclaredState) -> Result<Vec<observed::Fault>, StoreError> {
+    let fault = |(object, _, row): (String, Revision, Row)| observed::Fault {
+        code: CODE.to_owned(),
+        object,
+        message: row.message,
+        since: row.since,
+    };
+    let kept = kept(rows)?.into_iter();
+    Ok(kept.filter(|(object, _, row)| is_current(state, object, row)).map(fault).collect())
+}
+
+/// Keys of rows about templates that were changed or are gone.
+pub(crate) fn past(
+    rows: &dyn Rows,
+    state: &DeclaredState,
+) -> Result<Vec<(Bytes, Revision)>, StoreError> {
+    let kept = kept(rows)?.into_iter();
+    let past = kept.filter(|(object, _, row)| !is_current(state, object, row));
+    Ok(past.map(|(object, revision, _)| (format!("{PREFIX}{object}").into(), revision)).collect())
+}
+
+/// By object.
+fn kept(rows: &dyn Rows) -> Result<Vec<(String, Revision, Row)>, StoreError> {
+    let rows = rows.rows(Space::Lease, PREFIX.as_bytes(), MOST)?.into_iter();
+    let object = |key: &[u8]| Some(std::str::from_utf8(key).ok()?.strip_prefix(PREFIX)?.to_owned());
+    let ours = rows.map_while(|(key, revision, row)| Some((object(&key)?, revision, row)));
+    let read = ours.filter_map(|(object, revision, row)| {
+        Some((object, revision, decode::<Row>(&row, "failing template")?))
+    });
+    Ok(read.collect())
+}
+
+fn is_current(state: &DeclaredState, object: &str, row: &Row) -> bool {
+    let named =
+        object.split_once('/').and_then(|(kind, name)| Some((kind.parse::<Kind>().ok()?, name)));
+    named.and_then(|(kind, name)| declared(state, kind, name)) == Some(row.template.as_str())
+}
+
+fn declared<'a>(state: &'a DeclaredState, kind: Kind, name: &str) -> Option<&'a str> {
+    state.get(kind, name)?.spec.get("template")?.as_str()
+}
+
+/// The rows of a message to the owner, once for each language that its readers have chosen, and how many
+/// deliveries there are.
+fn tell(
+    state: &DeclaredState,
+    node: NodeId,
+    receiver: &str,
+    failed: &TemplateFailure,
+    now: UnixMs,
+) -> (usize, Vec<Change>) {
+    let Some((owner, ways)) = owner(state, receiver, failed, now) else { return (0, Vec::new()) };
+    let notice = Notice {
+        receiver: &owner,
+        ways: &ways,
+        text: &|language| failed.said(language),
+        link: page(state, node, failed),
+        project: project(state, failed),
+        key: None,
+    };
+    (ways.len(), notice.rows(state, now))
+}
+
+/// Where it is changed, without a name of its own.
+fn page(state: &DeclaredState, node: NodeId, failed: &TemplateFailure) -> Option<String> {
+    let page = if failed.kind == Kind::Channel { "channels" } else { "people/receiver" };
+    let portal = link::portal(state, node)?;
+    Some(format!("{portal}/{page}/{}", failed.name))
+}
+
+/// Who looks after a template, and how they are reached: whoever changed its object last, the owner of its project,
+/// the team of that, whoever gets what nobody else does, and in the end those whose messages it is for.
+fn owner(
+    state: &DeclaredState,
+    receiver: &str,
+    failed: &TemplateFailure,
+    now: UnixMs,
+) -> Option<(String, Vec<Destination>)> {
+    let by = state.get(failed.kind, &failed.name)?.by.clone();
+    let project = project(state, failed).and_then(|name| state.get(Kind::Project, name));
+    let project = project.and_then(|it| it.spec_as::<Project>().ok()).unwrap_or_default();
+    let team = project.team.and_then(|name| state.get(Kind::Team, &name)?.spec_as::<Team>().ok());
+    let settings = state.get(Kind::Settings, "default");
+    let settings = settings.and_then(|it| it.spec_as::<Settings>().ok()).unwrap_or_default();
+
+    let is_around = |way: &Destination| failed.kind != Kind::Channel || way.channel != failed.name;
+    // A contact with the name of an account is the same person.
+    let person = |name: String| {
+        let way = on_call::own_ways(state, &name, now).into_iter().find(is_around)?;
+        Some((format!("{}/{name}", Kind::Contact), vec![way]))
+    };
+    let readers = |name: String| {
+        let mut ways = recipients::ways(state, &name, now);
+        ways.retain(is_around);
+        (!ways.is_empty()).then_some((name, ways))
+    };
+    let people = [Some(by), project.owner].into_iter().flatten();
+    let default = settings.alertmanager.default_receiver;
+    let receivers = [team.and_then(|team| team.receiver), default, Some(receiver.to_owned())];
+    people.filter_map(person).chain(receivers.into_iter().flatten().filter_map(readers)).next()
+}
+
+fn project<'a>(state: &'a DeclaredState, failed: &TemplateFailure) -> Option<&'a str> {
+    state.get(failed.kind, &failed.name)?.spec.get("project")?.as_str()
+}
+
+#[cfg(test)]
+mod tests;

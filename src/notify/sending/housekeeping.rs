@@ -1,0 +1,131 @@
+//! Retention: closed episodes, receipts and who had which alert go after a time, values of deleted
+//! secrets and what is known of former templates at once. Done by the leader once an hour.
+
+use super::{failing_template, term::SendingTerm};
+use crate::{
+    cluster::{after, decode},
+    record::{delivery::DeliveryId, episode::Episode, handling},
+    secret::is_orphan,
+};
+use bytes::Bytes;
+use watchkeep_base::clock::now_unix_ms;
+use watchkeep_model::{Revision, UnixMs};
+use watchkeep_store::{
+    StoreError,
+    command::{Change, Precondition, Space},
+};
+
+/// Receipts are kept this long, and what people did about alerts.
+const RECEIPTS_MS: u64 = 30 * 86_400_000;
+/// Closed episodes are kept this long; longer than any delivery of theirs is tried.
+const EPISODES_MS: u64 = 7 * 86_400_000;
+/// An open episode that no webhook has reported for this long is of an external alert that lost its end.
+const ABANDONED_MS: u64 = 400 * 86_400_000;
+/// Where leaders of 0.3.0 and earlier kept the alerts that they had not decided.
+const UNDECIDED: &[u8] = b"notify/waiting/";
+/// Rows read, and deleted, at once.
+const STRIDE: usize = 500;
+
+/// Removes what is too old. What fails is tried again next time.
+pub(super) async fn sweep(sending: &SendingTerm) {
+    let now = UnixMs(now_unix_ms());
+    if let Err(error) = sweep_at(sending, now).await {
+        tracing::warn!(%error, "old receipts and episodes not removed");
+    }
+}
+
+async fn sweep_at(sending: &SendingTerm, now: UnixMs) -> Result<(), StoreError> {
+    let oldest = UnixMs(now.0.saturating_sub(RECEIPTS_MS));
+    let mut start = DeliveryId::new(oldest, 0).receipt_key().to_vec();
+    while let Some((rows, next)) = page(sending, Space::Receipt, &start)? {
+        delete(sending, Space::Receipt, rows.iter().map(|(key, revision, _)| (key, *revision)))
+            .await;
+        start = next;
+    }
+    let oldest = UnixMs(now.0.saturating_sub(EPISODES_MS));
+    let abandoned = UnixMs(now.0.saturating_sub(ABANDONED_MS));
+    let mut start = Vec::new();
+    while let Some((rows, next)) = page(sending, Space::Episode, &start)? {
+        let old = rows.iter().filter(|(_, _, bytes)| {
+            let span = decode::<Episode>(bytes, "episode").map(|it| it.span);
+            span.is_some_and(|it| it.closed_at.map_or(it.seen_at < abandoned, |at| at < oldest))
+        });
+        delete(sending, Space::Episode, old.map(|(key, revision, _)| (key, *revision))).await;
+        start = next;
+    }
+    let leases = sending.cluster.rows(Space::Lease, UNDECIDED, STRIDE)?;
+    let undecided = leases.iter().filter(|(key, ..)| key.starts_with(UNDECIDED));
+    delete(sending, Space::Lease, undecided.map(|(key, revision, _)| (key, *revision))).await;
+    sweep_care(sending, UnixMs(now.0.saturating_sub(RECEIPTS_MS))).await?;
+    sweep_templates(sending).await?;
+    sweep_secrets(sending).await
+}
+
+/// Who had alerts that are long over.
+async fn sweep_care(sending: &SendingTerm, oldest: UnixMs) -> Result<(), StoreError> {
+    let mut start = Vec::new();
+    while let Some((rows, next)) = page(sending, Space::Care, &start)? {
+        let mut past = Vec::new();
+        for (key, revision, row) in &rows {
+            if handling::is_past(&*sending.cluster, key, row, oldest)? {
+                past.push((key, *revision));
+            }
+        }
+        delete(sending, Space::Care, past.into_iter()).await;
+        start = next;
+    }
+    Ok(())
+}
+
+/// What was kept of templates that failed, and were changed since.
+async fn sweep_templates(sending: &SendingTerm) -> Result<(), StoreError> {
+    let past = failing_template::past(&*sending.cluster, &sending.cluster.state())?;
+    delete(sending, Space::Lease, past.iter().map(|(key, revision)| (key, *revision))).await;
+    Ok(())
+}
+
+/// Values of secrets that were deleted.
+async fn sweep_secrets(sending: &SendingTerm) -> Result<(), StoreError> {
+    let mut start = Vec::new();
+    while let Some((rows, next)) = page(sending, Space::Secret, &start)? {
+        // Read after the rows: it knows every object they belong to.
+        let state = sending.cluster.state();
+        let orphans = rows.iter().filter(|(key, _, row)| is_orphan(&state, key, row));
+        delete(sending, Space::Secret, orphans.map(|(key, revision, _)| (key, *revision))).await;
+        start = next;
+    }
+    Ok(())
+}
+
+type Rows = Vec<(Bytes, Revision, Bytes)>;
+
+/// The next rows, and where those after them begin.
+fn page(
+    sending: &SendingTerm,
+    space: Space,
+    start: &[u8],
+) -> Result<Option<(Rows, Vec<u8>)>, StoreError> {
+    let rows = sending.cluster.rows(space, start, STRIDE)?;
+    let next = rows.last().map(|(key, ..)| after(key));
+    Ok(next.map(|next| (rows, next)))
+}
+
+async fn delete<'a>(
+    sending: &SendingTerm,
+    space: Space,
+    rows: impl Iterator<Item = (&'a Bytes, Revision)>,
+) {
+    let mut conditions = vec![sending.fence.clone()];
+    let mut changes = Vec::new();
+    for (key, revision) in rows {
+        conditions.push(Precondition::Row(space, key.clone(), Some(revision)));
+        changes.push(Change::DeleteRow(space, key.clone()));
+    }
+    if changes.is_empty() {
+        return;
+    }
+    let deadline = sending.tuning.write_deadline;
+    if let Err(error) = sending.cluster.write("retention", conditions, changes, deadline).await {
+        tracing::debug!(%error, "old rows not removed");
+    }
+}

@@ -1,0 +1,68 @@
+//! What is declared about an alert: its monitor, its rule and its threshold. Pure.
+
+use std::{cell::OnceCell, collections::HashMap, sync::Arc};
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    fingerprint::Fingerprint,
+    label::Labels,
+    monitor::{self, Monitor, Monitors},
+};
+use watchkeep_render::thresholds::Thresholds;
+
+/// Reads a state only as far as it is needed: most rounds need nothing.
+pub struct Definitions<'s> {
+    state: &'s DeclaredState,
+    monitors: OnceCell<Arc<Monitors>>,
+    by_id: OnceCell<HashMap<String, Arc<Monitor>>>,
+    thresholds: OnceCell<Arc<Thresholds>>,
+}
+
+impl<'s> Definitions<'s> {
+    #[must_use]
+    pub fn new(state: &'s DeclaredState) -> Self {
+        let (monitors, by_id, thresholds) = Default::default();
+        Self { state, monitors, by_id, thresholds }
+    }
+
+    fn monitors(&self) -> &Monitors {
+        self.monitors.get_or_init(|| monitor::all(self.state))
+    }
+
+    /// The monitor that owns an alert with these labels.
+    pub(super) fn owner(&self, labels: &Labels) -> Option<&Monitor> {
+        self.monitors().of_alert(labels).next()
+    }
+
+    pub(super) fn monitor(&self, id: &str) -> Option<&Monitor> {
+        let index =
+            || self.monitors().shared().iter().map(|it| (it.id.clone(), it.clone())).collect();
+        self.by_id.get_or_init(index).get(id).map(|it| &**it)
+    }
+
+    /// The expressions of the enabled rules of `group` that have the alert's name.
+    pub(super) fn expressions(&self, group: &str, labels: &Labels) -> Vec<&'s str> {
+        let rules =
+            self.state.get(Kind::RuleGroup, group).and_then(|it| it.spec["rules"].as_array());
+        let name = labels.get("alertname").map(String::as_str);
+        let own = rules.into_iter().flatten().filter(|rule| rule["alert"].as_str() == name);
+        own.filter(|rule| rule["disabled"] != true)
+            .filter_map(|rule| rule["expr"].as_str())
+            .collect()
+    }
+
+    /// A hash of what decides whether the alert fires.
+    pub(super) fn hash(&self, group: &str, labels: &Labels) -> Fingerprint {
+        let thresholds = self.thresholds.get_or_init(|| Thresholds::cached(self.state));
+        let threshold = match thresholds.applying_to(labels) {
+            Some(threshold) => {
+                threshold.value.map_or_else(|| "never".to_owned(), |it| it.to_string())
+            }
+            None => String::new(),
+        };
+        let expressions = self.expressions(group, labels).join("\n");
+        Fingerprint::of(
+            &[("expr".to_owned(), expressions), ("threshold".to_owned(), threshold)].into(),
+        )
+    }
+}

@@ -1,0 +1,218 @@
+//! Why a firing ends, or does not: one check of one target, whose alert has gone.
+
+use super::*;
+use crate::rules::round::{Round, Status};
+use serde_json::{Value, json};
+use watchkeep_model::{Kind, cluster::DeclaredState};
+
+const EVALUATION: Evaluation = Evaluation { at: UnixMs(200_000), interval_ms: 10_000 };
+
+fn labels(changes: Value) -> Labels {
+    let mut labels: Labels = serde_json::from_value(json!({"alertname": "DiskCritical",
+        "instance": "db:1", "job": "disks", "project": "shop", "mountpoint": "/"}))
+    .unwrap();
+    labels.extend(serde_json::from_value::<Labels>(changes).unwrap());
+    labels
+}
+
+struct Site {
+    state: DeclaredState,
+    table: Active,
+    /// The alerts that are active, with their rules loaded.
+    active: Vec<(Labels, State)>,
+    /// The health of the rule `DiskCritical`; `None` if it is not loaded.
+    health: Option<&'static str>,
+    target: Option<(Labels, TargetState)>,
+    shards: Vec<&'static str>,
+}
+
+impl Site {
+    /// `DiskCritical` has fired, and is gone in the next round.
+    fn new() -> Self {
+        let mut site = Self {
+            state: fixture::empty(),
+            table: Active::new(),
+            active: vec![(labels(json!({})), State::Firing)],
+            health: Some("ok"),
+            target: Some((labels(json!({})), TargetState::Up)),
+            shards: vec!["prometheus"],
+        };
+        site.put_target("shop", json!({}));
+        site.put_rule("free < 5");
+        assert_eq!(site.round(false), "Confirmed");
+        site.active.clear();
+        site
+    }
+
+    fn put_target(&mut self, project: &str, labels: Value) {
+        fixture::put(&mut self.state, Kind::Project, project, json!({}));
+        let target =
+            json!({"job": "disks", "project": project, "targets": ["db:1"], "labels": labels});
+        fixture::put(&mut self.state, Kind::Target, "db", target);
+    }
+
+    fn put_rule(&mut self, expr: &str) {
+        let group = json!({"rules": [{"alert": "DiskCritical", "expr": expr}]});
+        fixture::put(&mut self.state, Kind::RuleGroup, "g", group);
+    }
+
+    fn remove(&mut self, kind: Kind) {
+        let mut state = fixture::empty();
+        for other in
+            [Kind::Project, Kind::Target, Kind::RuleGroup].into_iter().filter(|it| *it != kind)
+        {
+            for object in self.state.of(other) {
+                fixture::put(&mut state, other, object.name.as_str(), Value::clone(&object.spec));
+            }
+        }
+        self.state = state;
+    }
+
+    /// The reason for which the first alert has ended, or its status.
+    fn round(&mut self, adopt: bool) -> String {
+        let seen = |(labels, state): &(Labels, State)| {
+            let (labels, annotations) = (labels.clone(), BTreeMap::new());
+            let alert =
+                SeenAlert { labels, annotations, state: *state, active_at: at(100), value: None };
+            (Fingerprint::of(&alert.labels), alert)
+        };
+        let rule = |rule: &str, health: &str| SeenRule {
+            name: rule.to_owned(),
+            health: health.to_owned(),
+            last_evaluation: Some(EVALUATION.at),
+            active: self.active.iter().filter(|(it, _)| name(it) == rule).map(seen).collect(),
+            ..SeenRule::default()
+        };
+        let rules = self.health.map(|it| rule("DiskCritical", it)).into_iter();
+        let rules = rules.chain([rule("DiskWarning", "ok"), rule("Down", "ok")]).collect();
+        let groups = [("g".to_owned(), SeenGroup { interval_ms: 10_000, rules })].into();
+        let replica = Replica {
+            node: NodeId(1),
+            component: "prometheus",
+            ready_since: None,
+            has_caught_up: true,
+        };
+        let responses = vec![(replica, Some(self.active.iter().map(seen).collect()))];
+        let snapshot = Snapshot::new(at(201), &self.shards, responses, &mut Gaps::default());
+        let targets = [(EVALUATION, self.target.clone().into_iter().collect())].into();
+        let rules = SeenRules { groups, answered: Vec::new() };
+        let evidence = Evidence {
+            snapshot: &snapshot,
+            replicas: &[ReplicaRules { replica, rules, targets }],
+            definitions: &Definitions::new(&self.state),
+            watched: at(199),
+            now: at(201),
+        };
+        let (first, mut reason) = (Fingerprint::of(&labels(json!({}))), None);
+        for AlertChange { fingerprint, transitions, row } in changes(&self.table, &evidence, adopt)
+        {
+            self.table.remove(&fingerprint);
+            self.table.extend(row.map(|row| (fingerprint, row)));
+            reason = reason
+                .or(transitions.first().filter(|_| fingerprint == first).and_then(|it| it.reason));
+        }
+        let status = Round::new(&self.table, snapshot).status(first);
+        status.map_or_else(
+            || reason.unwrap().as_str().to_owned(),
+            |status: Status| format!("{status:?}"),
+        )
+    }
+
+    fn with_target(mut self, state: Option<TargetState>) -> Self {
+        self.target = state.map(|state| (labels(json!({})), state));
+        self
+    }
+}
+
+#[test]
+fn only_a_target_with_data_recovers() {
+    let outcome = |state| Site::new().with_target(state).round(false);
+    assert_eq!(outcome(Some(TargetState::Up)), "recovered");
+    assert_eq!(outcome(Some(TargetState::Flapping)), "Unconfirmed");
+    assert_eq!(outcome(Some(TargetState::Down)), "NoData { is_reported: false }");
+    assert_eq!(outcome(Some(TargetState::Gone)), "NoData { is_reported: false }");
+    assert_eq!(outcome(None), "recovered", "pushed series have no target, and follow their rule");
+}
+
+#[test]
+fn a_firing_without_data_goes_on_when_the_data_is_back() {
+    let mut site = Site::new().with_target(Some(TargetState::Down));
+    site.round(false);
+    let since = site.table.values().next().unwrap().since;
+    site.active = vec![(labels(json!({"alertname": "Down"})), State::Firing)];
+    site.round(false);
+    site.table.values_mut().filter(|it| !it.no_data).for_each(|it| it.since = at(150));
+    assert_eq!(site.round(false), "NoData { is_reported: true }");
+    site.active = vec![(labels(json!({})), State::Pending)];
+    assert_eq!(site.round(false), "Confirmed");
+    assert_eq!(site.table[&Fingerprint::of(&labels(json!({})))].since, since);
+}
+
+#[test]
+fn a_missing_shard_and_a_rule_that_is_not_evaluated_end_nothing() {
+    let mut site = Site::new();
+    site.shards.push("prometheus_1");
+    assert_eq!(site.round(false), "Unconfirmed");
+    site.shards.pop();
+    for health in [Some("err"), Some("unknown"), None] {
+        site.health = health;
+        assert_eq!(site.round(false), "Unconfirmed", "{health:?}");
+    }
+}
+
+#[test]
+fn a_firing_is_replaced_once_its_successor_fires() {
+    let cases = [
+        (json!({"alertname": "DiskWarning", "severity": "warning"}), "shop", json!({})),
+        (json!({"rack": "7"}), "shop", json!({"rack": "7"})),
+        (json!({"project": "bank"}), "bank", json!({})),
+    ];
+    for (changed, project, target_labels) in cases {
+        let mut site = Site::new();
+        site.put_target(project, target_labels);
+        site.active = vec![(labels(changed.clone()), State::Pending)];
+        assert_eq!(site.round(false), "Unconfirmed", "{changed}");
+        site.active[0].1 = State::Firing;
+        assert_eq!(site.round(false), "replaced", "{changed}");
+    }
+}
+
+#[test]
+fn another_disk_another_project_and_another_rule_are_no_successors() {
+    for other in
+        [json!({"mountpoint": "/var"}), json!({"project": "bank"}), json!({"alertname": "Down"})]
+    {
+        let mut site = Site::new();
+        site.active = vec![(labels(other.clone()), State::Firing)];
+        assert_eq!(site.round(false), "recovered", "{other}");
+    }
+}
+
+#[test]
+fn what_was_removed_has_not_recovered() {
+    let mut site = Site::new().with_target(Some(TargetState::Down));
+    site.round(false);
+    site.remove(Kind::Target);
+    assert_eq!(site.round(false), "removed");
+    let mut site = Site::new();
+    site.remove(Kind::RuleGroup);
+    site.health = None;
+    assert_eq!(site.round(false), "removed");
+}
+
+#[test]
+fn a_change_is_the_cause_of_an_end_unless_the_firing_has_outlived_it() {
+    let mut site = Site::new().with_target(Some(TargetState::Down));
+    let never =
+        json!({"alert": "DiskCritical", "project": "shop", "monitors": ["db:1"], "never": true});
+    fixture::put(&mut site.state, Kind::Threshold, "db", never);
+    assert_eq!(site.round(false), "changed");
+    for (adopt, reason) in [(false, "changed"), (true, "recovered")] {
+        let mut site = Site::new();
+        site.put_rule("free < 4");
+        site.active = vec![(labels(json!({})), State::Firing)];
+        site.round(adopt);
+        site.active.clear();
+        assert_eq!(site.round(false), reason);
+    }
+}
