@@ -41,7 +41,7 @@ use watchkeep_base::shutdown::Shutdown;
 use watchkeep_bundle::{Item, Trust};
 use watchkeep_discovery::{Finder, Puller};
 use watchkeep_garage as garage;
-use watchkeep_health::{Replicas, daily::Summaries};
+use watchkeep_health::{Replicas, daily::Summaries, unnotified};
 use watchkeep_history::replicas::{LocalBlocks, ReplicaBlocks};
 use watchkeep_membership::{Patience, keeper::Keeper, level::Raiser, relocation};
 use watchkeep_model::{cluster::Member, rpc::Transport};
@@ -276,6 +276,14 @@ impl Node {
             sender: Arc::clone(&self.front.settings().brand.name),
         };
         tasks.spawn(summaries.run(self.shutdown.clone()));
+        let notes = self.notes.clone();
+        let outages = unnotified::Checker {
+            store: self.store.clone(),
+            replicas: Replicas { cluster: Arc::new(view.clone()), me: self.me.id },
+            pushes: self.notify.pushes.clone(),
+            report: Box::new(move |text| notes.set("unnotified", text.map(|it| ("WK-3080", it)))),
+        };
+        tasks.spawn(outages.run(self.shutdown.clone()));
         let keeper = Keeper::new(self.store.clone(), self.me.id, self.patience());
         tasks.spawn(keeper.run(self.shutdown.clone()));
         let nodes = Arc::new(view.clone());

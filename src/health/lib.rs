@@ -34,6 +34,7 @@ pub mod report;
 pub mod targets;
 pub mod timeline;
 pub mod topology;
+pub mod unnotified;
 pub mod unrouted;
 pub mod why;
 

@@ -135,7 +135,7 @@ impl Entry {
 
     /// Whether a series or an alert of the same `instance` is about this monitor, whose series have the labels `own`.
     /// An expression may have dropped any label but the project.
-    pub(super) fn owns(&self, own: &Labels, other: &Labels) -> bool {
+    pub(crate) fn owns(&self, own: &Labels, other: &Labels) -> bool {
         let agrees = |name: &str| other.get(name).is_none_or(|value| own.get(name) == Some(value));
         own.get("project") == other.get("project")
             && IDENTITY.into_iter().all(agrees)

@@ -1,0 +1,290 @@
+//! The leader's check that every outage was notified, or has a named reason why not.
+//!
+//! It starts from the states of the monitors, which come from scrapes and not from alerts. So it also finds an outage
+//! that a rule, the table of firings or the notifier has lost.
+
+use crate::{
+    Replicas,
+    monitor::{Catalog, Observation, Rules, Signals, State, Status, WatchingRule},
+    replica,
+    targets::see,
+    why::{self, Evidence},
+};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    sync::Arc,
+    time::{Duration, Instant},
+};
+use watchkeep_base::{clock::now, shutdown::Shutdown};
+use watchkeep_model::{
+    UnixMs, cluster::DeclaredState, dependency, fingerprint::Fingerprint, label::Labels,
+    language::Language,
+};
+use watchkeep_notify::{
+    Pushes,
+    cluster::Rows,
+    record::{episode::latest_episode, handling::is_open},
+};
+use watchkeep_observe::{
+    prometheus::Prometheus as _,
+    rules::{AlertLog, Transition, track::Active},
+};
+use watchkeep_store::{Store, StoreError};
+
+/// Between two checks: two hundred times as long as the last one took, within these limits.
+const PAUSE: [Duration; 2] = [Duration::from_secs(30), Duration::from_mins(5)];
+/// After an alert's delay, an outage has to be without a reason twice, this far apart.
+const MARGIN_MS: u64 = 90_000;
+/// Explanations in one check; each reads all routes.
+const MAX_EXPLANATIONS: usize = 200;
+/// Monitors that a message names.
+const NAMED: usize = 10;
+/// Between two messages to the admins.
+const NOTICE_PAUSE_MS: u64 = 3_600_000;
+/// It stands for the alerts of all that runs on its machine.
+const HOST_DOWN: &str = "HostDown";
+
+/// Runs on every node, and works on the leader.
+pub struct Checker {
+    pub store: Store,
+    pub replicas: Replicas,
+    pub pushes: Pushes,
+    /// Sets the fault's message, or clears it.
+    pub report: Box<dyn Fn(Option<String>) + Send + Sync>,
+}
+
+/// A monitor that is down, and has no message.
+#[derive(Debug, Clone, Copy)]
+struct Suspect {
+    /// When it is explained next.
+    due: UnixMs,
+    /// Explanations in a row that found no reason.
+    n_unexplained: u32,
+}
+
+/// By the id of the monitor.
+#[derive(Debug, Default)]
+struct Suspects(HashMap<String, Suspect>);
+
+/// What one check knows besides the monitors.
+struct Notifications<'a> {
+    state: &'a Arc<DeclaredState>,
+    table: &'a Active,
+    rows: &'a dyn Rows,
+    now: UnixMs,
+}
+
+impl Suspects {
+    /// Returns the names of the monitors that are a fault, by id.
+    fn check(
+        &mut self,
+        statuses: &[Status<'_>],
+        known: &Notifications<'_>,
+    ) -> Result<BTreeMap<String, String>, StoreError> {
+        let (before, rules, now) =
+            (std::mem::take(&mut self.0), Rules::of(known.state.clone()), known.now);
+        let history: Vec<Transition> =
+            known.table.iter().map(|(id, it)| it.last_transition(*id)).collect();
+        let mut by_instance: HashMap<&str, Vec<&Transition>> = HashMap::new();
+        for alert in &history {
+            by_instance.entry(label(&alert.labels, "instance")).or_default().push(alert);
+        }
+        let (mut faults, mut n_explanations) = (BTreeMap::new(), 0);
+        for status in statuses.iter().filter(|it| it.state() == State::Down) {
+            let mut down_rules = rules.reporting_down(status);
+            down_rules.retain(|rule| !rule.never);
+            let Some(delay_ms) = down_rules.iter().map(|rule| rule.for_ms).max() else { continue };
+            let alerts = alerts_about(status, &down_rules, &by_instance);
+            if known.has_message(&alerts)? {
+                continue;
+            }
+            let monitor = &status.entry.monitor;
+            let first = Suspect { due: UnixMs(now.0 + delay_ms + MARGIN_MS), n_unexplained: 0 };
+            let mut suspect = before.get(&monitor.id).copied().unwrap_or(first);
+            if suspect.due <= now && n_explanations < MAX_EXPLANATIONS {
+                n_explanations += 1;
+                let mut labels = alerts
+                    .iter()
+                    .map(|it| &it.labels)
+                    .chain(down_rules.iter().map(|it| &it.labels));
+                let has_reason = labels.any(|labels| known.has_reason(labels, &history));
+                let n_unexplained = if has_reason { 0 } else { suspect.n_unexplained + 1 };
+                suspect = Suspect { due: UnixMs(now.0 + MARGIN_MS), n_unexplained };
+            }
+            if suspect.n_unexplained >= 2 {
+                faults.insert(monitor.id.clone(), monitor.name.clone());
+            }
+            self.0.insert(monitor.id.clone(), suspect);
+        }
+        Ok(faults)
+    }
+}
+
+fn label<'l>(labels: &'l Labels, name: &str) -> &'l str {
+    labels.get(name).map_or("", String::as_str)
+}
+
+/// The pending and firing alerts that report this outage.
+fn alerts_about<'t>(
+    status: &Status<'_>,
+    rules: &[WatchingRule],
+    by_instance: &HashMap<&str, Vec<&'t Transition>>,
+) -> Vec<&'t Transition> {
+    let reports_it = |alert: &&Transition| match label(&alert.labels, "alertname") {
+        HOST_DOWN => true,
+        name => {
+            (name == dependency::ALERT || rules.iter().any(|rule| rule.alert == name))
+                && status.entry.owns(status.labels(), &alert.labels)
+        }
+    };
+    // A rule may aggregate the instance away, and then reports all its monitors at once.
+    let is_aggregate = |alert: &&Transition| {
+        rules.iter().any(|rule| rule.alert == label(&alert.labels, "alertname"))
+    };
+    let of = |instance| by_instance.get(instance).into_iter().flatten().copied();
+    of(label(status.labels(), "instance"))
+        .filter(reports_it)
+        .chain(of("").filter(is_aggregate))
+        .collect()
+}
+
+impl Notifications<'_> {
+    /// Whether a message about the present firing of one of the alerts was queued. A failed delivery has its own fault.
+    fn has_message(&self, alerts: &[&Transition]) -> Result<bool, StoreError> {
+        for alert in alerts {
+            let episode = latest_episode(self.rows, alert.fingerprint)?.filter(is_open);
+            if episode.is_some_and(|it| {
+                it.told.values().any(|it| it.firing.0 + why::SKEW_MS >= alert.at.0)
+            }) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// As `alert why` would say. That the alert has not fired is no reason.
+    fn has_reason(&self, labels: &Labels, history: &[Transition]) -> bool {
+        let evidence = Evidence {
+            labels,
+            at: self.now,
+            now: self.now,
+            state: self.state,
+            visible: self.state,
+            history,
+            since: UnixMs(0),
+            ended: None,
+            no_data: self.table.get(&Fingerprint::of(labels)).is_some_and(|it| it.no_data),
+            has_alertmanager: true,
+            episodes: &[],
+            receipts: &[],
+            done: &[],
+        };
+        let Ok(why) = why::why(&evidence) else { return false };
+        let has = |names: &[&str]| why.steps.iter().any(|step| names.contains(&step.what));
+        has(&[
+            "silenced",
+            "maintenance",
+            "inhibited",
+            "parent_down",
+            "pending",
+            "grouping",
+            "no_data",
+        ]) || !has(&["route"])
+    }
+}
+
+impl Checker {
+    /// Until the shutdown signal.
+    pub async fn run(self, shutdown: Shutdown) {
+        tokio::select! {
+            () = self.follow() => {}
+            () = shutdown.cancelled() => {}
+        }
+    }
+
+    async fn follow(&self) {
+        let (mut suspects, mut reported, mut pause) =
+            (Suspects::default(), BTreeSet::new(), PAUSE[0]);
+        loop {
+            tokio::time::sleep(pause).await;
+            let began = Instant::now();
+            let faults = self.check(&mut suspects).await.unwrap_or_else(|error| {
+                tracing::warn!(%error, "monitors were not compared with notifications");
+                BTreeMap::new()
+            });
+            pause = (began.elapsed() * 200).clamp(PAUSE[0], PAUSE[1]);
+            (self.report)((!faults.is_empty()).then(|| text(&faults, Language::En).0));
+            reported.retain(|id| faults.contains_key(id));
+            if reported.len() < faults.len() {
+                let text = |language| text(&faults, language);
+                match self
+                    .pushes
+                    .notify_admins("unnotified", NOTICE_PAUSE_MS, "/monitors", &text)
+                    .await
+                {
+                    Ok(true) => reported.extend(faults.into_keys()),
+                    Ok(false) => {}
+                    Err(error) => tracing::warn!(%error, "the admins were not notified of outages"),
+                }
+            }
+        }
+    }
+
+    async fn check(&self, suspects: &mut Suspects) -> Result<BTreeMap<String, String>, StoreError> {
+        let (mut next, replicas) = (std::mem::take(suspects), &self.replicas);
+        let all = replicas.replicas();
+        let has_current_data = all
+            .iter()
+            .all(|it| all.iter().any(|twin| twin.component == it.component && twin.has_caught_up));
+        // What the site's own Alertmanager sends is not known here.
+        if !self.store.raft().borrow().is_leader
+            || !has_current_data
+            || replica::candidates(replicas, "alertmanager").is_empty()
+        {
+            return Ok(BTreeMap::new());
+        }
+        let (store, state) = (self.store.clone(), self.store.state());
+        let (scrapes, signals, past) = tokio::join!(
+            see(replicas, &state),
+            Signals::current(replicas, &state),
+            Signals::past(replicas, &state)
+        );
+        let compare = move || {
+            let catalog = Catalog::cached(&state);
+            let observation = Observation {
+                catalog,
+                scrapes: scrapes.into(),
+                signals: signals.into(),
+                past_signals: past.into(),
+            };
+            let (table, now) = (AlertLog::new(store.clone()).active()?, now());
+            let known = Notifications { state: &state, table: &table, rows: &store, now };
+            next.check(&observation.statuses(None, now), &known).map(|faults| (next, faults))
+        };
+        let compared = tokio::task::spawn_blocking(compare).await;
+        let (next, faults) = compared.map_err(|error| StoreError::Storage(error.to_string()))??;
+        *suspects = next;
+        Ok(faults)
+    }
+}
+
+/// Title and text.
+fn text(faults: &BTreeMap<String, String>, language: Language) -> (String, String) {
+    let mut names = faults.values().take(NAMED).cloned().collect::<Vec<_>>().join(", ");
+    if faults.len() > NAMED {
+        names += &format!(" (+{})", faults.len() - NAMED);
+    }
+    match language {
+        Language::En => (
+            format!("Down, and nobody was notified: {names}"),
+            "No maintenance, silence, dependency or route explains this. `watchkeep manual WK-3080` says what to check.".to_owned(),
+        ),
+        Language::Zh => (
+            format!("故障未通知任何人：{names}"),
+            "没有维护、静默、依赖或路由可以解释。排查方法见 `watchkeep manual WK-3080`。".to_owned(),
+        ),
+    }
+}
+
+#[cfg(test)]
+mod tests;
