@@ -70,6 +70,7 @@ mod site_storage;
 mod sources;
 mod start;
 mod storage;
+mod story;
 mod supervise;
 mod tenants;
 mod thanos;

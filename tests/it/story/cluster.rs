@@ -1,0 +1,122 @@
+//! Three nodes that stop and start, and requests to whichever of them runs.
+
+use crate::harness::{
+    node::{Node, PATIENCE, Plan, admin_token},
+    nodes::end_leftovers,
+    program,
+    wait::eventually,
+};
+use serde_json::{Value, json};
+use std::{path::Path, time::Duration};
+use tokio::process::Command;
+
+pub struct Cluster {
+    pub plans: [Plan; 3],
+    nodes: [Option<Node>; 3],
+    token: String,
+    http: reqwest::Client,
+    /// Orderly stops and power cuts alternate.
+    stops: usize,
+}
+
+impl Cluster {
+    pub async fn form(dir: &Path, net: &str) -> Self {
+        let mut plans = Plan::three(dir, net);
+        plans.iter_mut().for_each(Plan::add_unpacked_programs);
+        let nodes = plans.clone().map(Plan::start);
+        let token = admin_token(&nodes.each_ref()).await;
+        let http = crate::harness::http().timeout(Duration::from_secs(30)).build().unwrap();
+        Self { plans, nodes: nodes.map(Some), token, http, stops: 0 }
+    }
+
+    /// With their programs.
+    pub async fn stop(&mut self, which: &[usize]) {
+        self.stops += 1;
+        let is_power_cut = self.stops.is_multiple_of(2);
+        let stop = |&index: &usize| {
+            let node = self.nodes[index].take().unwrap();
+            tokio::task::spawn_blocking(move || {
+                if is_power_cut {
+                    end_leftovers(&node.plan.home);
+                }
+                end_leftovers(&node.stop().home);
+            })
+        };
+        futures_util::future::try_join_all(which.iter().map(stop)).await.unwrap();
+    }
+
+    /// Returns once they have a leader.
+    pub async fn start(&mut self, which: &[usize]) {
+        for &index in which {
+            self.nodes[index] = Some(self.plans[index].clone().start());
+        }
+        for &index in which {
+            eventually("a node to be back", PATIENCE, || async {
+                let path = "/api/v1/projects?consistency=strong";
+                let (status, body) =
+                    self.send(&self.plans[index], "GET", path, &Value::Null).await?;
+                if status == 200 { Ok(()) } else { Err(body.to_string()) }
+            })
+            .await;
+        }
+    }
+
+    async fn send(
+        &self,
+        plan: &Plan,
+        method: &str,
+        path: &str,
+        body: &Value,
+    ) -> Result<(u16, Value), String> {
+        let request = self.http.request(method.parse().unwrap(), format!("{}{path}", plan.url()));
+        let request =
+            if path.starts_with("/api/") { request.bearer_auth(&self.token) } else { request };
+        let request = if body.is_null() { request } else { request.json(body) };
+        let response = request.send().await.map_err(|error| error.without_url().to_string())?;
+        Ok((response.status().as_u16(), response.json().await.unwrap_or_default()))
+    }
+
+    /// Repeats the request while the cluster is unavailable.
+    pub async fn request(&self, method: &str, path: &str, body: Value) -> (u16, Value) {
+        let plan = &self.nodes.iter().flatten().next().expect("a node runs").plan;
+        eventually("a response", PATIENCE, || async {
+            match self.send(plan, method, path, &body).await? {
+                (503, body) => Err(body.to_string()),
+                response => Ok(response),
+            }
+        })
+        .await
+    }
+
+    /// `path` is below `/api/v1/`.
+    pub async fn api(&self, method: &str, path: &str, body: Value) -> Value {
+        let (status, body) = self.request(method, &format!("/api/v1/{path}"), body).await;
+        assert!(status < 300, "{method} {path}: {status} {body}");
+        body
+    }
+
+    pub async fn get(&self, path: &str) -> Value {
+        self.api("GET", path, Value::Null).await
+    }
+
+    pub async fn put(&self, path: &str, spec: Value) {
+        self.api("PUT", path, json!({ "spec": spec })).await;
+    }
+
+    pub async fn delete(&self, path: &str) {
+        // 404 if the first attempt was stored without a response.
+        let (status, body) = self.request("DELETE", &format!("/api/v1/{path}"), Value::Null).await;
+        assert!(status < 300 || status == 404, "DELETE {path}: {status} {body}");
+    }
+
+    /// Runs a command on the first node, and returns its output.
+    pub async fn cli(&self, line: &str) -> Vec<u8> {
+        eventually(line, PATIENCE, || async {
+            let mut command = Command::new(program());
+            command.arg("--data-dir").arg(self.plans[0].data()).args(line.split(' '));
+            let output = command.output().await.unwrap();
+            if output.status.success() { Ok(output.stdout) } else { Err(format!("{output:?}")) }
+        })
+        .await
+    }
+}

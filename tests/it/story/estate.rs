@@ -1,0 +1,249 @@
+//! The monitors of a story as objects of the cluster, and its actions as requests.
+
+use super::{agent, cluster::Cluster, inbox};
+use crate::harness::{node::PATIENCE, wait::eventually};
+use serde_json::{Value, json};
+use watchkeep_base::clock::now;
+use watchkeep_demo::inbox::Inbox;
+use watchkeep_model::{UnixMs, wall_clock};
+use watchkeep_story::{Action, Kind, Ms, Project, Story, Suppression};
+
+/// The `for` of a check's alert. It is longer than a Prometheus that starts takes to scrape, so that one forgets
+/// what it has fired. Sites have none, so that it fires them from old samples.
+pub const CHECK_DELAY: Ms = 8_000;
+/// The shortest that a policy accepts.
+pub const STEP: Ms = 60_000;
+pub const GROUP_WAIT: Ms = 1_000;
+pub const GROUP_INTERVAL: Ms = 7_000;
+
+/// The policies escalate what ends in `-step`.
+pub fn name(story: &Story, monitor: usize) -> String {
+    format!("m{monitor}{}", if story.monitors[monitor].escalates { "-step" } else { "" })
+}
+
+pub struct Estate<'a> {
+    story: &'a Story,
+    /// The server of all sites.
+    sites: String,
+    ids: Vec<String>,
+    revisions: Vec<usize>,
+    is_declared: Vec<bool>,
+    /// The paths to which jobs report.
+    pings: Vec<String>,
+}
+
+fn duration(ms: Ms) -> String {
+    format!("{}s", ms / 1_000)
+}
+
+pub async fn declare_routing(cluster: &Cluster, inbox: &Inbox, interval: Ms) {
+    let interval = duration(interval);
+    let mut settings = json!({
+        "outgoing": {"allow": [inbox.addr.to_string()]},
+        "prometheus": {
+            "scrape_interval": interval, "scrape_timeout": interval, "evaluation_interval": interval,
+        },
+        "alertmanager": {
+            "group_wait": duration(GROUP_WAIT), "group_interval": duration(GROUP_INTERVAL),
+            "default_receiver": null,
+        },
+    });
+    cluster.put("settings/default", settings.clone()).await;
+    for (name, _) in inbox::receivers() {
+        let hook = json!({"type": "webhook", "url": format!("{}/hook/{name}", inbox.url())});
+        cluster.put(&format!("channels/{name}"), hook).await;
+        cluster.put(&format!("receivers/{name}"), json!({"channels": [name]})).await;
+    }
+    settings["alertmanager"]["default_receiver"] = "admins".into();
+    cluster.put("settings/default", settings).await;
+    for project in Project::ALL.map(Project::name) {
+        let steps = json!([{"after": duration(STEP), "receiver": format!("{project}-step")}]);
+        let lines = ["instance", "exporter"].map(|label| {
+            json!({"matchers": [format!("{label}=~\".*-step\"")], "receiver": project, "steps": steps})
+        });
+        cluster.put(&format!("projects/{project}"), json!({})).await;
+        let policy = json!({"projects": [project], "receiver": project, "lines": lines});
+        cluster.put(&format!("policies/{project}"), policy).await;
+    }
+}
+
+impl<'a> Estate<'a> {
+    /// Returns once every monitor is up. The first agent has a check called `steady`.
+    pub async fn declare(story: &'a Story, cluster: &Cluster, sites: String) -> Self {
+        let count = story.monitors.len();
+        let mut estate = Self {
+            story,
+            sites,
+            ids: Vec::new(),
+            revisions: vec![0; count],
+            is_declared: vec![true; count],
+            pings: vec![String::new(); count],
+        };
+        estate.add_packs(cluster).await;
+        for monitor in 0..count {
+            estate.put(cluster, monitor).await;
+            if story.monitors[monitor].kind == Kind::Job {
+                let status = cluster.get(&format!("jobs/{}/status", name(story, monitor))).await;
+                let address = status["address"].as_str().unwrap();
+                estate.pings[monitor] = address[address.find("/ping/").unwrap()..].to_owned();
+                estate.act(cluster, Action::Recover(monitor)).await;
+            }
+        }
+        estate.ids = eventually("all monitors to be up", PATIENCE, || estate.ids(cluster)).await;
+        estate
+    }
+
+    /// With the packs' own rules, by one monitor of each kind that never fails. Only their `for` is shorter.
+    async fn add_packs(&self, cluster: &Cluster) {
+        let (site, host) = (format!("{}/steady", self.sites), agent::name(0));
+        cluster.cli(&format!("monitor http {site} --name steady --project shop")).await;
+        cluster.cli(&format!("monitor check --host {host} --set check=steady")).await;
+        cluster.cli("monitor job --name steady --project shop").await;
+        for (group, alert, delay) in
+            [("blackbox-http", "WebsiteDown", 0), ("check", "CheckCritical", CHECK_DELAY)]
+        {
+            let path = format!("rule-groups/{group}");
+            let object = cluster.get(&path).await;
+            let mut spec = object["spec"].clone();
+            let mut rules = spec["rules"].as_array_mut().unwrap().iter_mut();
+            rules.find(|rule| rule["alert"] == alert).unwrap()["for"] = duration(delay).into();
+            cluster.api("PUT", &path, json!({"labels": object["labels"].as_object().cloned().unwrap_or_default(), "spec": spec})).await;
+        }
+    }
+
+    async fn ids(&self, cluster: &Cluster) -> Result<Vec<String>, String> {
+        let list = cluster.get("monitors?limit=1000").await;
+        let id = |monitor| {
+            let name = name(self.story, monitor);
+            let is_it = |it: &&Value| it["id"].as_str().unwrap().split(':').nth(1) == Some(&name);
+            match list["items"].as_array().unwrap().iter().find(is_it) {
+                Some(found) if found["state"] == "up" => {
+                    Ok(found["id"].as_str().unwrap().to_owned())
+                }
+                found => Err(format!("{name}: {found:?}")),
+            }
+        };
+        (0..self.story.monitors.len()).map(id).collect()
+    }
+
+    fn project(&self, monitor: usize) -> &'static str {
+        self.story.monitors[monitor].project.name()
+    }
+
+    fn path(&self, monitor: usize) -> String {
+        let plural = match self.story.monitors[monitor].kind {
+            Kind::Site => "targets",
+            Kind::Check { .. } => "exporters",
+            Kind::Job => "jobs",
+        };
+        format!("{plural}/{}", name(self.story, monitor))
+    }
+
+    /// The name of its alert, and the label that tells it from others with its value.
+    fn alert(&self, monitor: usize) -> (&'static str, &'static str, String) {
+        let name = name(self.story, monitor);
+        match self.story.monitors[monitor].kind {
+            Kind::Site => ("WebsiteDown", "instance", format!("{}/{name}", self.sites)),
+            Kind::Check { .. } => ("CheckCritical", "exporter", name),
+            Kind::Job => ("JobFailed", "instance", name),
+        }
+    }
+
+    async fn put(&self, cluster: &Cluster, monitor: usize) {
+        let (name, project) = (name(self.story, monitor), self.project(monitor));
+        let spec = match self.story.monitors[monitor].kind {
+            Kind::Site => json!({
+                "job": "blackbox-http", "project": project, "targets": [self.alert(monitor).2],
+                "labels": {"revision": self.revisions[monitor].to_string()},
+            }),
+            Kind::Check { agent } => json!({
+                "program": "agent_check", "project": project, "hosts": [agent::name(agent)],
+                "parameters": {"check": name},
+            }),
+            Kind::Job => json!({"project": project, "schedule": "1d"}),
+        };
+        if self.is_declared[monitor] {
+            cluster.put(&self.path(monitor), spec).await;
+        }
+    }
+
+    /// For the actions that are requests to the cluster.
+    pub async fn act(&mut self, cluster: &Cluster, action: Action) {
+        let monitor = action.monitor().unwrap();
+        let (project, (alert, ..)) = (self.project(monitor), self.alert(monitor));
+        match action {
+            Action::Fail(_) | Action::Recover(_) => {
+                let code = u8::from(action == Action::Fail(monitor));
+                let path = format!("{}/{code}", self.pings[monitor]);
+                assert_eq!(cluster.request("POST", &path, Value::Null).await.0, 200);
+            }
+            Action::Suppress(_, by) => self.suppress(cluster, monitor, by).await,
+            Action::Unsuppress(_, Suppression::Maintenance) => {
+                cluster.api("POST", &format!("maintenances/m{monitor}/end"), Value::Null).await;
+            }
+            Action::Unsuppress(_, Suppression::Silence) => {
+                cluster.api("POST", &format!("silences/m{monitor}/expire"), Value::Null).await;
+            }
+            Action::AddDependency { parent, .. } => {
+                let spec = json!({"parent": self.ids[parent], "monitors": [self.ids[monitor]]});
+                cluster.put(&format!("dependencies/m{monitor}"), spec).await;
+            }
+            Action::RemoveDependency { .. } => {
+                cluster.delete(&format!("dependencies/m{monitor}")).await
+            }
+            Action::SetThreshold(_) => {
+                let monitors = [&self.ids[monitor]];
+                let spec = json!({"project": project, "alert": alert, "monitors": monitors, "never": true});
+                cluster.put(&format!("thresholds/m{monitor}"), spec).await;
+            }
+            Action::RemoveThreshold(_) => cluster.delete(&format!("thresholds/m{monitor}")).await,
+            Action::Acknowledge(_) => acknowledge(cluster, monitor).await,
+            Action::Relabel(_) => {
+                self.revisions[monitor] += 1;
+                self.put(cluster, monitor).await;
+            }
+            Action::Remove(_) => {
+                self.is_declared[monitor] = false;
+                cluster.delete(&self.path(monitor)).await;
+            }
+            Action::Restore(_) => {
+                self.is_declared[monitor] = true;
+                self.put(cluster, monitor).await;
+            }
+            _ => unreachable!("{action:?} has no monitor"),
+        }
+    }
+
+    async fn suppress(&self, cluster: &Cluster, monitor: usize, by: Suppression) {
+        let (project, (_, label, value)) = (self.project(monitor), self.alert(monitor));
+        let (plural, spec) = match by {
+            Suppression::Maintenance => {
+                let starts = wall_clock::written(now(), None);
+                let spec = json!({"project": project, "monitors": [self.ids[monitor]],
+                    "starts": starts.trim_end_matches('Z'), "duration": "12h"});
+                ("maintenances", spec)
+            }
+            Suppression::Silence => {
+                let matchers = [("project", project), (label, &value)]
+                    .map(|(name, value)| json!({"name": name, "value": value}));
+                let end = UnixMs(now().0 + 12 * 3_600_000);
+                let spec = json!({"matchers": matchers, "startsAt": now().to_string(),
+                    "endsAt": end.to_string(), "comment": "repair"});
+                ("silences", spec)
+            }
+        };
+        cluster.put(&format!("{plural}/m{monitor}"), spec).await;
+    }
+}
+
+async fn acknowledge(cluster: &Cluster, monitor: usize) {
+    let list = cluster.get("alerts?limit=1000").await;
+    let is_own =
+        |it: &&Value| inbox::subject(&it["labels"]).and_then(|it| it.monitor()) == Some(monitor);
+    for alert in list["items"].as_array().unwrap().iter().filter(is_own) {
+        let path = format!("/api/v1/alerts/{}/acknowledge", alert["fingerprint"].as_str().unwrap());
+        // It may be pending, or have ended meanwhile.
+        let (status, body) = cluster.request("POST", &path, json!({})).await;
+        assert!(matches!(status, 200..300 | 404 | 409), "{path}: {status} {body}");
+    }
+}

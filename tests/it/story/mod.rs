@@ -1,0 +1,36 @@
+//! Stories of outages, maintenances and restarts on three real nodes. `watchkeep-story` writes and judges them.
+//!
+//! `scripts/chaos --story` plays other seeds and lengths, through the variables that are read here.
+
+mod agent;
+mod cluster;
+mod estate;
+mod inbox;
+mod player;
+mod scripted;
+
+use watchkeep_story::{Feature, Options, generate};
+
+fn setting(name: &str) -> Option<u64> {
+    let text = std::env::var(format!("WATCHKEEP_STORY_{name}")).ok()?;
+    Some(text.parse().unwrap())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_random_story_is_notified_truthfully() {
+    let (seed, interval) = (setting("SEED").unwrap_or(1), setting("INTERVAL").unwrap_or(2) * 1_000);
+    let minutes = setting("MINUTES").unwrap_or(3);
+    // A dependency's timers take minutes, in which a short story could demand little.
+    let fits = |feature: &Feature| *feature != Feature::Dependencies || minutes >= 6;
+    let options = Options {
+        length: minutes * 60_000,
+        monitors: 48,
+        agents: 2,
+        period: 24_000 + 4 * interval,
+        long_suppression: setting("SUPPRESS").map(|minutes| minutes * 60_000),
+        features: Feature::ALL.into_iter().filter(fits).collect(),
+    };
+    println!("seed {seed}: {options:?}");
+    let demanded = player::play(&generate(seed, &options), "127.0.101", interval).await;
+    assert!(demanded >= 10, "only {demanded} outages had to be notified");
+}

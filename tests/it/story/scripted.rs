@@ -1,0 +1,73 @@
+//! Stories that a seed reaches only by luck. Times are seconds.
+
+use super::player::play;
+use watchkeep_story::{
+    Action::{self, *},
+    Event, Kind, Monitor, Project, Story,
+    Suppression::Maintenance,
+};
+
+const SITE: Monitor = Monitor { kind: Kind::Site, project: Project::Shop, escalates: false };
+
+fn story(monitors: Vec<Monitor>, mut events: Vec<(u64, Action)>) -> Story {
+    events.sort_by_key(|(at, _)| *at);
+    let events = events.into_iter().map(|(at, action)| Event::new(at * 1_000, action)).collect();
+    Story { monitors, events }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restart_hides_no_recovery_and_a_stopped_agent_is_none() {
+    let (in_maintenance, in_restart, without_agent) = (0, 1, 2);
+    let check = |agent| Monitor { kind: Kind::Check { agent }, ..SITE };
+    let monitors = vec![Monitor { escalates: true, ..SITE }, check(0), check(1)];
+    let events = vec![
+        (70, StopCluster),
+        (75, StartCluster),
+        (20, Fail(in_maintenance)),
+        (45, Suppress(in_maintenance, Maintenance)),
+        (55, Recover(in_maintenance)),
+        (80, Unsuppress(in_maintenance, Maintenance)),
+        (130, Fail(in_maintenance)),
+        (170, Recover(in_maintenance)),
+        (30, Fail(in_restart)),
+        (74, Recover(in_restart)),
+        (130, Fail(in_restart)),
+        (170, Recover(in_restart)),
+        (0, Fail(without_agent)),
+        (35, StopAgent(1)),
+        (55, StartAgent(1)),
+        (170, Recover(without_agent)),
+    ];
+    assert!(play(&story(monitors, events), "127.0.102", 2_000).await >= 5);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_maintenance_of_a_parent_mutes_no_other_project() {
+    let (parent, child) = (0, 1);
+    let events = vec![
+        (0, AddDependency { child, parent }),
+        (0, Suppress(parent, Maintenance)),
+        (5, Fail(parent)),
+        // By now the parent's alert fires.
+        (90, Fail(child)),
+        (130, Recover(child)),
+        (130, Recover(parent)),
+    ];
+    let monitors = vec![SITE, Monitor { project: Project::Bank, ..SITE }];
+    assert_eq!(play(&story(monitors, events), "127.0.103", 2_000).await, 1);
+}
+
+/// With a long interval, a Prometheus that starts often evaluates its old samples before it scrapes. That depends on
+/// the second at which a rule group runs, so there are two groups, and each node has monitors of its own.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_returns_pages_for_nothing_that_is_over() {
+    let own = [[SITE; 5], [Monitor { kind: Kind::Job, ..SITE }; 5]].concat();
+    let mut events = Vec::new();
+    for (node, stop) in [(0, 50), (1, 150), (2, 250)] {
+        for monitor in node * own.len()..(node + 1) * own.len() {
+            events.extend([(0, Fail(monitor)), (stop + 1, Recover(monitor))]);
+        }
+        events.extend([(stop, StopNode(node)), (stop + 40, StartNode(node))]);
+    }
+    assert_eq!(play(&story(own.repeat(3), events), "127.0.104", 15_000).await, 30);
+}
