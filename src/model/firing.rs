@@ -6,13 +6,13 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EndReason {
-    /// It goes on as another alert, with other labels or another severity.
+    /// It goes on as another alert, with other labels or another severity. Level 5.
     Replaced,
-    /// Its rule or threshold was changed.
+    /// Its rule or threshold was changed. Level 5.
     Changed,
-    /// Its monitor or rule was removed.
+    /// Its monitor or rule was removed. Level 5.
     Removed,
-    /// Its condition no longer holds.
+    /// Its condition no longer holds. Level 5.
     Recovered,
 }
 

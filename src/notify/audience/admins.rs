@@ -4,10 +4,7 @@ use super::{
     destination::{Destination, OnCallChoice},
     on_call, recipients,
 };
-use crate::{
-    record::{delivery::Delivery, episode::Episode},
-    sending::updates,
-};
+use crate::record::{delivery::Delivery, episode::Episode};
 use std::collections::BTreeSet;
 use watchkeep_channel::{
     message::NotificationKind,
@@ -82,7 +79,7 @@ pub(crate) fn pass_on(
 ) -> Option<Delivery> {
     let own = on_call::own_ways(state, &failed.person.as_ref()?.contact, now).into_iter();
     let mut later = own.skip_while(|way| failed.lane() != (&way.channel, &way.to)).skip(1);
-    let is_notice = episodes.iter().all(updates::is_line);
+    let is_notice = episodes.iter().all(Episode::is_update);
     let is_end = failed.about == NotificationKind::Resolved;
     let way = later
         .find(|way| !(is_notice && channel::pages(&way.kind)) && (way.send_resolved || !is_end))?;

@@ -1,7 +1,6 @@
 //! What a receiver's own template says of alerts, in place of their usual texts. Where it fails the usual
-//! ones are sent, the receipt says why, and so does [`super::failing_template`].
+//! ones are sent, the receipt says why, and so does `sending::failing_template`.
 
-use crate::sending::failing_template::TemplateFailure;
 use watchkeep_channel::{
     alert::Status,
     message::{AlertView, Message},
@@ -13,6 +12,20 @@ use watchkeep_model::{
     wall_clock,
     wording::{self, Fault, TemplateAlert},
 };
+
+/// A template that could not be filled in.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct TemplateFailure {
+    /// A receiver or a channel holds it.
+    pub(crate) kind: Kind,
+    /// Of that object.
+    pub(crate) name: String,
+    /// As it was when it failed.
+    pub(crate) template: String,
+    pub(crate) fault: Fault,
+    /// The alert that it does not fit; `None` = it is of a whole message.
+    pub(crate) alert: Option<String>,
+}
 
 /// A message about more is a list of names.
 const AT_MOST: usize = 50;

@@ -112,6 +112,11 @@ impl Episode {
     pub const fn is_message(&self) -> bool {
         self.span.ends_at.is_none() && self.span.closed_at.is_some()
     }
+
+    /// Whether it reports what a person did about an alert. A program's message has a sender.
+    pub(crate) fn is_update(&self) -> bool {
+        self.is_message() && !self.alert.labels.contains_key("sender")
+    }
 }
 
 /// By fingerprint, the latest episode first.

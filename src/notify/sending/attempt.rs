@@ -4,14 +4,18 @@
 use super::{
     daily_limit,
     ending::{finish, give_up_on, retry_later, settle},
-    failing_template::{self, TemplateFailure},
+    failing_template,
     schedule::{Next, may_be_billed, next},
     term::SendingTerm,
     updates,
 };
 use crate::{
     cluster::encode,
-    content::{compose::compose, link, template},
+    content::{
+        compose::compose,
+        link,
+        template::{self, TemplateFailure},
+    },
     receipt::{Receipt, State, episodes},
     record::{
         delivery::{Attempt, Delivery},

@@ -13,7 +13,7 @@ use super::{notice::Notice, term::SendingTerm};
 use crate::{
     audience::{destination::Destination, on_call, recipients},
     cluster::{Rows, decode, encode},
-    content::link,
+    content::{link, template::TemplateFailure},
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -39,21 +39,7 @@ const PREFIX: &str = "notify/template/";
 /// Rows read at once; far more than anybody looks at.
 const MOST: usize = 1_000;
 
-/// A template that could not be filled in.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct TemplateFailure {
-    /// A receiver or a channel holds it.
-    pub(crate) kind: Kind,
-    /// Of that object.
-    pub(crate) name: String,
-    /// As it was when it failed.
-    pub(crate) template: String,
-    pub(crate) fault: Fault,
-    /// The alert that it does not fit; `None` = it is of a whole message.
-    pub(crate) alert: Option<String>,
-}
-
-/// What is kept of it.
+/// What is stored of a failure.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Row {
     /// Format of this row. Level 4.

@@ -3,7 +3,7 @@
 //! channels goes over the next one once, however many of them failed, and what went to several people only if none
 //! of them got it. That is asked of each alert: messages are split and merged differently on their ways.
 
-use super::{related_deliveries::Others, updates};
+use super::related_deliveries::Others;
 use crate::{
     audience::{
         destination::{Destination, in_parts},
@@ -55,7 +55,7 @@ pub(crate) fn pass_on(
     let said = others.said(failed, next, now);
     // What people did about an alert is worth no call, nor a text message.
     let lines: HashSet<Item> =
-        episodes.iter().filter(|it| updates::is_line(it)).map(Episode::item).collect();
+        episodes.iter().filter(|it| it.is_update()).map(Episode::item).collect();
     let is_open = |it: &&Item| !said.contains(*it) && !lines.contains(*it);
     let items: Vec<Item> = failed.items.iter().filter(is_open).copied().collect();
     if items.is_empty() {

@@ -5,7 +5,6 @@ use super::{
     ending::Write,
     notice::{self, Notice},
     related_deliveries::Others,
-    updates,
 };
 use crate::{
     audience::{
@@ -47,7 +46,7 @@ pub(super) fn forward(
 ) -> Vec<Delivery> {
     let covered = others.reaching_receiver(failed);
     let is_lost = |it: &&Episode| {
-        it.span.ends_at.is_none() && !updates::is_line(it) && !covered.contains(&it.item())
+        it.span.ends_at.is_none() && !it.is_update() && !covered.contains(&it.item())
     };
     let lost: Vec<&Episode> = episodes.iter().filter(is_lost).collect();
     let worst = lost.iter().map(|it| Severity::of(&it.alert.labels)).min();

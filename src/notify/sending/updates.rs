@@ -12,7 +12,7 @@ use crate::{
     receipt::{Named, Receipt, State},
     record::{
         delivery::{Delivery, DeliveryId},
-        episode::{Episode, Notified, episode_key, latest_episode},
+        episode::{Notified, episode_key, latest_episode},
         handling::{self, Act, ActionRequest, Person, began},
     },
 };
@@ -97,11 +97,6 @@ pub fn of(
         }
     }
     Ok(writes)
-}
-
-/// Whether this is a line that [`of`] has written: what programs say has a sender.
-pub(crate) fn is_line(episode: &Episode) -> bool {
-    episode.is_message() && !episode.alert.labels.contains_key("sender")
 }
 
 /// Messages that said that this firing began or goes on, the latest first.

@@ -49,6 +49,7 @@ const ROWS: &[(&str, &str, &str)] = &[
     ("alert-status", "channel/alert.rs", "Status"),
     ("episode-alert", "channel/alert.rs", "Alert"),
     ("episode", "notify/record/episode.rs", "Episode"),
+    ("episode-end", "model/firing.rs", "EndReason"),
     ("episode-told", "notify/record/episode.rs", "Notified"),
     ("daily-count", "notify/sending/daily_limit.rs", "Row"),
     ("delivering", "notify/sending/sender.rs", "Lease"),
