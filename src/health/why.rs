@@ -12,7 +12,10 @@ mod step;
 
 pub use step::{Step, Verdict};
 
-use std::collections::{BTreeMap, HashSet};
+use std::{
+    collections::{BTreeMap, HashSet},
+    ops::RangeInclusive,
+};
 use watchkeep_channel::{message::NotificationKind, outcome::Class};
 use watchkeep_model::{
     Kind, Resource, UnixMs,
@@ -36,6 +39,8 @@ use watchkeep_render::routing::{self, MatchedRoute};
 pub const KEPT_MS: u64 = 30 * 86_400_000;
 /// The clocks of Prometheus' node and of the leader may differ by this much.
 pub const SKEW_MS: u64 = 5_000;
+/// Receipts this close to the time count for a firing whose start and end are no longer known.
+const NEARBY_MS: u64 = 300_000;
 /// Changed objects that are named.
 const NAMED: usize = 5;
 
@@ -111,6 +116,14 @@ pub fn why(known: &Evidence<'_>) -> Result<Why, MatcherError> {
     let mut steps = vec![rule(known)];
     let fired = fired(known);
     let since = fired.at.filter(|_| fired.what == "fired");
+    let of_receipts = match since {
+        Some(since) => Some(since.0..=known.ended.map_or(u64::MAX, |end| end.0)),
+        // Receipts can outlast the history, and are then the only evidence.
+        None if fired.what == "forgotten" => {
+            Some(known.at.0.saturating_sub(NEARBY_MS)..=known.at.0 + NEARBY_MS)
+        }
+        None => None,
+    };
     steps.push(fired);
     let tree = routing::tree(known.state).unwrap_or_default();
     let explained = routing::explain(known.state, &tree, known.labels, known.at)?;
@@ -125,7 +138,7 @@ pub fn why(known: &Evidence<'_>) -> Result<Why, MatcherError> {
     steps.extend(monitors::parent_down(known));
     steps.extend(explained.told.iter().map(|told| way(known, told)));
     steps.extend(acknowledged(known, since));
-    let sent = sent(known, since);
+    let sent = sent(known, of_receipts.as_ref());
     let has_cause = steps
         .iter()
         .any(|step| step.verdict == Verdict::Stopped && !matches!(step.what, "muted" | "outside"))
@@ -298,11 +311,12 @@ fn cause(known: &Evidence<'_>, since: UnixMs, routes: &[MatchedRoute<'_>]) -> St
     Step::new(what, Verdict::Stopped)
 }
 
-/// What became of the notifications of the firing that began at `since`, one for each receiver and channel.
-fn sent(known: &Evidence<'_>, since: Option<UnixMs>) -> Vec<Step> {
+/// What became of the notifications of the time of `firing`, one for each receiver and channel.
+fn sent(known: &Evidence<'_>, firing: Option<&RangeInclusive<u64>>) -> Vec<Step> {
     let is_of_firing = |at: UnixMs| {
-        since.is_some_and(|since| at.0 + SKEW_MS >= since.0)
-            && known.ended.is_none_or(|end| at.0 <= end.0 + SKEW_MS)
+        firing.is_some_and(|it| {
+            at.0 + SKEW_MS >= *it.start() && at.0 <= it.end().saturating_add(SKEW_MS)
+        })
     };
     let own = known.receipts.iter().filter(|receipt| {
         !receipt.test
