@@ -4372,6 +4372,8 @@ export interface components {
             annotations: {
                 [key: string]: string;
             };
+            /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed` or `changed`. */
+            end_reason?: string | null;
             /** @description Alertmanager's fingerprint of its labels. */
             fingerprint: string;
             /** @description Where the rule can be looked at, as Prometheus wrote it. */
@@ -4384,6 +4386,8 @@ export interface components {
             monitor?: components["schemas"]["AlertMonitor"] | null;
             /** @description The label `alertname`. */
             name: string;
+            /** @description It stays open because its target has no data. */
+            no_data?: boolean;
             /** @description The label `project`; may be empty. */
             project: string;
             /** @description What became of its notifications, newest first; only for a single alert. */
@@ -4412,6 +4416,8 @@ export interface components {
             alert: string;
             /** @description RFC 3339: the evaluation that brought it. */
             at: string;
+            /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed` or `changed`. */
+            end_reason?: string | null;
             /** @description As in Alertmanager. */
             fingerprint: string;
             /** @description `inactive`, `pending` or `firing`. */
@@ -6180,6 +6186,8 @@ export interface components {
                 annotations: {
                     [key: string]: string;
                 };
+                /** @description Of `resolved`, where it is known: `recovered`, `replaced`, `removed` or `changed`. */
+                end_reason?: string | null;
                 /** @description Alertmanager's fingerprint of its labels. */
                 fingerprint: string;
                 /** @description Where the rule can be looked at, as Prometheus wrote it. */
@@ -6192,6 +6200,8 @@ export interface components {
                 monitor?: components["schemas"]["AlertMonitor"] | null;
                 /** @description The label `alertname`. */
                 name: string;
+                /** @description It stays open because its target has no data. */
+                no_data?: boolean;
                 /** @description The label `project`; may be empty. */
                 project: string;
                 /** @description What became of its notifications, newest first; only for a single alert. */
@@ -7736,7 +7746,7 @@ export interface components {
             channel?: string | null;
             /**
              * @description What came of `delivered`: `delivered`, `accepted` (queued by the other side), `merged`
-             *     (another message said it).
+             *     (another message said it). Of `resolved`: `recovered`, `replaced`, `removed` or `changed`.
              */
             end?: string | null;
             /** @description Who was to be told. */
@@ -8103,7 +8113,8 @@ export interface components {
             /**
              * @description `rule`, `rule_dependency`, `rule_disabled`, `rule_missing`, `rule_unnamed`; `fired`, `pending`, `over`, `quiet`,
              *     `forgotten`; `silenced`, `maintenance`, `inhibited`, `parent_down`; `route`, `nobody`, `muted`, `outside`; `acknowledged`;
-             *     `delivered`, `merged`, `failed`, `limited`, `quiet_hours`, `waiting`, `nothing_sent`,
+             *     `delivered`, `merged`, `failed`, `limited`, `quiet_hours`, `waiting`; `grouping`, `too_short`,
+             *     `unwatched`, `no_data`, `outside_alertmanager`, `unexplained`; `nothing_sent`,
              *     `sent_forgotten`; `changed`.
              */
             what: string;

@@ -6,7 +6,7 @@ route:
   - project
   group_wait: 10s
   group_interval: 1m
-  repeat_interval: 10m
+  repeat_interval: 1m
   routes:
   - receiver: _heartbeat_1
     matchers:
@@ -44,7 +44,7 @@ route:
       - receiver: web-team
         matchers:
         - severity=~"warning|info"
-        repeat_interval: 10m
+        repeat_interval: 1m
         active_time_intervals:
         - office
     - receiver: machines
