@@ -1,4 +1,4 @@
-//! A monitor of the bank behind a switch of the shop, with the real Alertmanager.
+//! One outage across projects, with the real Alertmanager: a switch with monitors behind it, and a shared host.
 
 use crate::harness::{
     home,
@@ -58,6 +58,33 @@ async fn a_maintenance_of_a_parent_mutes_no_other_project_and_a_restart_alarms_n
     always("no false alarm", Duration::from_secs(25), || async { site.has_received(&both) }).await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_dead_host_with_an_exporter_of_another_project_is_one_message() {
+    let dir = home();
+    let site = Site::start(Plan::new(&dir.path().join("n1"), &format!("{NET}.2"))).await;
+    let put = async |name: &str, spec: Value| site.node.put(&site.token, name, spec).await;
+    put("hosts/office", json!({"agent": "1".repeat(32), "address": format!("{NET}.8")})).await;
+    put(
+        "exporters/till",
+        json!({"program": "redis_exporter", "hosts": ["office"], "project": "shop"}),
+    )
+    .await;
+    // The rules of the packs wait two minutes; these raise the same alerts.
+    let expr = "vector(1)";
+    let rules = json!({"rules": [
+        {"alert": "HostDown", "expr": expr, "labels": {"instance": "office"}},
+        {"alert": "WatchkeepExporterDown", "expr": expr, "labels": {"instance": "office", "project": "shop"}},
+    ]});
+    put("rule-groups/dead", rules).await;
+    eventually("a message", PATIENCE, || async {
+        let messages = site.inbox.messages(0);
+        let alerts = &messages.first().ok_or_else(String::new)?.body["data"]["alerts"];
+        assert_eq!(alerts.as_array().unwrap().len(), 2, "{alerts}");
+        Ok(())
+    })
+    .await;
+}
+
 impl Site {
     async fn start(mut plan: Plan) -> Self {
         let inbox = Inbox::start(format!("{NET}.9:0").parse().unwrap()).await.unwrap();
@@ -79,7 +106,7 @@ impl Site {
         .await;
         let mut settings = json!({
             "outgoing": {"allow": [self.inbox.addr.to_string()]},
-            "prometheus": {"evaluation_interval": "1s"},
+            "prometheus": {"scrape_interval": "2s", "scrape_timeout": "1s", "evaluation_interval": "1s"},
             "alertmanager": {"group_wait": "1s", "group_interval": "7s"},
         });
         put("settings/default", settings.clone()).await;

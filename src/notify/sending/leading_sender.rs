@@ -49,7 +49,10 @@ pub(crate) fn begin(sending: &SendingTerm, new: &mut [Delivery]) -> Vec<Delivery
     let mut begun = Vec::new();
     for delivery in new.iter_mut().filter(|it| it.next_at <= now && it.person.is_none()) {
         let before = ahead.entry(lane_of(delivery)).or_insert(0);
-        if room == 0 || !queue.is_free_for(delivery, *before, &sending.tuning) {
+        if room == 0
+            || sending.may_gather(delivery)
+            || !queue.is_free_for(delivery, *before, &sending.tuning)
+        {
             continue;
         }
         (room, *before) = (room - 1, *before + 1);

@@ -2,6 +2,7 @@
 
 pub(crate) mod attempt;
 pub(crate) mod daily_limit;
+mod dead_host;
 pub(crate) mod ending;
 pub mod failing_template;
 pub(crate) mod fallback;

@@ -37,6 +37,8 @@ struct Entry {
     busy: bool,
     /// Of the worst alert that it tells of.
     severity: Severity,
+    /// See [`Queue::gather`].
+    gathers: bool,
 }
 
 /// All deliveries that are not finished.
@@ -134,7 +136,19 @@ impl Queue {
         lane.budget = key;
         lane.add(&delivery);
         self.n_new += usize::from(delivery.changes.is_none());
-        self.entries.insert(delivery.id, Entry { delivery, revision, busy: false, severity });
+        self.entries.insert(
+            delivery.id,
+            Entry { delivery, revision, busy: false, severity, gathers: false },
+        );
+    }
+
+    /// Holds a delivery back. When it is due, it takes along the others of its lane that are held back like this.
+    pub(crate) fn gather(&mut self, id: DeliveryId, until: UnixMs) {
+        let Some(entry) = self.entries.get_mut(&id).filter(|entry| !entry.busy) else { return };
+        let Some(lane) = self.lanes.get_mut(&lane_of(&entry.delivery)) else { return };
+        lane.take_out(&entry.delivery);
+        (entry.gathers, entry.delivery.next_at) = (true, until.max(entry.delivery.next_at));
+        lane.add(&entry.delivery);
     }
 
     /// The row is gone.

@@ -1,7 +1,7 @@
 //! What a leader knows while it sends: the queue as the rows have it, and which attempts were begun.
 
 use super::{
-    daily_limit::DailyCounts, group_commit::GroupCommit, queue::Queue,
+    daily_limit::DailyCounts, dead_host::SharedHosts, group_commit::GroupCommit, queue::Queue,
     related_deliveries::PassingOn, schedule::Tuning, sender::Sender,
 };
 use crate::{
@@ -132,8 +132,30 @@ impl SendingTerm {
             let episodes = episodes(&*self.cluster, &delivery)?;
             worst = episodes.iter().map(|episode| Severity::of(&episode.alert.labels)).min();
         }
-        self.queue().put(delivery, revision, worst.unwrap_or(Severity::Warning));
+        let (id, gathers_until) = (delivery.id, self.gathers_until(&delivery)?);
+        let mut queue = self.queue();
+        queue.put(delivery, revision, worst.unwrap_or(Severity::Warning));
+        if let Some(until) = gathers_until {
+            queue.gather(id, until);
+        }
         Ok(())
+    }
+
+    /// Whether [`Self::enqueue`] may hold it back for other messages about the same dead host.
+    pub(crate) fn may_gather(&self, delivery: &Delivery) -> bool {
+        let is_new = delivery.n_attempts == 0 && delivery.merged == 0 && delivery.changes.is_none();
+        let hosts = || SharedHosts::of(&self.cluster.state());
+        is_new && !delivery.is_put_off() && hosts().may_concern(&delivery.group_labels)
+    }
+
+    fn gathers_until(&self, delivery: &Delivery) -> Result<Option<UnixMs>, StoreError> {
+        if !self.may_gather(delivery) {
+            return Ok(None);
+        }
+        let (state, episodes) = (self.cluster.state(), episodes(&*self.cluster, delivery)?);
+        let alerts = episodes.iter().map(|episode| &episode.alert.labels);
+        let wait_ms = SharedHosts::of(&state).wait_ms(&state, &delivery.receiver, alerts);
+        Ok(wait_ms.map(|ms| UnixMs(delivery.created.0.saturating_add(ms))))
     }
 
     /// What another leader began just before this one took over may still be on its way.

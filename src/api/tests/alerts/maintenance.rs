@@ -197,3 +197,22 @@ async fn a_monitor_says_what_kind_of_thing_holds_its_alerts_back() {
     let parent = site.call(&vera, "GET", "/api/v1/monitors?q=switch", Value::Null).await.json();
     assert_eq!(parent["items"][0]["held_back"], json!([]), "its own alert reports it");
 }
+
+#[tokio::test]
+async fn the_history_of_a_shared_object_names_no_monitor_of_another_project() {
+    let (site, developer) = chained().await;
+    let olga = site.cookie("olga").await;
+    let form = json!({"name": "vault", "values": {"project": "bank"}});
+    let made = site.call(&olga, "POST", "/api/v1/packs/job/services", form).await;
+    assert!(made.status.is_success(), "{}", made.json());
+    let all = site.call(&olga, "GET", "/api/v1/history", Value::Null).await.json();
+    assert_eq!(all["items"][0]["why"], "monitors vault");
+    let revision = format!("/api/v1/history/{}", all["items"][0]["revision"].as_str().unwrap());
+    for (path, has_items) in
+        [("/api/v1/history", true), (&revision, true), ("/api/v1/history?q=vault", false)]
+    {
+        let seen = site.bearer(&developer, "GET", path, Value::Null).await.json();
+        assert_eq!(seen["items"][0].is_object(), has_items, "{path}: {seen}");
+        assert!(!seen.to_string().contains("vault"), "{path}: {seen}");
+    }
+}

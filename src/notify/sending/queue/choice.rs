@@ -67,16 +67,21 @@ impl Queue {
         tuning: &Tuning,
     ) -> Vec<DeliveryId> {
         let due = || lane.due.iter().take_while(|(at, _)| *at <= now).map(|(_, id)| *id);
+        let room = left.map_or(MAX_ITEMS, |(rate_limit, _)| rate_limit.alerts_at_once);
         // All of them are looked through for it: only where there is any.
         if lane.n_put_off > 1 {
             let waited = |id: &DeliveryId| {
                 self.entries.get(id).is_some_and(|entry| entry.delivery.is_put_off())
             };
-            let room = left.map_or(MAX_ITEMS, |(rate_limit, _)| rate_limit.alerts_at_once);
             let morning = self.fitting(due().filter(waited), room);
             if morning.len() > 1 {
                 return morning;
             }
+        }
+        let gathered = due().next().map(|first| self.gathered(lane, first)).unwrap_or_default();
+        let gathered = self.fitting(gathered.into_iter(), room);
+        if gathered.len() > 1 {
+            return gathered;
         }
         let backlog = if lane.failing { tuning.merge_failing } else { tuning.merge_any };
         let mut first: Vec<DeliveryId> = due().take(LOOKED_AT).collect();
@@ -100,6 +105,16 @@ impl Queue {
             items.is_some_and(|items| items.iter().all(|item| !lane.held.contains(item)))
         };
         first.into_iter().take(LOOKED_AT).find(is_free).into_iter().collect()
+    }
+
+    /// `first` and what it has waited for, due or not; nothing unless it [gathers](Queue::gather).
+    fn gathered(&self, lane: &Lane, first: DeliveryId) -> Vec<DeliveryId> {
+        let kind = |id: DeliveryId| {
+            let delivery = &self.entries.get(&id).filter(|entry| entry.gathers)?.delivery;
+            Some((&delivery.receiver, delivery.status()))
+        };
+        let Some(wanted) = kind(first) else { return Vec::new() };
+        lane.due.iter().map(|(_, id)| *id).filter(|id| kind(*id) == Some(wanted)).collect()
     }
 
     /// Whether more is due at the lane's account than can go singly among the messages that are `left` this minute.

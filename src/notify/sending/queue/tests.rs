@@ -70,6 +70,24 @@ fn limit_blocks_its_lane_also_when_read_back_from_the_row() {
     assert!(queue.take(UnixMs(60_000), &Tuning::default()).is_some());
 }
 
+#[test]
+fn a_gathering_message_takes_along_only_its_like_and_delays_no_other() {
+    let (mut queue, tuning) = (Queue::default(), Tuning::default());
+    let resolved = Delivery { about: NotificationKind::Resolved, ..delivery(3, "a", &[3]) };
+    let all = [delivery(1, "a", &[1]), delivery(2, "a", &[2]), resolved, delivery(4, "a", &[4])];
+    for delivery in all {
+        queue.put(delivery, Revision(1), Severity::Warning);
+    }
+    for (id, until) in [(1, 35_000), (2, 60_000), (3, 50_000)] {
+        queue.gather(DeliveryId(id), UnixMs(until));
+    }
+    assert_eq!(sent(queue.take(NOW, &tuning)), Some(4));
+    assert_eq!(queue.take(NOW, &tuning), None);
+    let Some(Task::Merge(merged)) = queue.take(UnixMs(35_000), &tuning) else { panic!("no merge") };
+    assert_eq!(merged.iter().map(|(it, _)| it.id.0).collect::<Vec<_>>(), [1, 2]);
+    assert_eq!(sent(queue.take(UnixMs(50_000), &tuning)), Some(3));
+}
+
 /// Another way follows for `receiver` after five minutes.
 fn followed(id: u64, receiver: &str) -> Delivery {
     let receiver = receiver.to_owned();
