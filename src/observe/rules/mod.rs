@@ -11,6 +11,7 @@ pub mod ending;
 pub mod log;
 mod missed;
 pub mod observed;
+mod orphans;
 mod response;
 pub mod round;
 pub mod snapshot;

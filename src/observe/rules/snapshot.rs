@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_model::{NodeId, UnixMs, fingerprint::Fingerprint};
 
 /// Rules look back on a gap in a replica's data. After this time it is trusted even against its twin.
-const LOOKBACK_MS: u64 = 300_000;
+pub(super) const LOOKBACK_MS: u64 = 300_000;
 
 /// By fingerprint.
 pub type Alerts = BTreeMap<Fingerprint, SeenAlert>;

@@ -10,9 +10,10 @@ use super::{
     log::{Draft, LogState},
     missed::{self, Gap},
     observed::{self, ExternalLabels, SeenRules, merge_alert},
+    orphans::{self, Orphans},
     response,
     round::{Round, Rounds},
-    snapshot::{Alerts, Coverage, Gaps, Snapshot},
+    snapshot::{Alerts, Coverage, Gaps, LOOKBACK_MS, Snapshot},
     targets::{self, Evaluation, TargetState, Targets},
     track::{self, AlertChange},
 };
@@ -30,6 +31,7 @@ use watchkeep_base::{clock::now, error_chain::ErrorChain, shutdown::Shutdown};
 use watchkeep_model::{
     Kind, NodeId, Revision, UnixMs,
     cluster::DeclaredState,
+    label::Labels,
     shard::{self, Shard},
 };
 use watchkeep_store::{Store, StoreError, WriteError, command::Command};
@@ -77,6 +79,15 @@ struct Term {
     is_watching: bool,
     /// The rules and thresholds of the last round, and when they changed unless the firings have adopted that.
     definitions: Option<(Arc<DeclaredState>, Option<Instant>)>,
+}
+
+/// By node and component.
+struct ReplicaOrphans(BTreeMap<(NodeId, &'static str), Orphans>);
+
+impl ReplicaOrphans {
+    fn owns(&self, replica: Replica, labels: &Labels) -> bool {
+        self.0.get(&(replica.node, replica.component)).is_some_and(|it| it.owns(labels))
+    }
 }
 
 impl Term {
@@ -143,9 +154,11 @@ impl Watcher {
         };
         let state = self.store.state();
         let (external, watched) = (ExternalLabels::of(&state), log.head.watched);
-        let mut snapshot = self.snapshot(&state, &external, &mut term.gaps).await;
+        let listed = self.prometheus.replicas();
+        let orphans = self.orphans(&listed).await;
+        let mut snapshot = self.snapshot(&state, listed, &external, &orphans, &mut term.gaps).await;
         let names = track::needed_rules(&log.active, &snapshot, watched);
-        let mut replicas = self.rules(&mut snapshot, &names, &external).await;
+        let mut replicas = self.rules(&mut snapshot, &names, &external, &orphans).await;
         let is_complete = snapshot.coverage >= Coverage::Complete;
         if is_complete && !term.is_watching {
             log = self.add_missed(log, &snapshot, &external).await?;
@@ -155,8 +168,10 @@ impl Watcher {
         let needed = with_evidence(&state, &snapshot, &replicas, watched, |evidence| {
             track::needed_targets(&log.active, evidence)
         });
-        let queries =
-            replicas.iter_mut().zip(needed).map(|(it, needed)| self.targets(&state, it, needed));
+        let queries = replicas
+            .iter_mut()
+            .zip(needed)
+            .map(|(it, needed)| self.targets(&state, it, needed, &orphans));
         join_all(queries).await;
         let adopt = term.adopts(&state);
         let changes = with_evidence(&state, &snapshot, &replicas, watched, |evidence| {
@@ -176,10 +191,29 @@ impl Watcher {
         Ok(())
     }
 
+    /// Only a replica that has just started can have any. If it does not say, its alerts count as they are.
+    async fn orphans(&self, replicas: &[Replica]) -> ReplicaOrphans {
+        let read = async |replica: Replica| {
+            let started = replica.ready_since.filter(|at| now().since(*at) < LOOKBACK_MS)?;
+            let vector = self.query::<Vector>(replica, &orphans::unscraped(started)).await.ok()?;
+            if vector.result.is_empty() {
+                return None;
+            }
+            let request = QueryRequest::get("/api/v1/targets?state=active");
+            let list = self.query(replica, &request).await.ok()?;
+            let unscraped = vector.result.into_iter().map(|it| it.metric).collect();
+            Some(((replica.node, replica.component), Orphans::new(unscraped, list)))
+        };
+        let scraping = replicas.iter().filter(|it| it.has_caught_up && it.component != shard::RULE);
+        ReplicaOrphans(join_all(scraping.copied().map(read)).await.into_iter().flatten().collect())
+    }
+
     async fn snapshot(
         &self,
         state: &DeclaredState,
+        replicas: Vec<Replica>,
         external: &ExternalLabels,
+        orphans: &ReplicaOrphans,
         gaps: &mut Gaps,
     ) -> Snapshot {
         let (at, request) = (now(), QueryRequest::get("/api/v1/alerts"));
@@ -188,10 +222,12 @@ impl Watcher {
             replica.ready_since?;
             let response = self.query::<response::Alerts>(replica, &request).await.ok()?;
             let mut alerts = Alerts::new();
-            response.alerts.into_iter().for_each(|alert| merge_alert(&mut alerts, alert, external));
+            for alert in response.alerts.into_iter().filter(|it| !orphans.owns(replica, &it.labels))
+            {
+                merge_alert(&mut alerts, alert, external);
+            }
             Some(alerts)
         };
-        let replicas = self.prometheus.replicas();
         let responses = join_all(replicas.iter().copied().map(read)).await;
         let shards = Shard::all(state).filter(|shard| shard.scrapes(state));
         let shards: Vec<&str> = shards.map(Shard::prometheus).collect();
@@ -204,6 +240,7 @@ impl Watcher {
         snapshot: &mut Snapshot,
         names: &BTreeSet<String>,
         external: &ExternalLabels,
+        orphans: &ReplicaOrphans,
     ) -> Vec<ReplicaRules> {
         if names.is_empty() {
             return Vec::new();
@@ -212,7 +249,12 @@ impl Watcher {
         let read = async |replica: Replica| {
             let response = self.query::<response::Rules>(replica, &request).await.ok()?;
             let mut rules = SeenRules::default();
-            response.groups.into_iter().for_each(|group| rules.add(group, external));
+            for mut group in response.groups {
+                for rule in &mut group.rules {
+                    rule.alerts.retain(|it| !orphans.owns(replica, &it.labels));
+                }
+                rules.add(group, external);
+            }
             Some(ReplicaRules { replica, rules, targets: BTreeMap::new() })
         };
         let responses = join_all(snapshot.replicas.iter().copied().map(read)).await;
@@ -230,6 +272,7 @@ impl Watcher {
         state: &DeclaredState,
         replica: &mut ReplicaRules,
         needed: BTreeMap<Evaluation, BTreeSet<String>>,
+        orphans: &ReplicaOrphans,
     ) {
         for (evaluation, instances) in needed {
             // Thanos Rule has no series to query, and its rules have no single target.
@@ -240,8 +283,12 @@ impl Watcher {
             let request = targets::request(state, evaluation, &instances);
             let targets = match self.query::<Vector>(replica.replica, &request).await {
                 Ok(vector) => {
-                    let series = vector.result.into_iter();
-                    series.map(|it| (it.metric, TargetState::of(it.value.value))).collect()
+                    let series = vector.result.into_iter().map(|it| {
+                        let is_gone = orphans.owns(replica.replica, &it.metric);
+                        let state = TargetState::of(it.value.value);
+                        (it.metric, if is_gone { TargetState::Gone } else { state })
+                    });
+                    series.collect()
                 }
                 // A refusal would come again in every round, and no alert would ever end.
                 Err(QueryError::Refused(error)) => {

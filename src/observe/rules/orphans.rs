@@ -1,0 +1,88 @@
+//! Targets that were removed or relabelled before a restarted Prometheus had scraped them. Pure.
+//!
+//! Prometheus ends a series only if the same process has scraped it. So it goes on evaluating the last samples of such
+//! a target for five minutes, and fires alerts about something that it no longer watches.
+
+use super::missed::UnixSeconds;
+use crate::prometheus::QueryRequest;
+use serde::Deserialize;
+use std::collections::HashMap;
+use watchkeep_model::{UnixMs, label::Labels};
+
+/// The response of `/api/v1/targets`.
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct TargetList {
+    active_targets: Vec<Target>,
+}
+
+#[derive(Debug, Deserialize)]
+struct Target {
+    labels: Labels,
+}
+
+/// Of one replica: for each instance with an orphan, all its targets, and whether they are orphans.
+#[derive(Debug, Default)]
+pub(super) struct Orphans(HashMap<String, Vec<(Labels, bool)>>);
+
+/// The query for the targets that have no sample since the start. Pushed series have no target.
+pub(super) fn unscraped(started: UnixMs) -> QueryRequest {
+    let query = format!("timestamp(up{{sender=\"\"}}) < {}", UnixSeconds(started));
+    QueryRequest::post("/api/v1/query", &[("query", &query)])
+}
+
+impl Orphans {
+    /// An unscraped target that is still listed only has a long interval.
+    pub(super) fn new(unscraped: Vec<Labels>, list: TargetList) -> Self {
+        let instance = |labels: &Labels| labels.get("instance").cloned().unwrap_or_default();
+        let mut all: HashMap<String, Vec<(Labels, bool)>> = HashMap::new();
+        for labels in unscraped {
+            all.entry(instance(&labels)).or_default().push((labels, true));
+        }
+        for Target { labels } in list.active_targets {
+            if let Some(targets) = all.get_mut(&instance(&labels)) {
+                targets.push((labels, false));
+            }
+        }
+        Self(all)
+    }
+
+    /// Whether a series or alert comes from an orphan: of the targets whose labels it has, the one with the most.
+    pub(super) fn owns(&self, labels: &Labels) -> bool {
+        let targets = labels.get("instance").and_then(|it| self.0.get(it)).into_iter().flatten();
+        let is_in = |target: &Labels| target.iter().all(|(name, it)| labels.get(name) == Some(it));
+        targets
+            .filter(|(target, _)| is_in(target))
+            .max_by_key(|(target, is_orphan)| (target.len(), !is_orphan))
+            .is_some_and(|(_, is_orphan)| *is_orphan)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn labels(instance: &str, more: &[&str]) -> Labels {
+        let more = more.iter().map(|name| ((*name).to_owned(), "x".to_owned()));
+        more.chain([("instance".to_owned(), instance.to_owned())]).collect()
+    }
+
+    #[test]
+    fn an_alert_is_an_orphans_only_if_no_listed_target_fits_as_well() {
+        let unscraped = [
+            labels("removed", &["job"]),
+            labels("slow", &[]),
+            labels("more", &[]),
+            labels("fewer", &["rack"]),
+        ];
+        let listed = [labels("slow", &[]), labels("more", &["rack"]), labels("fewer", &[])];
+        let active_targets = listed.map(|labels| Target { labels }).into();
+        let orphans = Orphans::new(unscraped.into(), TargetList { active_targets });
+        let owns = |instance, more: &[&str]| {
+            orphans.owns(&labels(instance, &[more, &["alertname"]].concat()))
+        };
+        assert!(owns("removed", &["job"]) && owns("more", &[]) && owns("fewer", &["rack"]));
+        assert!(!owns("slow", &[]) && !owns("more", &["rack"]) && !owns("fewer", &[]));
+        assert!(!owns("removed", &[]), "an aggregate may have other sources");
+    }
+}
