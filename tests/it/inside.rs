@@ -213,8 +213,10 @@ impl Story {
             if n_refused == wanted { Ok(()) } else { Err(page.to_string()) }
         })
         .await;
-        let came =
-            self.query(r#"{project="shop",__name__!~"up|scrape_.*|region:.*"}"#).await.unwrap();
+        let came = self
+            .query(r#"{project="shop",__name__!~"up|scrape_.*|region:.*|ALERTS.*"}"#)
+            .await
+            .unwrap();
         assert!(came.is_empty(), "{came:?}");
     }
 

@@ -50,11 +50,13 @@ pub struct Rules {
     state: Arc<DeclaredState>,
     groups: Arc<PerObject<ParsedGroup>>,
     /// For each rule of `groups`, once it is needed.
-    alert_rules: Vec<Vec<OnceLock<Option<Box<AlertRule>>>>>,
+    alert_rules: Vec<Vec<LazyRule>>,
     thresholds: Arc<CachedThresholds>,
     /// For each pack: the rules that there would be with its missing alerts, if it has any.
     completed: Vec<(Arc<Pack>, OnceLock<Option<Box<Self>>>)>,
 }
+
+type LazyRule = OnceLock<Option<Box<AlertRule>>>;
 
 struct CachedThresholds(Thresholds);
 

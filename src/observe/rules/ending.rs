@@ -121,10 +121,11 @@ pub struct Evidence<'a> {
     pub now: UnixMs,
 }
 
-/// The active alerts by the stem of their name and their instance.
-pub(super) struct Successors<'a>(
-    HashMap<(&'a str, Option<&'a String>), Vec<(Fingerprint, &'a SeenAlert)>>,
-);
+/// The stem of an alert's name, and its instance.
+type Subject<'a> = (&'a str, Option<&'a String>);
+
+/// The active alerts.
+pub(super) struct Successors<'a>(HashMap<Subject<'a>, Vec<(Fingerprint, &'a SeenAlert)>>);
 
 impl<'a> Successors<'a> {
     /// The rules were read after the snapshot, and may have a successor that it lacks.

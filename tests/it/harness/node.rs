@@ -188,12 +188,15 @@ impl Node {
     pub async fn delete_alerts_of_pack(&self, token: &str, pack: &str) {
         let path = format!("/api/v1/rule-groups/{pack}");
         eventually(&path, PATIENCE, || async {
-            match self.call(token, "DELETE", &path, Value::Null).await? {
-                (200..=299, _) => Ok(()),
+            match self.call(token, "GET", &path, Value::Null).await? {
+                (200, _) => Ok(()),
                 (status, response) => Err(format!("{status} {response}")),
             }
         })
         .await;
+        // A request that was repeated for want of a leader finds it deleted already.
+        let (status, response) = self.call(token, "DELETE", &path, Value::Null).await.unwrap();
+        assert!(matches!(status, 200..=299 | 404), "{status} {response}");
     }
 
     /// Answers signed-in requests with status and body. What finds no leader is asked again for a minute: on a busy
