@@ -50,13 +50,13 @@ pub struct Rules {
     state: Arc<DeclaredState>,
     groups: Arc<PerObject<ParsedGroup>>,
     /// For each rule of `groups`, once it is needed.
-    alert_rules: Vec<Vec<LazyRule>>,
+    alert_rules: Vec<Vec<Lazy<AlertRule>>>,
     thresholds: Arc<CachedThresholds>,
     /// For each pack: the rules that there would be with its missing alerts, if it has any.
-    completed: Vec<(Arc<Pack>, OnceLock<Option<Box<Self>>>)>,
+    completed: Vec<(Arc<Pack>, Lazy<Self>)>,
 }
 
-type LazyRule = OnceLock<Option<Box<AlertRule>>>;
+type Lazy<T> = OnceLock<Option<Box<T>>>;
 
 struct CachedThresholds(Thresholds);
 
