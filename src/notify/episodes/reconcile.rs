@@ -30,7 +30,7 @@ use watchkeep_channel::{
 };
 use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::OpenWindows};
 use watchkeep_observe::rules::{
-    log::{End, last_ends},
+    log::{FiringEnd, last_ends},
     round::{Round, Status},
     snapshot::Coverage,
 };
@@ -61,8 +61,13 @@ struct OpenEpisode {
 }
 
 /// The latest ends in the history of these alerts, back to a time.
-pub(super) type LastEnds<'a> =
-    &'a dyn Fn(&BTreeSet<Fingerprint>, UnixMs) -> Result<BTreeMap<Fingerprint, End>, StoreError>;
+pub(super) type LastEnds<'a> = &'a dyn Fn(
+    &BTreeSet<Fingerprint>,
+    UnixMs,
+) -> Result<BTreeMap<Fingerprint, FiringEnd>, StoreError>;
+
+/// Each receiver with an alert of which it is to be notified.
+type Recipients = Vec<(String, Fingerprint)>;
 
 /// The open episodes, so that a round reads only those that it changes.
 #[derive(Debug, Default)]
@@ -115,7 +120,7 @@ impl OpenEpisodes {
         let tree = LazyCell::new(|| routing::tree(state).ok());
         let matching = LazyCell::new(|| Matching::of(tree.as_ref()?).ok());
         let mut writes = Vec::new();
-        let mut add = |episodes: &mut EpisodeBatch, kind, wanted: Vec<_>| {
+        let mut add = |episodes: &mut EpisodeBatch, kind, wanted: Recipients| {
             let deliveries = match wanted.is_empty() {
                 true => Vec::new(),
                 false => {
@@ -134,28 +139,52 @@ impl OpenEpisodes {
         };
 
         for batch in self.ended(table, round, last_ends)?.chunks(BATCH) {
-            let (mut episodes, mut owed) = (EpisodeBatch::default(), Vec::new());
-            for &(alert, end) in batch {
-                if !self.load_open(&mut episodes, rows, alert)? {
-                    continue;
-                }
-                episodes.update(alert, |episode| {
-                    episode.span = episode.span.closed(end.at, now);
-                    (episode.alert.status, episode.alert.ends_at) =
-                        (AlertStatus::Resolved, episode.span.ends_at);
-                    (episode.end_reason, episode.no_data) = (end.reason, false);
-                });
-                // After an end that 0.3.0 has missed, an all-clear would be false if the alert has come back.
-                let is_outdated = end.reason.is_none()
-                    && (now.since(end.at) > OLD_END_MS
-                        || round.status(alert).is_some_and(|it| it != Status::Pending));
-                if !is_outdated {
-                    owed.extend(messages::take_owed_ends(&mut episodes, alert, false, now));
-                }
-            }
+            let (mut episodes, owed) = self.close(rows, round, batch, now)?;
             add(&mut episodes, NotificationKind::Resolved, owed);
         }
+        let (mut episodes, due) =
+            self.repeat_without_data(rows, state, round, || matching.as_ref(), now)?;
+        add(&mut episodes, NotificationKind::Repeat, due);
+        Ok(writes)
+    }
 
+    fn close(
+        &self,
+        rows: &dyn Rows,
+        round: &Round,
+        ended: &[(Fingerprint, FiringEnd)],
+        now: UnixMs,
+    ) -> Result<(EpisodeBatch, Recipients), StoreError> {
+        let (mut episodes, mut owed) = (EpisodeBatch::default(), Vec::new());
+        for &(alert, end) in ended {
+            if !self.load_open(&mut episodes, rows, alert)? {
+                continue;
+            }
+            episodes.update(alert, |episode| {
+                episode.span = episode.span.closed(end.at, now);
+                (episode.alert.status, episode.alert.ends_at) =
+                    (AlertStatus::Resolved, episode.span.ends_at);
+                (episode.end_reason, episode.no_data) = (end.reason, false);
+            });
+            // After an end that 0.3.0 has missed, an all-clear would be false if the alert has come back.
+            let is_outdated = end.reason.is_none()
+                && (now.since(end.at) > OLD_END_MS
+                    || round.status(alert).is_some_and(|it| it != Status::Pending));
+            if !is_outdated {
+                owed.extend(messages::take_owed_ends(&mut episodes, alert, false, now));
+            }
+        }
+        Ok((episodes, owed))
+    }
+
+    fn repeat_without_data<'a>(
+        &self,
+        rows: &dyn Rows,
+        state: &DeclaredState,
+        round: &Round,
+        matching: impl Fn() -> Option<&'a Matching<'a>>,
+        now: UnixMs,
+    ) -> Result<(EpisodeBatch, Recipients), StoreError> {
         let earliest_ms = LazyCell::new(|| earliest_repeat_ms(state));
         let windows = LazyCell::new(|| OpenWindows::at(state, now));
         let (mut episodes, mut due) = (EpisodeBatch::default(), Vec::new());
@@ -171,7 +200,7 @@ impl OpenEpisodes {
             if is_suppressed(state, &windows, &episode.alert.labels, now) {
                 continue;
             }
-            for receiver in due_receivers(state, matching.as_ref(), episode, now) {
+            for receiver in due_receivers(state, matching(), episode, now) {
                 episodes.update(alert, |episode| {
                     episode.no_data = true;
                     episode.told.entry(receiver.clone()).and_modify(|it| it.firing = now);
@@ -179,8 +208,7 @@ impl OpenEpisodes {
                 due.push((receiver, alert));
             }
         }
-        add(&mut episodes, NotificationKind::Repeat, due);
-        Ok(writes)
+        Ok((episodes, due))
     }
 
     /// Loads an episode; false if it has been closed since it was last read.
@@ -203,7 +231,7 @@ impl OpenEpisodes {
         table: &Table,
         round: &Round,
         last_ends: LastEnds<'_>,
-    ) -> Result<Vec<(Fingerprint, End)>, StoreError> {
+    ) -> Result<Vec<(Fingerprint, FiringEnd)>, StoreError> {
         let mut suspects = BTreeSet::new();
         for (alert, open) in &mut self.0 {
             let since = round.alerts.get(alert).map(|(_, since)| *since);
@@ -228,9 +256,8 @@ impl OpenEpisodes {
                 (Some(end), _) => ended.push((*alert, end)),
                 (None, Some((_, since))) => open.continues_as = Some(*since),
                 // It came and went between two rounds, or is older than the history.
-                (None, None) => {
-                    ended.push((*alert, End { at: open.notified.1.min(round.at), reason: None }))
-                }
+                (None, None) => ended
+                    .push((*alert, FiringEnd { at: open.notified.1.min(round.at), reason: None })),
             }
         }
         Ok(ended)

@@ -18,7 +18,7 @@ mod row;
 
 pub use entry::{Entry, EntryId, Filter};
 pub use fired::{Fired, FiredByRule};
-pub use firings::{End, Firing, last_ends, tracked};
+pub use firings::{Firing, FiringEnd, last_ends, tracked};
 
 use super::track::{Active, TrackedAlert, Transition, apply};
 use bytes::Bytes;

@@ -12,6 +12,7 @@ pub mod log;
 mod missed;
 pub mod observed;
 mod orphans;
+mod queries;
 mod response;
 pub mod round;
 pub mod snapshot;

@@ -1,7 +1,4 @@
 //! Runs the rounds on the leader: queries the replicas, stores the changes, and publishes the table.
-//!
-//! A round reads the active alerts of each replica, which costs next to nothing while there are few, however many
-//! rules there are. Rules and targets are read only for alerts that have changed.
 
 use super::{
     AlertLog,
@@ -9,36 +6,26 @@ use super::{
     ending::{Evidence, ReplicaRules},
     log::{Draft, LogState},
     missed::{self, Gap},
-    observed::{self, ExternalLabels, SeenRules, merge_alert},
-    orphans::{self, Orphans},
-    response,
+    observed::{self, ExternalLabels},
+    queries::{QUERY_TIMEOUT, RoundQueries, rule_filter},
     round::{Round, Rounds},
-    snapshot::{Alerts, Coverage, Gaps, LOOKBACK_MS, Snapshot},
-    targets::{self, Evaluation, TargetState, Targets},
+    snapshot::{Coverage, Gaps, Snapshot},
     track::{self, AlertChange},
 };
-use crate::{
-    preview::samples::Instant as Vector,
-    prometheus::{Prometheus, QueryError, QueryRequest, Replica, data, form},
-};
+use crate::prometheus::Prometheus;
 use futures_util::future::join_all;
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::BTreeSet,
     sync::Arc,
     time::{Duration, Instant},
 };
 use watchkeep_base::{clock::now, error_chain::ErrorChain, shutdown::Shutdown};
-use watchkeep_model::{
-    Kind, NodeId, Revision, UnixMs,
-    cluster::DeclaredState,
-    label::Labels,
-    shard::{self, Shard},
-};
+use watchkeep_model::{Kind, NodeId, Revision, UnixMs, cluster::DeclaredState};
 use watchkeep_store::{Store, StoreError, WriteError, command::Command};
 
 /// Between two rounds: twenty times as long as the last one took, within these limits.
 const PAUSE: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(20)];
-/// For a query, and for a write.
+/// For a write.
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// A change of rules or thresholds is not the cause of an end that comes this much later.
 const CHANGE_TAKES_EFFECT: Duration = Duration::from_mins(5);
@@ -48,8 +35,6 @@ const MARK_MS: u64 = 60_000;
 const SWEEP: Duration = Duration::from_mins(10);
 /// Alerts in one write.
 const BATCH: usize = 300;
-/// With more changed rules than this, all rules are read.
-const MAX_NAMED: usize = 30;
 
 /// Runs on every node, and works on the leader.
 pub struct Watcher {
@@ -79,15 +64,6 @@ struct Term {
     is_watching: bool,
     /// The rules and thresholds of the last round, and when they changed unless the firings have adopted that.
     definitions: Option<(Arc<DeclaredState>, Option<Instant>)>,
-}
-
-/// By node and component.
-struct ReplicaOrphans(BTreeMap<(NodeId, &'static str), Orphans>);
-
-impl ReplicaOrphans {
-    fn owns(&self, replica: Replica, labels: &Labels) -> bool {
-        self.0.get(&(replica.node, replica.component)).is_some_and(|it| it.owns(labels))
-    }
 }
 
 impl Term {
@@ -155,10 +131,10 @@ impl Watcher {
         let state = self.store.state();
         let (external, watched) = (ExternalLabels::of(&state), log.head.watched);
         let listed = self.prometheus.replicas();
-        let orphans = self.orphans(&listed).await;
-        let mut snapshot = self.snapshot(&state, listed, &external, &orphans, &mut term.gaps).await;
+        let queries = RoundQueries::begin(&*self.prometheus, &state, &external, &listed).await;
+        let mut snapshot = queries.snapshot(listed, &mut term.gaps).await;
         let names = track::needed_rules(&log.active, &snapshot, watched);
-        let mut replicas = self.rules(&mut snapshot, &names, &external, &orphans).await;
+        let mut replicas = queries.rules(&mut snapshot, &names).await;
         let is_complete = snapshot.coverage >= Coverage::Complete;
         if is_complete && !term.is_watching {
             log = self.add_missed(log, &snapshot, &external).await?;
@@ -168,11 +144,8 @@ impl Watcher {
         let needed = with_evidence(&state, &snapshot, &replicas, watched, |evidence| {
             track::needed_targets(&log.active, evidence)
         });
-        let queries = replicas
-            .iter_mut()
-            .zip(needed)
-            .map(|(it, needed)| self.targets(&state, it, needed, &orphans));
-        join_all(queries).await;
+        join_all(replicas.iter_mut().zip(needed).map(|(it, needed)| queries.targets(it, needed)))
+            .await;
         let adopt = term.adopts(&state);
         let changes = with_evidence(&state, &snapshot, &replicas, watched, |evidence| {
             track::changes(&log.active, evidence, adopt)
@@ -191,126 +164,6 @@ impl Watcher {
         Ok(())
     }
 
-    /// Only a replica that has just started can have any. If it does not say, its alerts count as they are.
-    async fn orphans(&self, replicas: &[Replica]) -> ReplicaOrphans {
-        let read = async |replica: Replica| {
-            let started = replica.ready_since.filter(|at| now().since(*at) < LOOKBACK_MS)?;
-            let vector = self.query::<Vector>(replica, &orphans::unscraped(started)).await.ok()?;
-            if vector.result.is_empty() {
-                return None;
-            }
-            let request = QueryRequest::get("/api/v1/targets?state=active");
-            let list = self.query(replica, &request).await.ok()?;
-            let unscraped = vector.result.into_iter().map(|it| it.metric).collect();
-            Some(((replica.node, replica.component), Orphans::new(unscraped, list)))
-        };
-        let scraping = replicas.iter().filter(|it| it.has_caught_up && it.component != shard::RULE);
-        ReplicaOrphans(join_all(scraping.copied().map(read)).await.into_iter().flatten().collect())
-    }
-
-    async fn snapshot(
-        &self,
-        state: &DeclaredState,
-        replicas: Vec<Replica>,
-        external: &ExternalLabels,
-        orphans: &ReplicaOrphans,
-        gaps: &mut Gaps,
-    ) -> Snapshot {
-        let (at, request) = (now(), QueryRequest::get("/api/v1/alerts"));
-        let read = async |replica: Replica| {
-            // A dead machine would hold up every round for the time-out.
-            replica.ready_since?;
-            let response = self.query::<response::Alerts>(replica, &request).await.ok()?;
-            let mut alerts = Alerts::new();
-            for alert in response.alerts.into_iter().filter(|it| !orphans.owns(replica, &it.labels))
-            {
-                merge_alert(&mut alerts, alert, external);
-            }
-            Some(alerts)
-        };
-        let responses = join_all(replicas.iter().copied().map(read)).await;
-        let shards = Shard::all(state).filter(|shard| shard.scrapes(state));
-        let shards: Vec<&str> = shards.map(Shard::prometheus).collect();
-        Snapshot::new(at, &shards, replicas.into_iter().zip(responses).collect(), gaps)
-    }
-
-    /// The rules with these names, of each replica in the snapshot. A shard that has stopped responding is missing.
-    async fn rules(
-        &self,
-        snapshot: &mut Snapshot,
-        names: &BTreeSet<String>,
-        external: &ExternalLabels,
-        orphans: &ReplicaOrphans,
-    ) -> Vec<ReplicaRules> {
-        if names.is_empty() {
-            return Vec::new();
-        }
-        let request = QueryRequest::get(format!("/api/v1/rules{}", rule_filter(names)));
-        let read = async |replica: Replica| {
-            let response = self.query::<response::Rules>(replica, &request).await.ok()?;
-            let mut rules = SeenRules::default();
-            for mut group in response.groups {
-                for rule in &mut group.rules {
-                    rule.alerts.retain(|it| !orphans.owns(replica, &it.labels));
-                }
-                rules.add(group, external);
-            }
-            Some(ReplicaRules { replica, rules, targets: BTreeMap::new() })
-        };
-        let responses = join_all(snapshot.replicas.iter().copied().map(read)).await;
-        let found: Vec<ReplicaRules> = responses.into_iter().flatten().collect();
-        let has_responded =
-            |replica: &Replica| found.iter().any(|it| it.replica.component == replica.component);
-        if !snapshot.replicas.iter().all(has_responded) {
-            snapshot.coverage = Coverage::Missing;
-        }
-        found
-    }
-
-    async fn targets(
-        &self,
-        state: &DeclaredState,
-        replica: &mut ReplicaRules,
-        needed: BTreeMap<Evaluation, BTreeSet<String>>,
-        orphans: &ReplicaOrphans,
-    ) {
-        for (evaluation, instances) in needed {
-            // Thanos Rule has no series to query, and its rules have no single target.
-            if replica.replica.component == shard::RULE {
-                replica.targets.insert(evaluation, Targets::default());
-                continue;
-            }
-            let request = targets::request(state, evaluation, &instances);
-            let targets = match self.query::<Vector>(replica.replica, &request).await {
-                Ok(vector) => {
-                    let series = vector.result.into_iter().map(|it| {
-                        let is_gone = orphans.owns(replica.replica, &it.metric);
-                        let state = TargetState::of(it.value.value);
-                        (it.metric, if is_gone { TargetState::Gone } else { state })
-                    });
-                    series.collect()
-                }
-                // A refusal would come again in every round, and no alert would ever end.
-                Err(QueryError::Refused(error)) => {
-                    tracing::warn!(error, "alerts end without a check of their targets");
-                    Targets::default()
-                }
-                Err(_) => return,
-            };
-            replica.targets.insert(evaluation, targets);
-        }
-    }
-
-    async fn query<T: serde::de::DeserializeOwned>(
-        &self,
-        replica: Replica,
-        request: &QueryRequest,
-    ) -> Result<T, QueryError> {
-        data(&*self.prometheus, replica, request, TIMEOUT).await.inspect_err(|error| {
-            tracing::debug!(node = %replica.node, replica.component, %error, "a replica did not respond");
-        })
-    }
-
     /// Adds to the history what began and ended since the last complete round. It is tried once.
     async fn add_missed(
         &self,
@@ -319,7 +172,7 @@ impl Watcher {
         external: &ExternalLabels,
     ) -> Result<LogState, RoundError> {
         let Some(gap) = Gap::since(log.head.watched, now()) else { return Ok(log) };
-        let evaluations = match gap.read(&*self.prometheus, external, TIMEOUT).await {
+        let evaluations = match gap.read(&*self.prometheus, external, QUERY_TIMEOUT).await {
             Ok(evaluations) => evaluations,
             Err(error) => {
                 tracing::warn!(%error, "the history lacks alerts that no leader saw");
@@ -332,7 +185,7 @@ impl Watcher {
             return Ok(log);
         }
         let rules =
-            observed::rules(&*self.prometheus, &rule_filter(&names), external, TIMEOUT).await;
+            observed::rules(&*self.prometheus, &rule_filter(&names), external, QUERY_TIMEOUT).await;
         let found =
             gap.transitions(&evaluations, &log.active, &rules, &self.store.state(), snapshot);
         for batch in found.chunks(BATCH) {
@@ -394,15 +247,6 @@ fn with_evidence<T>(
         watched,
         now: now(),
     })
-}
-
-fn rule_filter(names: &BTreeSet<String>) -> String {
-    if names.len() > MAX_NAMED {
-        return "?type=alert".to_owned();
-    }
-    let fields: Vec<(&str, &str)> =
-        names.iter().map(|name| ("rule_name[]", name.as_str())).collect();
-    format!("?type=alert&{}", form(&fields))
 }
 
 #[cfg(test)]

@@ -49,7 +49,7 @@ impl Case {
         let table = Table { round, has_outside_alertmanager: self.has_outside_alertmanager };
         let ends = |_: &_, _| {
             Ok(end
-                .map(|(minute, reason)| (x(), End { at: at(minute), reason }))
+                .map(|(minute, reason)| (x(), FiringEnd { at: at(minute), reason }))
                 .into_iter()
                 .collect())
         };

@@ -36,7 +36,7 @@ use watchkeep_observe::rules::{
     State,
     definitions::Definitions,
     ending::{Evidence, ReplicaRules},
-    log::End,
+    log::FiringEnd,
     round::Round,
     snapshot::{Coverage, Gaps, Snapshot},
     track::{self, Active},
@@ -59,7 +59,7 @@ pub(super) struct Leader {
     node: Option<usize>,
     term: Term,
     active: Active,
-    ends: BTreeMap<Fingerprint, End>,
+    ends: BTreeMap<Fingerprint, FiringEnd>,
     watched: UnixMs,
 }
 
@@ -114,8 +114,9 @@ impl Leader {
             false,
         ) {
             let ended = change.transitions.iter().filter(|it| it.to == State::Resolved);
-            self.ends
-                .extend(ended.map(|it| (it.fingerprint, End { at: it.at, reason: it.reason })));
+            self.ends.extend(
+                ended.map(|it| (it.fingerprint, FiringEnd { at: it.at, reason: it.reason })),
+            );
             self.active.remove(&change.fingerprint);
             self.active.extend(change.row.map(|row| (change.fingerprint, row)));
         }

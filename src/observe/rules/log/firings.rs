@@ -15,7 +15,7 @@ use watchkeep_store::{StoreError, command::Space};
 
 /// The end of a firing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct End {
+pub struct FiringEnd {
     pub at: UnixMs,
     /// `None` in the history of 0.3.0 and earlier.
     pub reason: Option<EndReason>,
@@ -40,7 +40,7 @@ pub fn last_ends(
     read: impl Fn(Space, &[u8], usize) -> Result<Vec<(Bytes, Revision, Bytes)>, StoreError>,
     alerts: &BTreeSet<Fingerprint>,
     since: UnixMs,
-) -> Result<BTreeMap<Fingerprint, End>, StoreError> {
+) -> Result<BTreeMap<Fingerprint, FiringEnd>, StoreError> {
     let (mut ends, mut start) = (BTreeMap::new(), Vec::new());
     loop {
         let rows = read(Space::AlertLog, &start, STRIDE)?;
@@ -51,7 +51,7 @@ pub fn last_ends(
                 return Ok(ends);
             }
             if it.to == State::Resolved && alerts.contains(&it.fingerprint) {
-                ends.entry(it.fingerprint).or_insert(End { at: it.at, reason: it.reason });
+                ends.entry(it.fingerprint).or_insert(FiringEnd { at: it.at, reason: it.reason });
             }
         }
     }

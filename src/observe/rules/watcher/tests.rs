@@ -1,7 +1,10 @@
 //! The watcher over a real store and replicas that answer what a test says.
 
 use super::*;
-use crate::rules::{Filter, State};
+use crate::{
+    prometheus::{QueryError, QueryRequest, Replica},
+    rules::{Filter, State},
+};
 use bytes::Bytes;
 use futures_util::{FutureExt as _, future::BoxFuture};
 use serde_json::{Value, json};

@@ -1,0 +1,177 @@
+//! What one round reads from the replicas.
+//!
+//! It reads the active alerts of each replica, which costs next to nothing while there are few, however many rules
+//! there are. Rules and targets are read only for alerts that have changed.
+
+use super::{
+    ending::ReplicaRules,
+    observed::{ExternalLabels, SeenRules, merge_alert},
+    orphans::{self, Orphans},
+    response,
+    snapshot::{Alerts, Coverage, Gaps, LOOKBACK_MS, Snapshot},
+    targets::{self, Evaluation, TargetState, Targets},
+};
+use crate::{
+    preview::samples::Instant as Vector,
+    prometheus::{Prometheus, QueryError, QueryRequest, Replica, data, form},
+};
+use futures_util::future::join_all;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+use watchkeep_base::clock::now;
+use watchkeep_model::{
+    NodeId,
+    cluster::DeclaredState,
+    label::Labels,
+    shard::{self, Shard},
+};
+
+pub(super) const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
+/// With more changed rules than this, all rules are read.
+const MAX_NAMED: usize = 30;
+
+pub(super) struct RoundQueries<'a> {
+    prometheus: &'a dyn Prometheus,
+    state: &'a DeclaredState,
+    external: &'a ExternalLabels,
+    /// By node and component.
+    orphans: BTreeMap<(NodeId, &'static str), Orphans>,
+}
+
+impl<'a> RoundQueries<'a> {
+    /// Reads the orphans first, since every later query leaves their alerts out.
+    pub(super) async fn begin(
+        prometheus: &'a dyn Prometheus,
+        state: &'a DeclaredState,
+        external: &'a ExternalLabels,
+        replicas: &[Replica],
+    ) -> Self {
+        let mut queries = Self { prometheus, state, external, orphans: BTreeMap::new() };
+        let scraping = replicas.iter().filter(|it| it.has_caught_up && it.component != shard::RULE);
+        let read =
+            async |it: Replica| Some(((it.node, it.component), queries.orphans_of(it).await?));
+        let found = join_all(scraping.copied().map(read)).await;
+        queries.orphans = found.into_iter().flatten().collect();
+        queries
+    }
+
+    /// Only a replica that has just started can have any. If it does not respond, its alerts count as they are.
+    async fn orphans_of(&self, replica: Replica) -> Option<Orphans> {
+        let started = replica.ready_since.filter(|at| now().since(*at) < LOOKBACK_MS)?;
+        let vector = self.query::<Vector>(replica, &orphans::unscraped(started)).await.ok()?;
+        if vector.result.is_empty() {
+            return None;
+        }
+        let request = QueryRequest::get("/api/v1/targets?state=active");
+        let list = self.query(replica, &request).await.ok()?;
+        Some(Orphans::new(vector.result.into_iter().map(|it| it.metric).collect(), list))
+    }
+
+    fn is_orphan(&self, replica: Replica, labels: &Labels) -> bool {
+        self.orphans.get(&(replica.node, replica.component)).is_some_and(|it| it.owns(labels))
+    }
+
+    pub(super) async fn snapshot(&self, replicas: Vec<Replica>, gaps: &mut Gaps) -> Snapshot {
+        let (at, request) = (now(), QueryRequest::get("/api/v1/alerts"));
+        let read = async |replica: Replica| {
+            // A dead machine would hold up every round for the time-out.
+            replica.ready_since?;
+            let response = self.query::<response::Alerts>(replica, &request).await.ok()?;
+            let mut alerts = Alerts::new();
+            for alert in
+                response.alerts.into_iter().filter(|it| !self.is_orphan(replica, &it.labels))
+            {
+                merge_alert(&mut alerts, alert, self.external);
+            }
+            Some(alerts)
+        };
+        let responses = join_all(replicas.iter().copied().map(read)).await;
+        let shards = Shard::all(self.state).filter(|shard| shard.scrapes(self.state));
+        let shards: Vec<&str> = shards.map(Shard::prometheus).collect();
+        Snapshot::new(at, &shards, replicas.into_iter().zip(responses).collect(), gaps)
+    }
+
+    /// The rules with these names, of each replica in the snapshot. A shard that has stopped responding is missing.
+    pub(super) async fn rules(
+        &self,
+        snapshot: &mut Snapshot,
+        names: &BTreeSet<String>,
+    ) -> Vec<ReplicaRules> {
+        if names.is_empty() {
+            return Vec::new();
+        }
+        let request = QueryRequest::get(format!("/api/v1/rules{}", rule_filter(names)));
+        let read = async |replica: Replica| {
+            let response = self.query::<response::Rules>(replica, &request).await.ok()?;
+            let mut rules = SeenRules::default();
+            for mut group in response.groups {
+                for rule in &mut group.rules {
+                    rule.alerts.retain(|it| !self.is_orphan(replica, &it.labels));
+                }
+                rules.add(group, self.external);
+            }
+            Some(ReplicaRules { replica, rules, targets: BTreeMap::new() })
+        };
+        let responses = join_all(snapshot.replicas.iter().copied().map(read)).await;
+        let found: Vec<ReplicaRules> = responses.into_iter().flatten().collect();
+        let has_responded =
+            |replica: &Replica| found.iter().any(|it| it.replica.component == replica.component);
+        if !snapshot.replicas.iter().all(has_responded) {
+            snapshot.coverage = Coverage::Missing;
+        }
+        found
+    }
+
+    pub(super) async fn targets(
+        &self,
+        replica: &mut ReplicaRules,
+        needed: BTreeMap<Evaluation, BTreeSet<String>>,
+    ) {
+        for (evaluation, instances) in needed {
+            // Thanos Rule has no series to query, and its rules have no single target.
+            if replica.replica.component == shard::RULE {
+                replica.targets.insert(evaluation, Targets::default());
+                continue;
+            }
+            let request = targets::request(self.state, evaluation, &instances);
+            let targets = match self.query::<Vector>(replica.replica, &request).await {
+                Ok(vector) => {
+                    let series = vector.result.into_iter().map(|it| {
+                        let is_gone = self.is_orphan(replica.replica, &it.metric);
+                        let state = TargetState::of(it.value.value);
+                        (it.metric, if is_gone { TargetState::Gone } else { state })
+                    });
+                    series.collect()
+                }
+                // A refusal would come again in every round, and no alert would ever end.
+                Err(QueryError::Refused(error)) => {
+                    tracing::warn!(error, "alerts end without a check of their targets");
+                    Targets::default()
+                }
+                Err(_) => return,
+            };
+            replica.targets.insert(evaluation, targets);
+        }
+    }
+
+    async fn query<T: serde::de::DeserializeOwned>(
+        &self,
+        replica: Replica,
+        request: &QueryRequest,
+    ) -> Result<T, QueryError> {
+        data(self.prometheus, replica, request, QUERY_TIMEOUT).await.inspect_err(|error| {
+            tracing::debug!(node = %replica.node, replica.component, %error, "a replica did not respond");
+        })
+    }
+}
+
+pub(super) fn rule_filter(names: &BTreeSet<String>) -> String {
+    if names.len() > MAX_NAMED {
+        return "?type=alert".to_owned();
+    }
+    let fields: Vec<(&str, &str)> =
+        names.iter().map(|name| ("rule_name[]", name.as_str())).collect();
+    format!("?type=alert&{}", form(&fields))
+}
