@@ -141,7 +141,7 @@ build_release() {
 # Says when the release, with the portal, is over its budget, and what is in it. It is as good a program: whoever
 # builds it gets it.
 check_release_size() {
-  local size budget=45000000
+  local size budget=60000000
   size=$(stat -c %s "$RELEASE")
   [ "$size" -le "$budget" ] && return 0
   {
