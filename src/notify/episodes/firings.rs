@@ -83,6 +83,10 @@ impl Table {
         (*status == Status::Confirmed).then_some(*since)
     }
 
+    pub(crate) fn is_recovering(&self, alert: &Alert) -> bool {
+        self.round.as_ref().is_some_and(|round| round.recovering.contains(&alert.fingerprint))
+    }
+
     pub(crate) fn is_complete(&self) -> bool {
         self.round.as_ref().is_some_and(|round| round.coverage >= Coverage::Complete)
     }

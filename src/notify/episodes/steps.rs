@@ -244,10 +244,12 @@ fn decide(
     let again = |since: UnixMs| UnixMs(since.0.saturating_add(step.after_ms));
     if table.is_own(&episode.alert, &cluster.state()) {
         match table.status(&episode.alert) {
-            Some(Status::Confirmed) => episode.no_data = false,
+            Some(Status::Confirmed) if !table.is_recovering(&episode.alert) => {
+                episode.no_data = false
+            }
             Some(Status::NoData { is_reported: false }) => episode.no_data = true,
             Some(Status::NoData { is_reported: true }) => return Ok(StepResult::Wait(again(now))),
-            Some(Status::Pending | Status::Unconfirmed) | None => {
+            Some(Status::Pending | Status::Unconfirmed | Status::Confirmed) | None => {
                 return Ok(StepResult::Wait(UnixMs(now.0 + RECHECK_MS)));
             }
         }

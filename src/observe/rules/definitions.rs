@@ -1,5 +1,6 @@
 //! What is declared about an alert: its monitor, its rule and its threshold. Pure.
 
+use serde_json::{Value, json};
 use std::{cell::OnceCell, collections::HashMap, sync::Arc};
 use watchkeep_model::{
     Kind,
@@ -61,8 +62,23 @@ impl<'s> Definitions<'s> {
             None => String::new(),
         };
         let expressions = self.expressions(group, labels).join("\n");
-        Fingerprint::of(
-            &[("expr".to_owned(), expressions), ("threshold".to_owned(), threshold)].into(),
-        )
+        let parts = [("expr", expressions), ("threshold", threshold)].into_iter();
+        let parts = parts.chain(self.criteria(labels).map(|it| ("criteria", it)));
+        Fingerprint::of(&parts.map(|(name, text)| (name.to_owned(), text)).collect())
+    }
+
+    /// What the alert's own monitor demands: a job's schedule, or what a website has to respond.
+    fn criteria(&self, labels: &Labels) -> Option<String> {
+        let source = &self.owner(labels)?.source;
+        let spec = &self.state.get(source.kind, source.name.as_str())?.spec;
+        let (spec, fields): (&Value, &[&str]) = match source.kind {
+            Kind::Job => (spec, &["schedule", "zone", "grace"]),
+            _ => (
+                &spec["check"],
+                &["status", "contains", "excludes", "json", "insecure_skip_verify"],
+            ),
+        };
+        let values: Vec<&Value> = fields.iter().map(|field| &spec[field]).collect();
+        values.iter().any(|it| !it.is_null()).then(|| json!(values).to_string())
     }
 }

@@ -45,8 +45,8 @@ pub(super) enum Outcome {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum RuleState {
     NotLoaded,
-    /// Its last evaluation failed, or is still to come.
     NotEvaluated,
+    Failed,
     Active,
     Inactive(Evaluation),
 }
@@ -104,6 +104,7 @@ impl ReplicaRules {
         });
         match evaluations.min() {
             None => RuleState::NotLoaded,
+            Some(None) if rules.iter().any(|(rule, _)| rule.health == "err") => RuleState::Failed,
             Some(None) => RuleState::NotEvaluated,
             Some(Some(evaluation)) => RuleState::Inactive(evaluation),
         }
@@ -177,7 +178,9 @@ impl Evidence<'_> {
             match replica.state(fingerprint, alert) {
                 RuleState::Active => return None,
                 RuleState::NotLoaded => {}
-                RuleState::NotEvaluated => failing.push(replica.replica.component),
+                RuleState::NotEvaluated | RuleState::Failed => {
+                    failing.push(replica.replica.component)
+                }
                 RuleState::Inactive(evaluation) => found.push((replica, evaluation)),
             }
         }
@@ -195,7 +198,12 @@ impl Evidence<'_> {
         alert: &TrackedAlert,
         successors: &Successors<'_>,
     ) -> Outcome {
-        let Some(evaluations) = self.evaluations(fingerprint, alert) else { return Outcome::Wait };
+        let Some(evaluations) = self.evaluations(fingerprint, alert) else {
+            // Prometheus keeps the alerts of a failing rule, but not over a restart.
+            let has = |state| self.replicas.iter().any(|it| it.state(fingerprint, alert) == state);
+            let is_failing = has(RuleState::Failed) && !has(RuleState::Active);
+            return if is_failing { Outcome::NoData } else { Outcome::Wait };
+        };
         let at = evaluations.iter().map(|(_, it)| it.at).max().unwrap_or(self.now);
         let end = |reason| Outcome::End(at.min(self.now).max(alert.since), reason);
         let rules: Vec<&SeenRule> =
@@ -222,10 +230,10 @@ impl Evidence<'_> {
             let is_removed = self.definitions.expressions(&alert.group, &alert.labels).is_empty();
             return end(if is_removed { EndReason::Removed } else { EndReason::Changed });
         }
-        if alert
-            .definition
-            .is_some_and(|it| it != self.definitions.hash(&alert.group, &alert.labels))
-        {
+        // In its new project the same problem is about to fire, unless no rule watches it there.
+        let has_moved = monitor.is_some_and(|it| !it.owns(&alert.labels));
+        let is_changed = |it| it != self.definitions.hash(&alert.group, &alert.labels);
+        if !has_moved && alert.definition.is_some_and(is_changed) {
             return end(EndReason::Changed);
         }
         match self.target(alert, &evaluations) {
@@ -233,9 +241,8 @@ impl Evidence<'_> {
             Some(Some(TargetState::Down)) => Outcome::NoData,
             Some(Some(TargetState::Gone)) if monitor.is_some() => Outcome::NoData,
             Some(Some(TargetState::Gone)) => end(EndReason::Removed),
-            Some(None) if alert.no_data && monitor.is_some() => Outcome::NoData,
-            // It has moved to another project, where this rule may not watch it.
-            Some(_) if monitor.is_some_and(|it| !it.owns(&alert.labels)) => end(EndReason::Changed),
+            Some(None) if has_moved || alert.no_data && monitor.is_some() => Outcome::NoData,
+            Some(_) if has_moved => end(EndReason::Changed),
             Some(Some(TargetState::Up) | None) => end(EndReason::Recovered),
         }
     }

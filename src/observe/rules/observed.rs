@@ -53,6 +53,8 @@ pub struct SeenAlert {
     pub active_at: UnixMs,
     /// Of the expression; `None` for one that is not finite.
     pub value: Option<f64>,
+    /// Its condition is over, and only `keep_firing_for` holds it.
+    pub is_kept: bool,
 }
 
 /// One rule.
@@ -280,6 +282,7 @@ pub(super) fn merge_alert(
         state,
         active_at: alert.active_at,
         value: alert.value,
+        is_kept: alert.keep_firing_since.is_some_and(|it| it.0 > 0),
     };
     merge(seen, fingerprint, alert);
 }
@@ -295,11 +298,12 @@ pub(super) fn merge(
             seen.insert(fingerprint, alert);
         }
         Some(known) => {
-            let earliest = known.active_at.min(alert.active_at);
+            let (earliest, is_kept) =
+                (known.active_at.min(alert.active_at), known.is_kept && alert.is_kept);
             if alert.state > known.state {
                 *known = alert;
             }
-            known.active_at = earliest;
+            (known.active_at, known.is_kept) = (earliest, is_kept);
         }
     }
 }

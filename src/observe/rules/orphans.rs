@@ -3,7 +3,7 @@
 //! Prometheus ends a series only if the same process has scraped it. So it goes on evaluating the last samples of such
 //! a target for five minutes, and fires alerts about something that it no longer watches.
 
-use super::missed::UnixSeconds;
+use super::{missed::UnixSeconds, snapshot::LOOKBACK_MS};
 use crate::prometheus::QueryRequest;
 use serde::Deserialize;
 use std::collections::HashMap;
@@ -25,10 +25,17 @@ struct Target {
 #[derive(Debug, Default)]
 pub(super) struct Orphans(HashMap<String, Vec<(Labels, bool)>>);
 
-/// The query for the targets that have no sample since the start. Pushed series have no target.
-pub(super) fn unscraped(started: UnixMs) -> QueryRequest {
-    let query = format!("timestamp(up{{sender=\"\"}}) < {}", UnixSeconds(started));
-    QueryRequest::post("/api/v1/query", &[("query", &query)])
+/// How long after a start orphans are looked for. Their alerts outlive their samples, until the next evaluation.
+pub(super) const LIFETIME_MS: u64 = 2 * LOOKBACK_MS;
+
+/// The query for the targets that were current at the start and have no sample since. Pushed series have no target.
+pub(super) fn unscraped(started: UnixMs, now: UnixMs) -> QueryRequest {
+    let (up, at, since) = ("up{sender=\"\"}", UnixSeconds(started), now.since(started).max(1));
+    let query = format!("timestamp({up} @ {at}) unless present_over_time({up}[{since}ms])");
+    QueryRequest::post(
+        "/api/v1/query",
+        &[("query", &query), ("time", &UnixSeconds(now).to_string())],
+    )
 }
 
 impl Orphans {

@@ -8,7 +8,7 @@ use super::{
     observed::{ExternalLabels, SeenRules, merge_alert},
     orphans::{self, Orphans},
     response,
-    snapshot::{Alerts, Coverage, Gaps, LOOKBACK_MS, Snapshot},
+    snapshot::{Alerts, Coverage, Gaps, Snapshot},
     targets::{self, Evaluation, TargetState, Targets},
 };
 use crate::{
@@ -59,8 +59,9 @@ impl<'a> RoundQueries<'a> {
 
     /// Only a replica that has just started can have any. If it does not respond, its alerts count as they are.
     async fn orphans_of(&self, replica: Replica) -> Option<Orphans> {
-        let started = replica.ready_since.filter(|at| now().since(*at) < LOOKBACK_MS)?;
-        let vector = self.query::<Vector>(replica, &orphans::unscraped(started)).await.ok()?;
+        let started = replica.ready_since.filter(|at| now().since(*at) < orphans::LIFETIME_MS)?;
+        let vector =
+            self.query::<Vector>(replica, &orphans::unscraped(started, now())).await.ok()?;
         if vector.result.is_empty() {
             return None;
         }

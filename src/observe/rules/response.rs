@@ -62,6 +62,8 @@ pub(super) struct ActiveAlert {
     pub(super) annotations: BTreeMap<String, String>,
     pub(super) state: String,
     pub(super) active_at: UnixMs,
+    #[serde(default)]
+    pub(super) keep_firing_since: Option<UnixMs>,
     #[serde(default, deserialize_with = "number")]
     pub(super) value: Option<f64>,
 }

@@ -10,7 +10,7 @@ use std::{
     sync::Arc,
 };
 use tokio::sync::{Notify, watch};
-use watchkeep_model::{UnixMs, fingerprint::Fingerprint};
+use watchkeep_model::{UnixMs, dependency::PARENT_LABEL, fingerprint::Fingerprint};
 
 /// What a round knows of an alert in the table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,6 +36,8 @@ pub struct Round {
     pub alerts: HashMap<Fingerprint, (Status, UnixMs)>,
     /// As in [`Snapshot`].
     pub doubtful: BTreeSet<Fingerprint>,
+    /// Alerts of parents that are up again, and go on firing only for the monitors behind them.
+    pub recovering: BTreeSet<Fingerprint>,
 }
 
 impl Round {
@@ -63,7 +65,13 @@ impl Round {
             (*fingerprint, (status, alert.since))
         });
         let alerts = alerts.collect();
-        Self { at: snapshot.at, coverage: snapshot.coverage, alerts, doubtful: snapshot.doubtful }
+        let kept = snapshot
+            .alerts
+            .iter()
+            .filter(|(_, it)| it.is_kept && it.labels.contains_key(PARENT_LABEL));
+        let recovering = kept.map(|(fingerprint, _)| *fingerprint).collect();
+        let Snapshot { at, coverage, doubtful, .. } = snapshot;
+        Self { at, coverage, alerts, doubtful, recovering }
     }
 
     #[must_use]

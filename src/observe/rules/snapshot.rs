@@ -111,6 +111,7 @@ mod tests {
 
     fn take(second: u64, gaps: &mut Gaps, responses: &[Response]) -> Snapshot {
         let alert = |since: u64| SeenAlert {
+            is_kept: false,
             labels: BTreeMap::new(),
             annotations: BTreeMap::new(),
             state: State::Firing,

@@ -67,11 +67,18 @@ struct Term {
 }
 
 impl Term {
-    /// True once, when the last change of rules and thresholds has had the time to take effect.
+    /// True once, when the last change of rules, thresholds and checks has had the time to take effect.
     fn adopts(&mut self, state: &Arc<DeclaredState>) -> bool {
         let kinds = [Kind::RuleGroup, Kind::Threshold];
-        let same = self.definitions.take().filter(|(known, _)| known.shares(state, &kinds));
-        let mut changed = same.map_or_else(|| Some(Instant::now()), |(_, changed)| changed);
+        let mut changed =
+            match self.definitions.take().filter(|(known, _)| known.shares(state, &kinds)) {
+                Some((known, changed)) if known.shares(state, &[Kind::Job, Kind::Target]) => {
+                    changed
+                }
+                // Targets may change all the time, so they do not prolong the wait.
+                Some((_, Some(changed))) => Some(changed),
+                _ => Some(Instant::now()),
+            };
         let adopts = changed.take_if(|at| at.elapsed() >= CHANGE_TAKES_EFFECT).is_some();
         self.definitions = Some((state.clone(), changed));
         adopts

@@ -5,11 +5,13 @@ use crate::{
     testing::{
         Shared,
         decisions::{Decisions, TAKE, act, at},
+        round,
     },
 };
 use serde_json::json;
 use watchkeep_demo::inbox::Inbox;
 use watchkeep_model::{NodeId, fixture::Declared};
+use watchkeep_observe::rules::snapshot::Coverage;
 
 const WAYS: [&str; 3] = ["ops", "lead", "boss"];
 
@@ -81,6 +83,20 @@ async fn a_step_tells_whoever_is_on_call_and_that_it_is_over() {
         told(&[both(NotificationKind::Firing), both(NotificationKind::Resolved)].concat());
     all.sort();
     assert_eq!(decisions.look(13).await, all);
+}
+
+#[tokio::test]
+async fn a_parent_that_is_back_is_not_escalated_unless_it_fails_again() {
+    let decisions = Decisions::new(ladder("http://127.0.0.1:1", "10m"));
+    decisions.post("firing", 0, 1).await;
+    let alert = due(&*decisions.0, at(11)).unwrap()[0].2.as_ref().unwrap().items[0].fingerprint;
+    for (minute, recovering, n_messages) in [(11, vec![alert], 1), (12, vec![], 2)] {
+        let mut round = round(at(minute), Coverage::Steady, &[(alert, Status::Confirmed, at(0))]);
+        round.recovering.extend(recovering);
+        let table = Table { round: Some(Arc::new(round)), ..Table::default() };
+        take_due(&*decisions.0, &table, at(minute)).await;
+        assert_eq!(decisions.queued().len(), n_messages);
+    }
 }
 
 #[tokio::test]

@@ -161,7 +161,7 @@ impl Prometheus {
                 (alert.labels.clone(), BTreeMap::new(), clock(alert.active_at));
             (
                 Fingerprint::of(&labels),
-                SeenAlert { labels, annotations, state, active_at, value: None },
+                SeenAlert { is_kept: false, labels, annotations, state, active_at, value: None },
             )
         };
         self.started.map(|_| self.alerts.values().map(seen).collect())

@@ -47,6 +47,7 @@ impl Watched {
     fn look(&mut self, now: u64, seen: Option<(State, u64)>) -> &mut Self {
         let fingerprint = Fingerprint::of(&labels());
         let alert = |(state, active)| SeenAlert {
+            is_kept: false,
             labels: labels(),
             annotations: BTreeMap::new(),
             state,

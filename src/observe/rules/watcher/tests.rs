@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::{
-    prometheus::{QueryError, QueryRequest, Replica},
+    prometheus::{QueryRequest, Replica},
     rules::{Filter, State},
 };
 use bytes::Bytes;

@@ -72,8 +72,14 @@ impl Site {
     fn round(&mut self, adopt: bool) -> String {
         let seen = |(labels, state): &(Labels, State)| {
             let (labels, annotations) = (labels.clone(), BTreeMap::new());
-            let alert =
-                SeenAlert { labels, annotations, state: *state, active_at: at(100), value: None };
+            let alert = SeenAlert {
+                is_kept: false,
+                labels,
+                annotations,
+                state: *state,
+                active_at: at(100),
+                value: None,
+            };
             (Fingerprint::of(&alert.labels), alert)
         };
         let rule = |rule: &str, health: &str| SeenRule {
@@ -154,10 +160,35 @@ fn a_missing_shard_and_a_rule_that_is_not_evaluated_end_nothing() {
     site.shards.push("prometheus_1");
     assert_eq!(site.round(false), "Unconfirmed");
     site.shards.pop();
-    for health in [Some("err"), Some("unknown"), None] {
+    for health in [Some("unknown"), None] {
         site.health = health;
         assert_eq!(site.round(false), "Unconfirmed", "{health:?}");
     }
+}
+
+/// The mark keeps the later start of the same alert from counting as a recovery in between.
+#[test]
+fn a_rule_that_fails_after_a_restart_has_no_data() {
+    let mut site = Site::new();
+    site.health = Some("err");
+    assert_eq!(site.round(false), "NoData { is_reported: false }");
+}
+
+#[test]
+fn a_monitor_that_has_moved_waits_for_its_first_scrape() {
+    let mut site = Site::new().with_target(None);
+    site.put_target("bank", json!({}));
+    assert_eq!(site.round(false), "NoData { is_reported: false }");
+    site.target = Some((labels(json!({"project": "bank"})), TargetState::Up));
+    assert_eq!(site.round(false), "changed");
+}
+
+#[test]
+fn a_check_that_demands_less_is_no_recovery() {
+    let mut site = Site::new();
+    let target = json!({"job": "disks", "project": "shop", "targets": ["db:1"], "check": {"status": ["500"]}});
+    fixture::put(&mut site.state, Kind::Target, "db", target);
+    assert_eq!(site.round(false), "changed");
 }
 
 #[test]
