@@ -12,7 +12,8 @@ use watchkeep_store::{
 };
 
 const ROW: &str = "clock";
-const TICK: Duration = Duration::from_secs(10);
+pub(crate) const TICK_MS: u64 = 10_000;
+const TICK: Duration = Duration::from_millis(TICK_MS);
 /// A report waits longer than this for a new leader, so a shorter gap has lost none.
 const OUTAGE_MS: u64 = 20_000;
 const MAX_OUTAGES: usize = 100;

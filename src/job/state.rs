@@ -1,11 +1,16 @@
 //! The state of one job, and its metrics.
 
-use crate::{clock::Clock, report::Report, runs::Rows};
+use crate::{
+    clock::{Clock, TICK_MS},
+    report::Report,
+    runs::Rows,
+};
 use std::fmt::Write as _;
 use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, Resource, UnixMs,
     cluster::DeclaredState,
+    dependency::start_delay_ms,
     duration::duration_ms,
     job::{EXIT_CODE, LATE, REPORT_LOST, Runs, Schedule, Timing, UP, scrape_name},
     spec::Settings,
@@ -33,9 +38,15 @@ pub(crate) struct Criteria {
     pub(crate) clock: Clock,
     /// A failed or hung run counts for at least so long, whatever follows it.
     pub(crate) hold_ms: u64,
+    /// So long after an outage of the cluster, its programs may not notify yet.
+    pub(crate) warm_up_ms: u64,
 }
 
-struct HoldMs(u64);
+#[derive(Clone, Copy)]
+struct Delays {
+    hold_ms: u64,
+    warm_up_ms: u64,
+}
 
 impl Criteria {
     /// `None` if the schedule cannot be read.
@@ -43,18 +54,37 @@ impl Criteria {
         let schedule = job.spec_as().ok().and_then(|spec| Schedule::parse(&spec).ok());
         let Some(schedule) = schedule else { return Ok(None) };
         let state = store.state();
-        let hold_ms = state.cached(&[Kind::Settings], |_: Option<&HoldMs>| hold(&state)).0;
-        Ok(Some(Self { schedule, clock: Clock::read(store)?, hold_ms }))
+        let kinds = [Kind::Settings, Kind::Dependency];
+        let Delays { hold_ms, warm_up_ms } =
+            *state.cached(&kinds, |_: Option<&Delays>| delays(&state));
+        Ok(Some(Self { schedule, clock: Clock::read(store)?, hold_ms, warm_up_ms }))
+    }
+
+    /// Whether a failure still counts after a success. An outage that interrupts its hold makes that begin again.
+    fn holds(&self, failure: UnixMs, now: UnixMs) -> bool {
+        let mut since = failure;
+        for (start, end) in &self.clock.outages {
+            // The cluster may have run for up to a tick after `start`.
+            let is_interrupted = since >= *start || since.0 + self.hold_ms > start.0 + TICK_MS;
+            if is_interrupted {
+                since = since.max(UnixMs(end.0 + self.warm_up_ms));
+            }
+        }
+        failure.since(now) < self.hold_ms && now.since(since) < self.hold_ms
     }
 }
 
-/// Long enough to be scraped twice, evaluated and sent: only then is it in history and availability.
-fn hold(state: &DeclaredState) -> HoldMs {
+/// The hold is long enough to be scraped twice, evaluated and sent: only then is it in history and availability.
+fn delays(state: &DeclaredState) -> Delays {
     let settings = state.of(Kind::Settings).find_map(|it| it.spec_as::<Settings>().ok());
     let Settings { prometheus, alertmanager, .. } = settings.unwrap_or_default();
     let ms = |text: &str| duration_ms(text).unwrap_or(0);
-    let evaluated = 2 * ms(&prometheus.scrape_interval) + ms(&prometheus.evaluation_interval);
-    HoldMs(evaluated + ms(&alertmanager.group_wait))
+    let (scrape, evaluation) =
+        (ms(&prometheus.scrape_interval), ms(&prometheus.evaluation_interval));
+    Delays {
+        hold_ms: 2 * scrape + evaluation + ms(&alertmanager.group_wait),
+        warm_up_ms: (scrape + 3 * evaluation).max(start_delay_ms(state)),
+    }
 }
 
 impl JobState {
@@ -69,10 +99,10 @@ impl JobState {
     }
 
     pub(crate) fn of(rows: Rows, criteria: &Criteria, now: UnixMs) -> Self {
-        let Criteria { schedule, clock, hold_ms } = criteria;
+        let Criteria { schedule, clock, .. } = criteria;
         let last_end = rows.end.as_ref().map_or(rows.declared, |it| it.at);
         let running_since = rows.running_since(criteria);
-        let recent = rows.failure.iter().filter(|it| now.0.abs_diff(it.at.0) < *hold_ms);
+        let recent = rows.failure.iter().filter(|it| criteria.holds(it.at, now));
         let exit_code = rows.end.iter().chain(recent).map(|it| it.exit_code).find(|it| *it > 0);
         Self {
             timing: schedule.timing(Runs { last_end, running_since }, &clock.outages(), clock.now),

@@ -39,7 +39,7 @@ impl Job {
     fn criteria(&self, now: u64) -> Criteria {
         let schedule = Schedule::parse(&self.resource.spec_as().unwrap()).unwrap();
         let clock = Clock { now: at(now), outages: self.outages.clone() };
-        Criteria { schedule, clock, hold_ms: 30_000 }
+        Criteria { schedule, clock, hold_ms: 30_000, warm_up_ms: 60_000 }
     }
 
     fn rows(&self) -> Rows {
@@ -109,6 +109,17 @@ fn a_failure_is_shown_although_a_success_follows_at_once() {
     job.report(100, Event::End(3), "");
     job.report(103, Event::End(0), "");
     assert_eq!([job.is(129), job.is(130)], ["failed", "up"]);
+}
+
+#[test]
+fn a_restart_does_not_use_up_the_time_for_which_a_failure_is_shown() {
+    for (failure, expected) in [(60, ["up"; 2]), (95, ["failed", "up"]), (150, ["failed", "up"])] {
+        let mut job = Job::new();
+        job.report(failure, Event::End(3), "");
+        job.report(failure + 1, Event::End(0), "");
+        job.outages.push((at(100), at(140)));
+        assert_eq!([job.is(229), job.is(230)], expected, "{failure}");
+    }
 }
 
 #[test]

@@ -162,7 +162,22 @@ impl Reader<'_> {
             self.outside(Action::Remove(monitor), Action::Restore(monitor)),
             self.outside(Action::SetThreshold(monitor), Action::RemoveThreshold(monitor)),
         ];
-        conditions.iter().fold(self.failing(monitor), |all, next| overlaps(&all, next))
+        conditions.iter().fold(self.held_over(monitor), |all, next| overlaps(&all, next))
+    }
+
+    /// Its failures. That of a job may last until after a restart of the cluster that comes close to it.
+    fn held_over(self, monitor: usize) -> Vec<Period> {
+        let mut failing = self.failing(monitor);
+        let Tolerances { job, notice, failover, .. } = *self.tolerances;
+        if self.story.monitors[monitor].kind == Kind::Job && job.hold > 0 {
+            for blind in self.blind(Kind::Job).iter() {
+                let near = blind.start.saturating_sub(job.hold + failover)..blind.end;
+                for period in failing.iter_mut().filter(|it| near.contains(&it.start.0)) {
+                    period.end.1 = period.end.1.max(blind.end + notice);
+                }
+            }
+        }
+        failing
     }
 
     fn has_children(self, monitor: usize) -> Vec<Period> {
