@@ -3,7 +3,7 @@ name: apache
 title: {en: Apache HTTP Server, zh: Apache HTTP Server}
 monitor: {type: service, up: apache_up, alert: ApacheDown}
 about:
-  en: Whether the server answers, requests, traffic and workers.
+  en: Whether the server is up, requests, traffic and workers.
   zh: 服务是否可用、请求数、流量和工作进程。
 
 fields:
@@ -45,7 +45,7 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "Apache on {{ $labels.instance }} does not answer"
+              en: "Apache on {{ $labels.instance }} is down"
               zh: "{{ $labels.instance }} 上的 Apache 没有响应"
         - alert: ApacheWorkersBusy
           # It keeps more than that idle for as long as it may start others. How many it may is nowhere said:
@@ -55,7 +55,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "Apache on {{ $labels.instance }} has as many workers as it may, and all are busy: requests wait"
+              en: "Apache on {{ $labels.instance }}: all workers are busy, requests are queuing"
               zh: "{{ $labels.instance }} 上的 Apache 工作进程数已达上限且全部繁忙，请求正在排队"
   - kind: dashboard
     name: apache
@@ -105,7 +105,7 @@ shared:
         - id: 4
           type: stat
           title: {en: Idle workers, zh: 最少空闲工作进程}
-          description: {en: "Of the server with the fewest. Where none is left, requests wait.", zh: 取空闲最少的实例；没有空闲时请求需要排队。}
+          description: {en: "On the server with the fewest. With none, requests queue.", zh: 取空闲最少的实例；没有空闲时请求需要排队。}
           gridPos: {x: 18, "y": 0, w: 6, h: 4}
           fieldConfig:
             defaults:
@@ -132,11 +132,23 @@ shared:
             - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (rate(apache_sent_kilobytes_total{project=~"$project",instance=~"$instance"}[$__rate_interval])) * 1024'}
         - id: 7
           type: timeseries
-          title: {en: What workers do, zh: 工作进程状态}
+          title: {en: Workers by state, zh: 工作进程状态}
           gridPos: {x: 0, "y": 12, w: 24, h: 8}
           fieldConfig: {defaults: {unit: none, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{state}}', expr: 'sum by (state) (apache_scoreboard{state!="open_slot",project=~"$project",instance=~"$instance"})'}
+
+checks:
+  ApacheDown: {text: {en: Server is down, zh: 服务不可用}}
+  ApacheWorkersBusy: {text: {en: "Fewer than {} idle workers", zh: "空闲工作线程少于 {} 个"}}
+
+updates:
+  - edition: 12
+    replaces:
+      - old: "Apache on {{ $labels.instance }} does not answer"
+        new: "Apache on {{ $labels.instance }} is down"
+      - old: "Apache on {{ $labels.instance }} has as many workers as it may, and all are busy: requests wait"
+        new: "Apache on {{ $labels.instance }}: all workers are busy, requests are queuing"
 
 tests:
   - name: nothing fires where all is well
@@ -158,13 +170,13 @@ tests:
         alertname: ApacheDown
         exp_alerts:
           - exp_labels: {severity: critical, instance: web-1}
-            exp_annotations: {summary: Apache on web-1 does not answer}
+            exp_annotations: {summary: "Apache on web-1 is down"}
       - eval_time: 30m
         alertname: ApacheWorkersBusy
         exp_alerts:
           - exp_labels: {severity: warning, instance: web-2, state: idle}
             exp_annotations:
-              summary: "Apache on web-2 has as many workers as it may, and all are busy: requests wait"
+              summary: "Apache on web-2: all workers are busy, requests are queuing"
 
 manual:
   en: |

@@ -3,7 +3,7 @@ name: certificate
 title: {en: Certificates, zh: 证书}
 monitor: {type: port, up: probe_success, alert: CertificateUnknown}
 about:
-  en: When the certificates of servers end, also of those that no browser trusts.
+  en: When TLS certificates expire, including self-signed ones.
   zh: 服务器证书的到期时间，包括不受浏览器信任的证书。
 
 fields:
@@ -41,7 +41,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "The certificate of {{ $labels.instance }} is valid until {{ $value | humanizeTimestamp }}"
+              en: "The certificate of {{ $labels.instance }} expires on {{ $value | humanizeTimestamp }}"
               zh: "{{ $labels.instance }} 的证书有效期至 {{ $value | humanizeTimestamp }}"
         - alert: CertificateEndsNow
           expr: probe_ssl_earliest_cert_expiry{job="blackbox-certificate"} < time() + 3 * 86400
@@ -49,7 +49,7 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "The certificate of {{ $labels.instance }} is valid only until {{ $value | humanizeTimestamp }}"
+              en: "The certificate of {{ $labels.instance }} expires soon, on {{ $value | humanizeTimestamp }}"
               zh: "{{ $labels.instance }} 的证书即将失效，有效期仅至 {{ $value | humanizeTimestamp }}"
         - alert: CertificateUnknown
           expr: probe_success{job="blackbox-certificate"} == 0
@@ -57,10 +57,25 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "{{ $labels.instance }} shows no certificate"
+              en: "The certificate of {{ $labels.instance }} cannot be read"
               zh: "无法获取 {{ $labels.instance }} 的证书"
 
 dashboard: probes
+
+checks:
+  CertificateEnds: {text: {en: "Certificate expires within {}", zh: "证书将在 {}内到期"}, unit: days_left}
+  CertificateEndsNow: {text: {en: "Certificate expires within {}", zh: "证书将在 {}内到期"}, unit: days_left}
+  CertificateUnknown: {text: {en: No certificate can be read, zh: 无法读取证书}}
+
+updates:
+  - edition: 12
+    replaces:
+      - old: "The certificate of {{ $labels.instance }} is valid until {{ $value | humanizeTimestamp }}"
+        new: "The certificate of {{ $labels.instance }} expires on {{ $value | humanizeTimestamp }}"
+      - old: "The certificate of {{ $labels.instance }} is valid only until {{ $value | humanizeTimestamp }}"
+        new: "The certificate of {{ $labels.instance }} expires soon, on {{ $value | humanizeTimestamp }}"
+      - old: "{{ $labels.instance }} shows no certificate"
+        new: "The certificate of {{ $labels.instance }} cannot be read"
 
 tests:
   - name: nothing fires where all is well
@@ -81,22 +96,22 @@ tests:
         alertname: CertificateUnknown
         exp_alerts:
           - exp_labels: {severity: warning, job: blackbox-certificate, instance: "a.example:443"}
-            exp_annotations: {summary: "a.example:443 shows no certificate"}
+            exp_annotations: {summary: "The certificate of a.example:443 cannot be read"}
       - eval_time: 30m
         alertname: CertificateEnds
         exp_alerts:
           - exp_labels: {severity: warning, job: blackbox-certificate, instance: "b.example:443"}
             exp_annotations:
-              summary: "The certificate of b.example:443 is valid until 1970-01-11 00:00:00 +0000 UTC"
+              summary: "The certificate of b.example:443 expires on 1970-01-11 00:00:00 +0000 UTC"
           - exp_labels: {severity: warning, job: blackbox-certificate, instance: "c.example:443"}
             exp_annotations:
-              summary: "The certificate of c.example:443 is valid until 1970-01-02 00:00:00 +0000 UTC"
+              summary: "The certificate of c.example:443 expires on 1970-01-02 00:00:00 +0000 UTC"
       - eval_time: 30m
         alertname: CertificateEndsNow
         exp_alerts:
           - exp_labels: {severity: critical, job: blackbox-certificate, instance: "c.example:443"}
             exp_annotations:
-              summary: "The certificate of c.example:443 is valid only until 1970-01-02 00:00:00 +0000 UTC"
+              summary: "The certificate of c.example:443 expires soon, on 1970-01-02 00:00:00 +0000 UTC"
 
 manual:
   en: |

@@ -1,6 +1,6 @@
 # Metrics: the agent's own.
 name: check
-title: {en: "Own checks and logs", zh: 自定义检查和日志}
+title: {en: "Custom checks and logs", zh: 自定义检查和日志}
 monitor: {type: service, up: watchkeep_check_up, alert: CheckCritical}
 about:
   en: A Nagios plugin, a script or a folder with metrics, or a word in a log.
@@ -84,18 +84,23 @@ shared:
             - {refId: A, legendFormat: '{{exporter}} {{instance}}', expr: 'watchkeep_check_duration_seconds{instance=~"$instance"}'}
         - id: 3
           type: timeseries
-          title: {en: Values of plugins, zh: 插件的数值}
+          title: {en: Performance data, zh: 插件的数值}
           gridPos: {x: 0, "y": 8, w: 12, h: 8}
           fieldConfig: {defaults: {unit: short, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{exporter}} {{label}}', expr: 'check_value{instance=~"$instance"}'}
         - id: 4
           type: timeseries
-          title: {en: Matching lines of logs, zh: 日志中匹配的行数}
+          title: {en: Matching log lines, zh: 日志中匹配的行数}
           gridPos: {x: 12, "y": 8, w: 12, h: 8}
           fieldConfig: {defaults: {unit: short, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{exporter}} {{instance}}', expr: 'increase(watchkeep_check_log_matches_total{instance=~"$instance"}[$__rate_interval])'}
+
+checks:
+  CheckCritical: {text: {en: Result is critical, zh: 检查结果为严重}}
+  CheckWarning: {text: {en: Result is a warning, zh: 检查结果为警告}}
+  CheckUnknown: {text: {en: No result, zh: 没有检查结果}}
 
 # For clusters that declared this pack with an earlier release.
 updates:
@@ -133,7 +138,7 @@ tests:
 
 manual:
   en: |
-    # Own checks and logs
+    # Custom checks and logs
 
     A check is a file on the host, which root puts there. The cluster only names it, so no account of the portal can run
     anything on your machines. For `/etc/watchkeep/checks/disk.toml`:

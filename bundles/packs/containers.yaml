@@ -65,7 +65,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "Container {{ $labels.name }} on {{ $labels.instance }} restarts again and again"
+              en: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting"
               zh: "{{ $labels.instance }} 上的容器 {{ $labels.name }} 反复重启"
   - kind: dashboard
     name: containers
@@ -81,7 +81,7 @@ shared:
       panels:
         - id: 1
           type: timeseries
-          title: {en: Processors in use, zh: 使用的 CPU 核数}
+          title: {en: CPU, zh: 使用的 CPU 核数}
           gridPos: {x: 0, "y": 0, w: 12, h: 8}
           fieldConfig: {defaults: {unit: short, min: 0}, overrides: []}
           targets:
@@ -122,12 +122,23 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{name}} {{instance}}', expr: 'container_restarts_total{job="agent_containers",instance=~"$instance"}'}
 
+checks:
+  ContainerEngineDown: {text: {en: Container engine is down, zh: 容器引擎不可用}}
+  ContainersNotRead: {text: {en: Containers cannot be listed, zh: 无法读取容器列表}}
+  ContainerStopped: {text: {en: A container has stopped, zh: 有容器已停止}, part: name}
+  ContainerUnhealthy: {text: {en: A container is unhealthy, zh: 有容器不健康}, part: name}
+  ContainerRestarting: {text: {en: "More than {} restarts in 15 minutes", zh: "15 分钟内重启超过 {} 次"}, part: name}
+
 # For clusters that declared this pack with an earlier release.
 updates:
   - edition: 11
     patches:
       - old: 'watchkeep_check_text{instance=%q,exporter=%q}` $labels.instance $labels.exporter |'
         new: 'watchkeep_check_text{project=%q,instance=%q,exporter=%q}` $labels.project $labels.instance $labels.exporter |'
+  - edition: 12
+    replaces:
+      - old: "Container {{ $labels.name }} on {{ $labels.instance }} restarts again and again"
+        new: "Container {{ $labels.name }} on {{ $labels.instance }} keeps restarting"
 
 tests:
   - name: each rule fires
@@ -165,7 +176,7 @@ tests:
         alertname: ContainerRestarting
         exp_alerts:
           - exp_labels: {severity: warning, job: agent_containers, instance: app-1, name: web}
-            exp_annotations: {summary: "Container web on app-1 restarts again and again"}
+            exp_annotations: {summary: "Container web on app-1 keeps restarting"}
 
 manual:
   en: |

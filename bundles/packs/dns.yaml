@@ -3,7 +3,7 @@ name: dns
 title: {en: Name servers, zh: DNS 服务器}
 monitor: {type: service, up: probe_success, alert: DnsFails}
 about:
-  en: Whether name servers answer for a record, and how fast.
+  en: Whether name servers resolve a record, and how fast.
   zh: DNS 服务器能否解析指定记录以及解析速度。
 
 fields:
@@ -12,8 +12,8 @@ fields:
     title: {en: Name servers, zh: DNS 服务器}
     help: {en: "Such as 10.0.1.2 or 10.0.1.2:5353", zh: "例如 10.0.1.2 或 10.0.1.2:5353"}
   - name: query
-    title: {en: Name to ask for, zh: 要查询的域名}
-    help: {en: "One that must always be there, such as www.shop.example", zh: "应始终存在的域名，例如 www.shop.example"}
+    title: {en: Name to look up, zh: 要查询的域名}
+    help: {en: "A name that must always resolve, such as www.shop.example", zh: "应始终存在的域名，例如 www.shop.example"}
   - name: type
     title: {en: Record, zh: 记录类型}
     default: A
@@ -51,7 +51,7 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "{{ $labels.instance }} does not answer for {{ $labels.record }}"
+              en: "{{ $labels.instance }} does not resolve {{ $labels.record }}"
               zh: "{{ $labels.instance }} 无法解析 {{ $labels.record }}"
         - alert: DnsSlow
           expr: avg_over_time(probe_duration_seconds{job="blackbox-dns"}[10m]) > 0.5
@@ -59,10 +59,22 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to answer for {{ $labels.record }}"
+              en: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to resolve {{ $labels.record }}"
               zh: "{{ $labels.instance }} 解析 {{ $labels.record }} 耗时 {{ $value | humanizeDuration }}"
 
 dashboard: probes
+
+checks:
+  DnsFails: {text: {en: Lookup fails, zh: 解析失败}}
+  DnsSlow: {text: {en: "Lookup takes more than {}", zh: "解析耗时超过 {}"}, unit: seconds}
+
+updates:
+  - edition: 12
+    replaces:
+      - old: "{{ $labels.instance }} does not answer for {{ $labels.record }}"
+        new: "{{ $labels.instance }} does not resolve {{ $labels.record }}"
+      - old: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to answer for {{ $labels.record }}"
+        new: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to resolve {{ $labels.record }}"
 
 tests:
   - name: nothing fires where all is well
@@ -82,12 +94,12 @@ tests:
         alertname: DnsFails
         exp_alerts:
           - exp_labels: {severity: critical, job: blackbox-dns, instance: 10.0.1.2, record: a.example}
-            exp_annotations: {summary: 10.0.1.2 does not answer for a.example}
+            exp_annotations: {summary: "10.0.1.2 does not resolve a.example"}
       - eval_time: 30m
         alertname: DnsSlow
         exp_alerts:
           - exp_labels: {severity: warning, job: blackbox-dns, instance: 10.0.1.3, record: a.example}
-            exp_annotations: {summary: 10.0.1.3 takes 2s to answer for a.example}
+            exp_annotations: {summary: "10.0.1.3 takes 2s to resolve a.example"}
 
 manual:
   en: |

@@ -12,16 +12,16 @@ fields:
     title: {en: Hosts, zh: 主机}
     help: {en: All nodes of the cluster. The exporter is installed there., zh: 集群的所有节点，采集器会安装在这些主机上。}
   - name: address
-    title: {en: Address of the server, zh: 服务地址}
+    title: {en: Server address, zh: 服务地址}
     help: {en: "As seen from the host; https:// for TLS.", zh: "从该主机访问的地址；使用 TLS 时以 https:// 开头。"}
     default: http://127.0.0.1:9200
   - name: user
-    title: {en: Account, zh: 账号}
+    title: {en: User name, zh: 账号}
     optional: true
   - name: password
     type: secret
     title: {en: Password, zh: 密码}
-    help: {en: Empty if the server asks for none., zh: 服务没有设置密码时留空。}
+    help: {en: Leave empty if the server needs none., zh: 服务没有设置密码时留空。}
     optional: true
     needs: user
   - name: project
@@ -30,7 +30,7 @@ fields:
     optional: true
   - name: ca
     type: lines
-    title: {en: Own certificate authority, zh: 自有证书颁发机构}
+    title: {en: Private CA certificate, zh: 自有证书颁发机构}
     help: {en: "Its certificate, as PEM text.", zh: "该机构的证书，PEM 格式。"}
     optional: true
     advanced: true
@@ -82,7 +82,7 @@ shared:
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: {en: "The search node on {{ $labels.instance }} cannot be reached", zh: "{{ $labels.instance }} 上的搜索节点无法连接"}
+            summary: {en: "The search node on {{ $labels.instance }} is down", zh: "{{ $labels.instance }} 上的搜索节点无法连接"}
         - alert: ElasticsearchNoCluster
           # Without an elected master, a node responds, but not with the cluster's health.
           expr: >-
@@ -194,12 +194,25 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}} {{mount}}', expr: '1 - elasticsearch_filesystem_data_available_bytes{project=~"$project",instance=~"$instance"} / elasticsearch_filesystem_data_size_bytes'}
 
+checks:
+  ElasticsearchDown: {text: {en: Node is down, zh: 节点不可用}}
+  ElasticsearchNoCluster: {text: {en: No cluster health is reported, zh: 没有集群健康状态}}
+  ElasticsearchRed: {text: {en: Cluster status is red, zh: 集群状态为红色}}
+  ElasticsearchYellow: {text: {en: Cluster status is yellow, zh: 集群状态为黄色}}
+  ElasticsearchDiskFull: {text: {en: "Data disk more than {} full", zh: "数据磁盘使用率超过 {}"}, unit: ratio}
+  ElasticsearchRejectsRequests: {text: {en: "More than {} rejected requests in 10 minutes", zh: "10 分钟内拒绝的请求超过 {} 个"}, part: type}
+  ElasticsearchMemoryShort: {text: {en: "More than {} circuit breaker trips in 10 minutes", zh: "10 分钟内熔断超过 {} 次"}, part: breaker}
+
 # For clusters that declared this pack with an earlier release.
 updates:
   - edition: 11
     patches:
       - old: 'on (instance, exporter)'
         new: 'on (project, instance, exporter)'
+  - edition: 12
+    replaces:
+      - old: "The search node on {{ $labels.instance }} cannot be reached"
+        new: "The search node on {{ $labels.instance }} is down"
 
 tests:
   - name: a healthy node
@@ -227,7 +240,7 @@ tests:
     alert_rule_test:
       - eval_time: 35m
         alertname: ElasticsearchDown
-        exp_alerts: [{exp_labels: {severity: critical, instance: b, collector: cluster-info}, exp_annotations: {summary: The search node on b cannot be reached}}]
+        exp_alerts: [{exp_labels: {severity: critical, instance: b, collector: cluster-info}, exp_annotations: {summary: "The search node on b is down"}}]
       - eval_time: 35m
         alertname: ElasticsearchNoCluster
         exp_alerts: [{exp_labels: {severity: critical, instance: c, collector: cluster-info}, exp_annotations: {summary: "c reports no cluster health: it has no master, or the account may not read it"}}]

@@ -1,6 +1,6 @@
 # Metrics: Prometheus' own `up`, and `probe_success` of any blackbox_exporter.
 name: endpoint
-title: {en: Endpoints and own probes, zh: 指标端点和自定义探测}
+title: {en: Endpoints and custom probes, zh: 指标端点和自定义探测}
 monitor: {type: application, alert: EndpointDown}
 about:
   en: Alerts for targets and probes that are down and belong to no other pack.
@@ -10,7 +10,7 @@ own:
   - kind: rule-group
     name: "${name}"
     spec:
-      title: {en: Endpoints and own probes, zh: 指标端点和自定义探测}
+      title: {en: Endpoints and custom probes, zh: 指标端点和自定义探测}
       rules:
         - alert: EndpointDown
           # Jobs of the built-in packs, exporters and pushed series are left out by name. Other rules for the same outage
@@ -33,9 +33,19 @@ own:
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: {en: "The check of {{ $labels.instance }} fails", zh: "对 {{ $labels.instance }} 的检查失败"}
+            summary: {en: "The probe of {{ $labels.instance }} fails", zh: "对 {{ $labels.instance }} 的检查失败"}
 
 dashboard: prometheus
+
+checks:
+  EndpointDown: {text: {en: Cannot be scraped, zh: 无法抓取}}
+  ProbeFails: {text: {en: Probe fails, zh: 探测失败}}
+
+updates:
+  - edition: 12
+    replaces:
+      - old: "The check of {{ $labels.instance }} fails"
+        new: "The probe of {{ $labels.instance }} fails"
 
 tests:
   - name: an endpoint is reported once, by this rule or by a more specific one
@@ -68,11 +78,11 @@ tests:
         alertname: ProbeFails
         exp_alerts:
           - exp_labels: {severity: critical, job: blackbox_exporter, instance: "http://intranet.example", via: office}
-            exp_annotations: {summary: "The check of http://intranet.example fails"}
+            exp_annotations: {summary: "The probe of http://intranet.example fails"}
 
 manual:
   en: |
-    # Endpoints and own probes
+    # Endpoints and custom probes
 
     These alerts [come with the first](monitor.md#alerts-come-with-the-monitors) target or probe that belongs to no
     other pack. If they are missing:

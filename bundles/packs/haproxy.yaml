@@ -3,14 +3,14 @@ name: haproxy
 title: {en: HAProxy, zh: HAProxy}
 monitor: {type: service, alert: HaproxyDown}
 about:
-  en: Whether backends have servers left, requests, errors, sessions and waiting requests.
+  en: Backend health, requests, errors, sessions and queues.
   zh: 后端是否还有可用的服务器、请求数、错误、会话数和排队请求。
 
 fields:
   - name: targets
     type: list
-    title: {en: Addresses of the metrics, zh: 指标地址}
-    help: {en: "HAProxy has them itself, such as 10.0.1.5:8405; see the manual.", zh: "由 HAProxy 自身提供，例如 10.0.1.5:8405，配置方法见手册。"}
+    title: {en: Metrics addresses, zh: 指标地址}
+    help: {en: "HAProxy serves metrics itself, such as 10.0.1.5:8405; see the manual.", zh: "由 HAProxy 自身提供，例如 10.0.1.5:8405，配置方法见手册。"}
   - name: project
     type: project
     title: {en: Project, zh: 项目}
@@ -39,14 +39,14 @@ shared:
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: {en: "HAProxy at {{ $labels.instance }} does not answer", zh: "{{ $labels.instance }} 上的 HAProxy 没有响应"}
+            summary: {en: "HAProxy at {{ $labels.instance }} is down", zh: "{{ $labels.instance }} 上的 HAProxy 没有响应"}
         - alert: HaproxyBackendDown
           expr: haproxy_backend_status{state="DOWN"} == 1
           for: 1m
           labels: {severity: critical}
           annotations:
             summary:
-              en: "No server of {{ $labels.proxy }} is left on {{ $labels.instance }}"
+              en: "Backend {{ $labels.proxy }} on {{ $labels.instance }} has no servers left"
               zh: "{{ $labels.instance }} 上的后端 {{ $labels.proxy }} 已没有可用的服务器"
         - alert: HaproxyServerDown
           expr: haproxy_server_status{state="DOWN"} == 1
@@ -143,14 +143,14 @@ shared:
             - {refId: A, legendFormat: '{{proxy}}', expr: 'sum by (proxy) (rate(haproxy_frontend_http_requests_total{project=~"$project",instance=~"$instance"}[$__rate_interval]))'}
         - id: 6
           type: timeseries
-          title: {en: Answers by status, zh: 各状态码的响应数}
+          title: {en: Responses by status, zh: 各状态码的响应数}
           gridPos: {x: 12, "y": 4, w: 12, h: 8}
           fieldConfig: {defaults: {unit: short, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{code}}', expr: 'sum by (code) (rate(haproxy_backend_http_responses_total{project=~"$project",instance=~"$instance"}[$__rate_interval]))'}
         - id: 7
           type: timeseries
-          title: {en: Time to answer, zh: 响应时间}
+          title: {en: Response time, zh: 响应时间}
           description: {en: Mean of the last 1024 requests of each backend., zh: 每个后端最近 1024 个请求的平均值。}
           gridPos: {x: 0, "y": 12, w: 12, h: 8}
           fieldConfig: {defaults: {unit: s, min: 0}, overrides: []}
@@ -178,6 +178,21 @@ shared:
           fieldConfig: {defaults: {unit: Bps, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{proxy}}', expr: 'sum by (proxy) (rate(haproxy_frontend_bytes_out_total{project=~"$project",instance=~"$instance"}[$__rate_interval]))'}
+
+checks:
+  HaproxyDown: {text: {en: HAProxy is down, zh: HAProxy 不可用}}
+  HaproxyBackendDown: {text: {en: A backend has no servers left, zh: 有后端没有可用的服务器}, part: proxy}
+  HaproxyServerDown: {text: {en: A server is down, zh: 有服务器不可用}, part: proxy}
+  HaproxyErrors: {text: {en: "More than {} of requests fail", zh: "请求失败率超过 {}"}, unit: ratio, part: proxy}
+  HaproxySessionsHigh: {text: {en: "More than {} of sessions used", zh: "会话使用率超过 {}"}, unit: ratio, part: proxy}
+
+updates:
+  - edition: 12
+    replaces:
+      - old: "HAProxy at {{ $labels.instance }} does not answer"
+        new: "HAProxy at {{ $labels.instance }} is down"
+      - old: "No server of {{ $labels.proxy }} is left on {{ $labels.instance }}"
+        new: "Backend {{ $labels.proxy }} on {{ $labels.instance }} has no servers left"
 
 tests:
   - name: nothing fires where all is well
@@ -209,12 +224,12 @@ tests:
         alertname: HaproxyDown
         exp_alerts:
           - exp_labels: {severity: critical, job: haproxy, instance: "a:8405"}
-            exp_annotations: {summary: "HAProxy at a:8405 does not answer"}
+            exp_annotations: {summary: "HAProxy at a:8405 is down"}
       - eval_time: 30m
         alertname: HaproxyBackendDown
         exp_alerts:
           - exp_labels: {severity: critical, instance: "b:8405", proxy: web, state: DOWN}
-            exp_annotations: {summary: "No server of web is left on b:8405"}
+            exp_annotations: {summary: "Backend web on b:8405 has no servers left"}
       - eval_time: 30m
         alertname: HaproxyServerDown
         exp_alerts:

@@ -3,7 +3,7 @@ name: http
 title: {en: Websites, zh: 网站}
 monitor: {type: website, up: probe_success, alert: WebsiteDown}
 about:
-  en: Whether pages answer, how fast they are, and when their certificates end.
+  en: Uptime, response time and certificate expiry.
   zh: 网页能否访问、响应速度以及证书何时到期。
 
 fields:
@@ -18,7 +18,7 @@ fields:
   - name: status
     type: list
     title: {en: Accepted status codes, zh: 接受的状态码}
-    help: {en: "Such as 200-299, 401. Empty means 200 to 299.", zh: "例如 200-299, 401。留空表示 200 到 299。"}
+    help: {en: "Such as 200-299, 401. Default: 200-299.", zh: "例如 200-299, 401。留空表示 200 到 299。"}
     optional: true
     advanced: true
   - name: contains
@@ -49,7 +49,7 @@ fields:
   - name: headers
     type: headers
     title: {en: Headers, zh: 请求头}
-    help: {en: "One on each line, such as Accept: application/json. Everybody in the project can read them.", zh: "每行一个，例如 Accept: application/json。项目中的所有人都能看到。"}
+    help: {en: "One on each line, such as Accept: application/json. Everyone in the project can read them.", zh: "每行一个，例如 Accept: application/json。项目中的所有人都能看到。"}
     optional: true
     advanced: true
   - name: body
@@ -77,7 +77,7 @@ fields:
     advanced: true
   - name: ca
     type: lines
-    title: {en: Own certificate authority, zh: 自有证书颁发机构}
+    title: {en: Private CA certificate, zh: 自有证书颁发机构}
     help: {en: "Its certificate, as PEM text.", zh: "该机构的证书，PEM 格式。"}
     optional: true
     advanced: true
@@ -88,12 +88,12 @@ fields:
     advanced: true
   - name: interval
     title: {en: Check every, zh: 检查间隔}
-    help: {en: "From 5s to 4m.", zh: "5s 到 4m。"}
+    help: {en: "From 5s to 4m. Default: the scrape interval, usually 15s.", zh: "5s 到 4m。默认为抓取间隔，通常是 15s。"}
     optional: true
     advanced: true
   - name: alert_after
     title: {en: Alert after, zh: 告警等待时间}
-    help: {en: "How long the site must be down, such as 5m. Empty means as the rule says.", zh: "网站持续不可用多久后告警，例如 5m。留空则按规则的设置。"}
+    help: {en: "How long the site must be down, such as 5m. Default: 2 minutes.", zh: "网站持续不可用多久后告警，例如 5m。默认为 2 分钟。"}
     optional: true
     advanced: true
 
@@ -153,14 +153,14 @@ shared:
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: {en: "{{ $labels.instance }} cannot be reached", zh: "{{ $labels.instance }} 无法访问"}
+            summary: {en: "{{ $labels.instance }} is down", zh: "{{ $labels.instance }} 不可用"}
         - alert: WebsiteSlow
           expr: avg_over_time(probe_duration_seconds{job="blackbox-http"}[10m]) > 3
           for: 5m
           labels: {severity: warning}
           annotations:
             summary:
-              en: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to answer"
+              en: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to respond"
               zh: "{{ $labels.instance }} 的响应时间达到 {{ $value | humanizeDuration }}"
         - alert: WebsiteCertificateEnds
           expr: probe_ssl_earliest_cert_expiry{job="blackbox-http"} < time() + 14 * 86400
@@ -168,10 +168,27 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "The certificate of {{ $labels.instance }} is valid until {{ $value | humanizeTimestamp }}"
+              en: "The certificate of {{ $labels.instance }} expires on {{ $value | humanizeTimestamp }}"
               zh: "{{ $labels.instance }} 的证书有效期至 {{ $value | humanizeTimestamp }}"
 
 dashboard: probes
+
+checks:
+  WebsiteDown: {text: {en: Website is down, zh: 网站不可用}}
+  WebsiteSlow: {text: {en: "Response time above {}", zh: "响应时间超过 {}"}, unit: seconds}
+  WebsiteCertificateEnds: {text: {en: "Certificate expires within {}", zh: "证书将在 {}内到期"}, unit: days_left}
+
+updates:
+  - edition: 12
+    replaces:
+      - old: "{{ $labels.instance }} cannot be reached"
+        new: "{{ $labels.instance }} is down"
+      - old: "{{ $labels.instance }} 无法访问"
+        new: "{{ $labels.instance }} 不可用"
+      - old: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to answer"
+        new: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to respond"
+      - old: "The certificate of {{ $labels.instance }} is valid until {{ $value | humanizeTimestamp }}"
+        new: "The certificate of {{ $labels.instance }} expires on {{ $value | humanizeTimestamp }}"
 
 tests:
   - name: nothing fires where all is well
@@ -195,18 +212,18 @@ tests:
         alertname: WebsiteDown
         exp_alerts:
           - exp_labels: {severity: critical, job: blackbox-http, instance: "https://a.example/"}
-            exp_annotations: {summary: "https://a.example/ cannot be reached"}
+            exp_annotations: {summary: "https://a.example/ is down"}
       - eval_time: 30m
         alertname: WebsiteSlow
         exp_alerts:
           - exp_labels: {severity: warning, job: blackbox-http, instance: "https://b.example/"}
-            exp_annotations: {summary: "https://b.example/ takes 4s to answer"}
+            exp_annotations: {summary: "https://b.example/ takes 4s to respond"}
       - eval_time: 30m
         alertname: WebsiteCertificateEnds
         exp_alerts:
           - exp_labels: {severity: warning, job: blackbox-http, instance: "https://c.example/"}
             exp_annotations:
-              summary: "The certificate of https://c.example/ is valid until 1970-01-11 00:00:00 +0000 UTC"
+              summary: "The certificate of https://c.example/ expires on 1970-01-11 00:00:00 +0000 UTC"
 
 manual:
   en: |

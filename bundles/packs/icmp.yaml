@@ -3,7 +3,7 @@ name: icmp
 title: {en: Ping, zh: Ping}
 monitor: {type: device, up: probe_success, alert: PingFails}
 about:
-  en: Whether machines, routers and lines answer, and how many packets get lost.
+  en: Reachability, packet loss and latency of machines, routers and links.
   zh: 主机、路由器和线路是否有响应，以及丢包情况。
 
 fields:
@@ -41,7 +41,7 @@ shared:
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: {en: "{{ $labels.instance }} does not answer", zh: "{{ $labels.instance }} 没有响应"}
+            summary: {en: "{{ $labels.instance }} does not reply to ping", zh: "{{ $labels.instance }} 没有响应"}
         - alert: PingLoss
           # An outage that had its own alert stays in the average for 15 minutes, and is no news.
           expr: &ping_loss >-
@@ -51,7 +51,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "Only {{ $value | humanizePercentage }} of the pings to {{ $labels.instance }} are answered"
+              en: "{{ $labels.instance }} replies to only {{ $value | humanizePercentage }} of pings"
               zh: "{{ $labels.instance }} 仅响应了 {{ $value | humanizePercentage }} 的 ping"
         - alert: PingSlow
           expr: avg_over_time(probe_icmp_duration_seconds{job="blackbox-icmp",phase="rtt"}[10m]) > 0.3
@@ -59,16 +59,29 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to answer"
+              en: "{{ $labels.instance }}: ping round trip at {{ $value | humanizeDuration }}"
               zh: "{{ $labels.instance }} 的响应时间达到 {{ $value | humanizeDuration }}"
 
 dashboard: probes
+
+checks:
+  PingFails: {text: {en: No reply to ping, zh: ping 没有响应}}
+  PingLoss: {text: {en: "Packet loss above {}", zh: "丢包率超过 {}"}, unit: ratio, inverted: true}
+  PingSlow: {text: {en: "Round trip above {}", zh: "往返时间超过 {}"}, unit: seconds}
 
 # For clusters that declared this pack with an earlier release.
 updates:
   - edition: 9
     replaces:
       - {old: 'avg_over_time(probe_success{job="blackbox-icmp"}[15m]) < 0.9 > 0', new: *ping_loss}
+  - edition: 12
+    replaces:
+      - old: "{{ $labels.instance }} does not answer"
+        new: "{{ $labels.instance }} does not reply to ping"
+      - old: "Only {{ $value | humanizePercentage }} of the pings to {{ $labels.instance }} are answered"
+        new: "{{ $labels.instance }} replies to only {{ $value | humanizePercentage }} of pings"
+      - old: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to answer"
+        new: "{{ $labels.instance }}: ping round trip at {{ $value | humanizeDuration }}"
 
 tests:
   - name: no warning about lost pings follows an outage
@@ -99,17 +112,17 @@ tests:
         alertname: PingFails
         exp_alerts:
           - exp_labels: {severity: critical, job: blackbox-icmp, instance: 10.0.1.1}
-            exp_annotations: {summary: 10.0.1.1 does not answer}
+            exp_annotations: {summary: "10.0.1.1 does not reply to ping"}
       - eval_time: 30m
         alertname: PingLoss
         exp_alerts:
           - exp_labels: {severity: warning, job: blackbox-icmp, instance: 10.0.1.2}
-            exp_annotations: {summary: "Only 73.33% of the pings to 10.0.1.2 are answered"}
+            exp_annotations: {summary: "10.0.1.2 replies to only 73.33% of pings"}
       - eval_time: 30m
         alertname: PingSlow
         exp_alerts:
           - exp_labels: {severity: warning, job: blackbox-icmp, instance: 10.0.1.3, phase: rtt}
-            exp_annotations: {summary: "10.0.1.3 takes 500ms to answer"}
+            exp_annotations: {summary: "10.0.1.3: ping round trip at 500ms"}
 
 manual:
   en: |

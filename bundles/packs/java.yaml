@@ -9,14 +9,14 @@ about:
 fields:
   - name: targets
     type: list
-    title: {en: Addresses of the metrics, zh: 指标地址}
+    title: {en: Metrics addresses, zh: 指标地址}
     help: {en: "All instances of the service, such as 10.0.1.5:8080", zh: "服务的所有实例，例如 10.0.1.5:8080"}
   - name: project
     type: project
     title: {en: Project, zh: 项目}
   - name: path
     title: {en: Path, zh: 路径}
-    help: {en: Empty for /actuator/prometheus., zh: 留空表示 /actuator/prometheus。}
+    help: {en: "Default: /actuator/prometheus.", zh: 留空表示 /actuator/prometheus。}
     optional: true
     advanced: true
   - name: scheme
@@ -48,7 +48,7 @@ shared:
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: {en: "The Java service at {{ $labels.instance }} does not respond", zh: "{{ $labels.instance }} 上的 Java 服务没有响应"}
+            summary: {en: "The Java service at {{ $labels.instance }} is down", zh: "{{ $labels.instance }} 上的 Java 服务没有响应"}
         - alert: JavaRequestsFail
           # Scrapes and health checks would dilute the share.
           expr: >-
@@ -82,7 +82,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "Requests on {{ $labels.instance }} get no database connection from {{ $labels.pool }} in time"
+              en: "{{ $labels.instance }}: connection pool {{ $labels.pool }} is exhausted"
               zh: "{{ $labels.instance }} 上的请求未能及时从 {{ $labels.pool }} 获得数据库连接"
         - alert: JavaFilesHigh
           expr: process_files_open_files{job="java"} / process_files_max_files > 0.85
@@ -174,6 +174,23 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{level}}', expr: 'sum by (level) (rate(logback_events_total{level=~"warn|error",job="java",project=~"$project",instance=~"$instance"}[$__rate_interval]))'}
 
+checks:
+  JavaDown: {text: {en: Service is down, zh: 服务不可用}}
+  JavaRequestsFail: {text: {en: "More than {} of requests fail", zh: "请求失败率超过 {}"}, unit: ratio}
+  JavaHeapFull: {text: {en: "Heap more than {} full after garbage collection", zh: "垃圾回收后堆使用率超过 {}"}, unit: ratio}
+  JavaPausesLong: {text: {en: "Garbage collection pauses more than {} of the time", zh: "垃圾回收暂停时间占比超过 {}"}, unit: ratio}
+  JavaPoolExhausted: {text: {en: "More than {} connection pool timeouts in 10 minutes", zh: "10 分钟内连接池超时超过 {} 次"}, part: pool}
+  JavaFilesHigh: {text: {en: "More than {} of file descriptors used", zh: "文件描述符使用率超过 {}"}, unit: ratio}
+  JavaRestarts: {text: {en: "More than {} restarts in 30 minutes", zh: "30 分钟内重启超过 {} 次"}}
+
+updates:
+  - edition: 12
+    replaces:
+      - old: "The Java service at {{ $labels.instance }} does not respond"
+        new: "The Java service at {{ $labels.instance }} is down"
+      - old: "Requests on {{ $labels.instance }} get no database connection from {{ $labels.pool }} in time"
+        new: "{{ $labels.instance }}: connection pool {{ $labels.pool }} is exhausted"
+
 tests:
   - name: a healthy service, and another job
     interval: 1m
@@ -202,7 +219,7 @@ tests:
     alert_rule_test:
       - eval_time: 30m
         alertname: JavaDown
-        exp_alerts: [{exp_labels: &critical {severity: critical, job: java, instance: a}, exp_annotations: {summary: The Java service at a does not respond}}]
+        exp_alerts: [{exp_labels: &critical {severity: critical, job: java, instance: a}, exp_annotations: {summary: "The Java service at a is down"}}]
       - eval_time: 30m
         alertname: JavaRequestsFail
         exp_alerts: [{exp_labels: *critical, exp_annotations: {summary: 10% of the requests to a fail}}]
@@ -214,7 +231,7 @@ tests:
         exp_alerts: [{exp_labels: *warning, exp_annotations: {summary: Garbage collection pauses a for 50% of the time}}]
       - eval_time: 30m
         alertname: JavaPoolExhausted
-        exp_alerts: [{exp_labels: {severity: warning, job: java, instance: a, pool: p}, exp_annotations: {summary: Requests on a get no database connection from p in time}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: java, instance: a, pool: p}, exp_annotations: {summary: "a: connection pool p is exhausted"}}]
       - eval_time: 30m
         alertname: JavaFilesHigh
         exp_alerts: [{exp_labels: *warning, exp_annotations: {summary: a uses 90% of its file descriptors}}]

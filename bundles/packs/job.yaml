@@ -13,7 +13,7 @@ fields:
     default: 1d
   - name: zone
     title: {en: Time zone of the cron line, zh: cron 表达式的时区}
-    help: {en: "Such as Europe/Berlin. Empty is UTC.", zh: "例如 Asia/Shanghai。留空为 UTC。"}
+    help: {en: "Such as Europe/Berlin. Default: UTC.", zh: "例如 Asia/Shanghai。留空为 UTC。"}
     example: Europe/Berlin
     optional: true
   - name: grace
@@ -86,6 +86,10 @@ shared:
           gridPos: {x: 12, "y": 4, w: 12, h: 8}
           fieldConfig: {defaults: {unit: s, min: 0}, overrides: []}
           targets: [{refId: A, legendFormat: '{{instance}}', expr: watchkeep_job_duration_seconds}]
+
+checks:
+  JobLate: {text: {en: Run is overdue, zh: 任务超时未报告}}
+  JobFailed: {text: {en: Last run failed, zh: 上次运行失败}}
 
 tests:
   - name: alerts outlast a restart of the node, and end with their job

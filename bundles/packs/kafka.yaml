@@ -16,7 +16,7 @@ fields:
     help: {en: As seen from the host., zh: 从该主机访问的地址。}
     default: 127.0.0.1:9092
   - name: user
-    title: {en: Account, zh: 账号}
+    title: {en: User name, zh: 账号}
     optional: true
     needs: password
   - name: password
@@ -41,7 +41,7 @@ fields:
     advanced: true
   - name: ca
     type: lines
-    title: {en: Own certificate authority, zh: 自有证书颁发机构}
+    title: {en: Private CA certificate, zh: 自有证书颁发机构}
     help: {en: "Its certificate, as PEM text.", zh: "该机构的证书，PEM 格式。"}
     optional: true
     advanced: true
@@ -177,6 +177,12 @@ shared:
           fieldConfig: {defaults: {unit: none, min: 0}}
           targets:
             - {refId: A, legendFormat: '{{consumergroup}}', expr: 'kafka_consumergroup_members{project=~"$project",instance=~"$instance"}'}
+
+checks:
+  KafkaDown: {text: {en: Cluster is unreachable, zh: 集群无法连接}}
+  KafkaPartitionsOffline: {text: {en: "More than {} partitions without a leader", zh: "没有 leader 的分区超过 {} 个"}, part: topic}
+  KafkaUnderReplicated: {text: {en: "More than {} under-replicated partitions", zh: "副本不同步的分区超过 {} 个"}}
+  KafkaConsumerLag: {text: {en: "Consumer lag above {} messages, and growing", zh: "消费积压超过 {} 条且在增长"}, part: consumergroup}
 
 tests:
   - name: a healthy cluster with a group that catches up

@@ -12,16 +12,16 @@ fields:
     title: {en: Hosts, zh: 主机}
     help: {en: All members that hold data. The exporter is installed there., zh: 所有保存数据的成员，采集器会安装在这些主机上。}
   - name: address
-    title: {en: Address of the server, zh: MongoDB 地址}
+    title: {en: Server address, zh: MongoDB 地址}
     help: {en: "As seen from the host, without the password.", zh: 从该主机访问的地址，不要包含密码。}
     default: mongodb://127.0.0.1:27017
   - name: user
-    title: {en: Account, zh: 账号}
+    title: {en: User name, zh: 账号}
     default: exporter
   - name: password
     type: secret
     title: {en: Password, zh: 密码}
-    help: {en: Empty if the server asks for none., zh: 服务没有设置密码时留空。}
+    help: {en: Leave empty if the server needs none., zh: 服务没有设置密码时留空。}
     optional: true
   - name: project
     type: project
@@ -64,7 +64,7 @@ shared:
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: {en: "MongoDB on {{ $labels.instance }} cannot be reached", zh: "{{ $labels.instance }} 上的 MongoDB 无法连接"}
+            summary: {en: "MongoDB on {{ $labels.instance }} is down or refuses the login", zh: "{{ $labels.instance }} 上的 MongoDB 无法连接"}
         - alert: MongodbNotRead
           # Anybody may ping it.
           expr: mongodb_up{job="mongodb_exporter"} == 1 unless on (project, instance, exporter) mongodb_ss_uptime
@@ -173,6 +173,14 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{member_idx}}', expr: 'mongodb_rs_members_optimeDate{rs_state="1",member_state="PRIMARY",project=~"$project",instance=~"$instance"} - ignoring (member_idx, member_state) group_right () mongodb_rs_members_optimeDate{member_state="SECONDARY"}'}
 
+checks:
+  MongodbDown: {text: {en: Server is down, zh: 服务不可用}}
+  MongodbNotRead: {text: {en: Metrics cannot be read, zh: 无法读取指标}}
+  MongodbNoPrimary: {text: {en: No primary, zh: 没有主节点}}
+  MongodbMemberLost: {text: {en: A member is unreachable, zh: 有成员无法连接}, part: member_idx}
+  MongodbReplicationLag: {text: {en: "Replication lag above {}", zh: "复制延迟超过 {}"}, unit: seconds, part: member_idx}
+  MongodbConnectionsHigh: {text: {en: "More than {} of connections used", zh: "连接使用率超过 {}"}, unit: ratio}
+
 # For clusters that declared this pack with an earlier release.
 updates:
   - edition: 11
@@ -181,6 +189,10 @@ updates:
         new: 'on (project, instance, exporter)'
       - old: '(mongodb_rs_members_optimeDate{rs_state="1",member_state="PRIMARY"}'
         new: '(max without (member_idx, member_state) (mongodb_rs_members_optimeDate{member_state="PRIMARY",rs_state="1"})'
+  - edition: 12
+    replaces:
+      - old: "MongoDB on {{ $labels.instance }} cannot be reached"
+        new: "MongoDB on {{ $labels.instance }} is down or refuses the login"
 
 tests:
   - name: a healthy primary with an arbiter, and a server without replication
@@ -208,7 +220,7 @@ tests:
     alert_rule_test:
       - eval_time: 15m
         alertname: MongodbDown
-        exp_alerts: [{exp_labels: {severity: critical, instance: a}, exp_annotations: {summary: MongoDB on a cannot be reached}}]
+        exp_alerts: [{exp_labels: {severity: critical, instance: a}, exp_annotations: {summary: "MongoDB on a is down or refuses the login"}}]
       - eval_time: 15m
         alertname: MongodbNotRead
         exp_alerts: [{exp_labels: {severity: warning, job: mongodb_exporter, instance: b}, exp_annotations: {summary: "MongoDB on b gives no metrics: the exporter needs an account with the role clusterMonitor"}}]

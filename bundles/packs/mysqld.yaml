@@ -3,7 +3,7 @@ name: mysqld
 title: {en: MySQL and MariaDB, zh: MySQL 和 MariaDB}
 monitor: {type: database, up: mysql_up, alert: MysqlDown}
 about:
-  en: Whether the server answers, connections, queries, replication and the buffer pool.
+  en: Whether the server is up, connections, queries, replication and the buffer pool.
   zh: 服务是否可用、连接数、查询量、主从复制和缓冲池。
 
 fields:
@@ -12,11 +12,11 @@ fields:
     title: {en: Hosts, zh: 主机}
     help: {en: "The exporter is installed there, beside the server.", zh: 采集器会安装在这些主机上，与数据库同机运行。}
   - name: address
-    title: {en: Address of the server, zh: 数据库地址}
+    title: {en: Server address, zh: 数据库地址}
     help: {en: As seen from the host., zh: 从该主机访问的地址。}
     default: 127.0.0.1:3306
   - name: user
-    title: {en: Account, zh: 账号}
+    title: {en: User name, zh: 账号}
     default: exporter
   - name: password
     type: secret
@@ -63,7 +63,7 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "MySQL on {{ $labels.instance }} cannot be reached"
+              en: "MySQL on {{ $labels.instance }} is down or refuses the login"
               zh: "{{ $labels.instance }} 上的 MySQL 无法连接"
         - alert: MysqlConnectionsHigh
           expr: mysql_global_status_threads_connected / mysql_global_variables_max_connections > 0.85
@@ -212,12 +212,19 @@ shared:
             - {refId: A, legendFormat: '{{command}}', expr: 'sum by (command) (rate(mysql_global_status_commands_total{command=~"select|insert|update|delete|replace|commit|rollback",project=~"$project",instance=~"$instance"}[$__rate_interval]))'}
         - id: 10
           type: timeseries
-          title: {en: Reads that the buffer pool did not have, zh: 缓冲池未命中率}
+          title: {en: Buffer pool misses, zh: 缓冲池未命中率}
           description: {en: "Share of all reads. A pool that is large enough has few.", zh: 占全部读取的比例；缓冲池足够大时接近零。}
           gridPos: {x: 12, "y": 20, w: 12, h: 8}
           fieldConfig: {defaults: {unit: percentunit, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (rate(mysql_global_status_innodb_buffer_pool_reads{project=~"$project",instance=~"$instance"}[$__rate_interval])) / sum by (instance) (rate(mysql_global_status_innodb_buffer_pool_read_requests{project=~"$project",instance=~"$instance"}[$__rate_interval]))'}
+
+checks:
+  MysqlDown: {text: {en: Server is down, zh: 服务不可用}}
+  MysqlConnectionsHigh: {text: {en: "More than {} of connections used", zh: "连接使用率超过 {}"}, unit: ratio}
+  MysqlReplicationStopped: {text: {en: Replication has stopped, zh: 复制已停止}}
+  MysqlReplicationLag: {text: {en: "Replication lag above {}", zh: "复制延迟超过 {}"}, unit: seconds}
+  MysqlSlowQueries: {text: {en: "More than {} slow queries per second", zh: "每秒慢查询超过 {} 个"}}
 
 # For clusters that declared this pack with an earlier release.
 updates:
@@ -227,6 +234,10 @@ updates:
           en: "MySQL on {{ $labels.instance }} has {{ $value | humanize }} slow queries per second"
           zh: "{{ $labels.instance }} 上的 MySQL 每秒有 {{ $value | humanize }} 个慢查询"
         new: *mysql_slow_queries
+  - edition: 12
+    replaces:
+      - old: "MySQL on {{ $labels.instance }} cannot be reached"
+        new: "MySQL on {{ $labels.instance }} is down or refuses the login"
 
 tests:
   - name: nothing fires where all is well
@@ -258,7 +269,7 @@ tests:
         alertname: MysqlDown
         exp_alerts:
           - exp_labels: {severity: critical, instance: db-1}
-            exp_annotations: {summary: MySQL on db-1 cannot be reached}
+            exp_annotations: {summary: "MySQL on db-1 is down or refuses the login"}
       - eval_time: 30m
         alertname: MysqlConnectionsHigh
         exp_alerts:

@@ -3,7 +3,7 @@ name: nginx
 title: {en: NGINX, zh: NGINX}
 monitor: {type: service, up: nginx_up, alert: NginxDown}
 about:
-  en: Whether the server answers, requests and connections.
+  en: Whether the server is up, requests and connections.
   zh: 服务是否可用、请求数和连接数。
 
 fields:
@@ -49,7 +49,7 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "NGINX on {{ $labels.instance }} does not answer"
+              en: "NGINX on {{ $labels.instance }} is down"
               zh: "{{ $labels.instance }} 上的 NGINX 没有响应"
         - alert: NginxDropsConnections
           # Taken and given up at once: there are as many as `worker_connections` allows.
@@ -129,12 +129,12 @@ shared:
             - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (nginx_connections_active{project=~"$project",instance=~"$instance"})'}
         - id: 7
           type: timeseries
-          title: {en: What connections do, zh: 连接状态}
+          title: {en: Connections by state, zh: 连接状态}
           gridPos: {x: 0, "y": 12, w: 12, h: 8}
           fieldConfig: {defaults: {unit: none, min: 0}, overrides: []}
           targets:
-            - {refId: A, legendFormat: {en: reads the request, zh: 读取请求}, expr: 'sum(nginx_connections_reading{project=~"$project",instance=~"$instance"})'}
-            - {refId: B, legendFormat: {en: writes the answer, zh: 发送响应}, expr: 'sum(nginx_connections_writing{project=~"$project",instance=~"$instance"})'}
+            - {refId: A, legendFormat: {en: reading, zh: 读取请求}, expr: 'sum(nginx_connections_reading{project=~"$project",instance=~"$instance"})'}
+            - {refId: B, legendFormat: {en: writing, zh: 发送响应}, expr: 'sum(nginx_connections_writing{project=~"$project",instance=~"$instance"})'}
             - {refId: C, legendFormat: {en: idle, zh: 空闲}, expr: 'sum(nginx_connections_waiting{project=~"$project",instance=~"$instance"})'}
         - id: 8
           type: timeseries
@@ -144,6 +144,10 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (rate(nginx_connections_accepted{project=~"$project",instance=~"$instance"}[$__rate_interval]) - rate(nginx_connections_handled{project=~"$project",instance=~"$instance"}[$__rate_interval]))'}
 
+checks:
+  NginxDown: {text: {en: Server is down, zh: 服务不可用}}
+  NginxDropsConnections: {text: {en: "More than {} dropped connections per second", zh: "每秒丢弃的连接超过 {} 个"}}
+
 # For clusters that declared this pack with an earlier release.
 updates:
   - edition: 8
@@ -152,6 +156,10 @@ updates:
           en: "NGINX on {{ $labels.instance }} drops {{ $value | humanize }} connections per second"
           zh: "{{ $labels.instance }} 上的 NGINX 每秒丢弃 {{ $value | humanize }} 个连接"
         new: *nginx_drops_connections
+  - edition: 12
+    replaces:
+      - old: "NGINX on {{ $labels.instance }} does not answer"
+        new: "NGINX on {{ $labels.instance }} is down"
 
 tests:
   - name: nothing fires where all is well
@@ -173,7 +181,7 @@ tests:
         alertname: NginxDown
         exp_alerts:
           - exp_labels: {severity: critical, instance: web-1}
-            exp_annotations: {summary: NGINX on web-1 does not answer}
+            exp_annotations: {summary: "NGINX on web-1 is down"}
       - eval_time: 30m
         alertname: NginxDropsConnections
         exp_alerts:

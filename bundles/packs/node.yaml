@@ -3,7 +3,7 @@ name: node
 title: {en: Linux machines, zh: Linux 主机}
 monitor: {type: machine, alert: HostDown}
 about:
-  en: Alerts for machines that do not answer, and for full disks, short memory and busy processors.
+  en: Alerts for machines that are down, full disks, low memory and high CPU.
   zh: 主机失联、磁盘将满、内存不足和 CPU 繁忙时告警。
 
 fields:
@@ -14,7 +14,7 @@ fields:
     title: {en: "Memory: percent available below", zh: 可用内存低于（%）}
     default: "10"
   - name: cpu
-    title: {en: "Processors: percent busy above", zh: CPU 使用率高于（%）}
+    title: {en: "CPU: percent used above", zh: CPU 使用率高于（%）}
     default: "95"
 
 own:
@@ -35,17 +35,19 @@ own:
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: {en: "Host {{ $labels.instance }} does not answer", zh: "主机 {{ $labels.instance }} 没有响应"}
+            summary: {en: "Host {{ $labels.instance }} is down", zh: "主机 {{ $labels.instance }} 没有响应"}
         - alert: HostDiskAlmostFull
+          # A bind mount of the root disk is the same disk.
           expr: >-
             node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|devtmpfs|squashfs|iso9660|nsfs|fuse.*"}
             / node_filesystem_size_bytes * 100 < ${disk}
             and node_filesystem_readonly == 0
+            unless (node_filesystem_size_bytes{mountpoint!="/"} and on (project, job, instance, device) node_filesystem_size_bytes{mountpoint="/"})
           for: 10m
           labels: {severity: warning}
           annotations:
             summary: &host_disk_almost_full
-              en: '{{ $labels.mountpoint }} on {{ $labels.instance }} has {{ $value | printf "%.1f" }} % free'
+              en: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% free on {{ $labels.mountpoint }}'
               zh: '{{ $labels.instance }} 的 {{ $labels.mountpoint }} 仅剩 {{ $value | printf "%.1f" }}%'
         - alert: HostDiskFullSoon
           # A disk that is used as a cache grows, too: only one that is more than half full counts.
@@ -53,6 +55,7 @@ own:
             predict_linear(node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|devtmpfs|squashfs|iso9660|nsfs|fuse.*"}[6h], 86400) < 0
             and node_filesystem_avail_bytes / node_filesystem_size_bytes < 0.5
             and node_filesystem_readonly == 0
+            unless (node_filesystem_size_bytes{mountpoint!="/"} and on (project, job, instance, device) node_filesystem_size_bytes{mountpoint="/"})
           for: 1h
           labels: {severity: warning}
           annotations:
@@ -65,7 +68,7 @@ own:
           labels: {severity: warning}
           annotations:
             summary: &host_memory_short
-              en: '{{ $labels.instance }} has {{ $value | printf "%.1f" }} % of its memory available'
+              en: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% of memory available'
               zh: '{{ $labels.instance }} 的可用内存仅剩 {{ $value | printf "%.1f" }}%'
         - alert: HostCpuBusy
           expr: (1 - avg without (cpu, mode) (rate(node_cpu_seconds_total{mode="idle"}[5m]))) * 100 > ${cpu}
@@ -73,14 +76,14 @@ own:
           labels: {severity: warning}
           annotations:
             summary: &host_cpu_busy
-              en: 'The processors of {{ $labels.instance }} are {{ $value | printf "%.0f" }} % busy'
+              en: '{{ $labels.instance }}: CPU at {{ $value | printf "%.0f" }}%'
               zh: '{{ $labels.instance }} 的 CPU 使用率为 {{ $value | printf "%.0f" }}%'
         - alert: HostOutOfMemory
           expr: increase(node_vmstat_oom_kill[10m]) > 0
           labels: {severity: warning}
           annotations:
             summary:
-              en: "{{ $labels.instance }} ran out of memory and ended a program"
+              en: "{{ $labels.instance }} ran out of memory and killed a process"
               zh: "{{ $labels.instance }} 内存耗尽，内核终止了程序"
 
 shared:
@@ -94,6 +97,14 @@ shared:
       equal: [instance]
 
 dashboard: machines
+
+checks:
+  HostDown: {text: {en: Machine is down, zh: 主机失联}}
+  HostDiskAlmostFull: {text: {en: "Disk more than {} full", zh: "磁盘使用率超过 {}"}, unit: percent, inverted: true, part: mountpoint}
+  HostDiskFullSoon: {text: {en: Disk will be full within a day, zh: 磁盘将在一天内写满}, part: mountpoint}
+  HostMemoryShort: {text: {en: "Memory more than {} used", zh: "内存使用率超过 {}"}, unit: percent, inverted: true}
+  HostCpuBusy: {text: {en: "CPU above {}", zh: "CPU 使用率超过 {}"}, unit: percent}
+  HostOutOfMemory: {text: {en: Out-of-memory kill, zh: "内存耗尽，进程被终止"}}
 
 # For clusters that declared this pack with an earlier release.
 updates:
@@ -117,6 +128,21 @@ updates:
     patches:
       - old: 'and on (job, instance) ('
         new: 'and on (project, job, instance) ('
+  - edition: 12
+    replaces:
+      - old: "Host {{ $labels.instance }} does not answer"
+        new: "Host {{ $labels.instance }} is down"
+      - old: '{{ $labels.mountpoint }} on {{ $labels.instance }} has {{ $value | printf "%.1f" }} % free'
+        new: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% free on {{ $labels.mountpoint }}'
+      - old: '{{ $labels.instance }} has {{ $value | printf "%.1f" }} % of its memory available'
+        new: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% of memory available'
+      - old: 'The processors of {{ $labels.instance }} are {{ $value | printf "%.0f" }} % busy'
+        new: '{{ $labels.instance }}: CPU at {{ $value | printf "%.0f" }}%'
+      - old: "{{ $labels.instance }} ran out of memory and ended a program"
+        new: "{{ $labels.instance }} ran out of memory and killed a process"
+    patches:
+      - old: 'and node_filesystem_readonly == 0'
+        new: 'and node_filesystem_readonly == 0 unless (node_filesystem_size_bytes{mountpoint!="/"} and on (project, job, instance, device) node_filesystem_size_bytes{mountpoint="/"})'
 
 tests:
   - name: nothing fires where all is well
@@ -143,6 +169,10 @@ tests:
       - {series: 'node_filesystem_avail_bytes{instance="db-2",mountpoint="/",fstype="ext4"}', values: "1.738x200"}
       - {series: 'node_filesystem_size_bytes{instance="db-2",mountpoint="/",fstype="ext4"}', values: "1000x200"}
       - {series: 'node_filesystem_readonly{instance="db-2",mountpoint="/",fstype="ext4"}', values: "0x200"}
+      # The same disk once more, as in a container.
+      - {series: 'node_filesystem_avail_bytes{instance="db-2",mountpoint="/etc/hosts",fstype="ext4"}', values: "1.738x200"}
+      - {series: 'node_filesystem_size_bytes{instance="db-2",mountpoint="/etc/hosts",fstype="ext4"}', values: "1000x200"}
+      - {series: 'node_filesystem_readonly{instance="db-2",mountpoint="/etc/hosts",fstype="ext4"}', values: "0x200"}
       - {series: 'node_filesystem_avail_bytes{instance="db-3",mountpoint="/srv",fstype="xfs"}', values: "400-1x200"}
       - {series: 'node_filesystem_size_bytes{instance="db-3",mountpoint="/srv",fstype="xfs"}', values: "1000x200"}
       - {series: 'node_filesystem_readonly{instance="db-3",mountpoint="/srv",fstype="xfs"}', values: "0x200"}
@@ -156,12 +186,12 @@ tests:
         alertname: HostDown
         exp_alerts:
           - exp_labels: {severity: critical, job: node_exporter, instance: db-1}
-            exp_annotations: {summary: Host db-1 does not answer}
+            exp_annotations: {summary: "Host db-1 is down"}
       - eval_time: 2h
         alertname: HostDiskAlmostFull
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-2, mountpoint: /, fstype: ext4}
-            exp_annotations: {summary: "/ on db-2 has 0.2 % free"}
+            exp_annotations: {summary: "db-2: 0.2% free on /"}
       - eval_time: 2h
         alertname: HostDiskFullSoon
         exp_alerts:
@@ -171,17 +201,17 @@ tests:
         alertname: HostMemoryShort
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-4}
-            exp_annotations: {summary: "db-4 has 5.0 % of its memory available"}
+            exp_annotations: {summary: "db-4: 5.0% of memory available"}
       - eval_time: 2h
         alertname: HostCpuBusy
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-5}
-            exp_annotations: {summary: "The processors of db-5 are 100 % busy"}
+            exp_annotations: {summary: "db-5: CPU at 100%"}
       - eval_time: 2h
         alertname: HostOutOfMemory
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-6}
-            exp_annotations: {summary: db-6 ran out of memory and ended a program}
+            exp_annotations: {summary: "db-6 ran out of memory and killed a process"}
   - name: a machine is down whatever its job is called, for as long as it lasts
     interval: 5m
     input_series:

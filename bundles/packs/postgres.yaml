@@ -3,7 +3,7 @@ name: postgres
 title: {en: PostgreSQL, zh: PostgreSQL}
 monitor: {type: database, up: pg_up, alert: PostgresDown}
 about:
-  en: Whether the server answers, connections, transactions, replication, deadlocks and the size of databases.
+  en: Whether the server is up, connections, transactions, replication, deadlocks and the size of databases.
   zh: 服务是否可用、连接数、事务、复制、死锁和数据库大小。
 
 fields:
@@ -12,11 +12,11 @@ fields:
     title: {en: Hosts, zh: 主机}
     help: {en: "The exporter is installed there, beside the server.", zh: 采集器会安装在这些主机上，与数据库同机运行。}
   - name: address
-    title: {en: Address of the server, zh: 数据库地址}
+    title: {en: Server address, zh: 数据库地址}
     help: {en: As seen from the host., zh: 从该主机访问的地址。}
     default: 127.0.0.1:5432
   - name: database
-    title: {en: Database to sign in to, zh: 登录使用的数据库}
+    title: {en: Database to connect to, zh: 登录使用的数据库}
     help: {en: All databases of the server are measured., zh: 会采集该服务器上的所有数据库。}
     default: postgres
   - name: tls
@@ -24,7 +24,7 @@ fields:
     default: disable
     choices: [disable, require, verify-full]
   - name: user
-    title: {en: Account, zh: 账号}
+    title: {en: User name, zh: 账号}
     default: exporter
   - name: password
     type: secret
@@ -68,7 +68,7 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "PostgreSQL on {{ $labels.instance }} cannot be reached"
+              en: "PostgreSQL on {{ $labels.instance }} is down or refuses the login"
               zh: "{{ $labels.instance }} 上的 PostgreSQL 无法连接"
         - alert: PostgresConnectionsHigh
           # Some are kept for superusers: nobody else, the exporter included, gets one of them.
@@ -101,14 +101,14 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "The replica {{ $labels.client_addr }} no longer copies {{ $labels.instance }}"
+              en: "The replica {{ $labels.client_addr }} has disconnected from {{ $labels.instance }}"
               zh: "从库 {{ $labels.client_addr }} 已停止从 {{ $labels.instance }} 复制"
         - alert: PostgresDeadlocks
           expr: increase(pg_stat_database_deadlocks[10m]) > 0
           labels: {severity: warning}
           annotations:
             summary:
-              en: "Transactions in {{ $labels.datname }} on {{ $labels.instance }} were ended by a deadlock"
+              en: "Deadlocks in {{ $labels.datname }} on {{ $labels.instance }}"
               zh: "{{ $labels.instance }} 上的数据库 {{ $labels.datname }} 发生死锁，有事务被终止"
         - alert: PostgresIdleInTransaction
           # What such a transaction has touched can be neither locked nor cleaned up by others.
@@ -127,7 +127,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "PostgreSQL on {{ $labels.instance }} cannot archive its log"
+              en: "PostgreSQL on {{ $labels.instance }} cannot archive its WAL"
               zh: "{{ $labels.instance }} 上的 PostgreSQL 无法归档 WAL 日志"
   - kind: dashboard
     name: postgres
@@ -216,7 +216,7 @@ shared:
             - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (pg_stat_database_numbackends{project=~"$project",instance=~"$instance"})'}
         - id: 7
           type: timeseries
-          title: {en: Reads from memory, zh: 缓存命中率}
+          title: {en: Cache hit ratio, zh: 缓存命中率}
           description: {en: Share of the blocks that were not read from disk., zh: 无需从磁盘读取的数据块比例。}
           gridPos: {x: 0, "y": 12, w: 12, h: 8}
           fieldConfig: {defaults: {unit: percentunit, max: 1}, overrides: []}
@@ -244,12 +244,31 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'max by (instance) (pg_replication_lag_seconds{project=~"$project",instance=~"$instance"} and pg_replication_is_replica == 1)'}
 
+checks:
+  PostgresDown: {text: {en: Server is down, zh: 服务不可用}}
+  PostgresConnectionsHigh: {text: {en: "More than {} of connections used", zh: "连接使用率超过 {}"}, unit: ratio}
+  PostgresReplicationLag: {text: {en: "Replication lag above {}", zh: "复制延迟超过 {}"}, unit: seconds}
+  PostgresReplicaLost: {text: {en: A replica has disconnected, zh: 有副本已断开}}
+  PostgresDeadlocks: {text: {en: "More than {} deadlocks in 10 minutes", zh: "10 分钟内死锁超过 {} 次"}, part: datname}
+  PostgresIdleInTransaction: {text: {en: "Idle in transaction for more than {}", zh: "事务空闲超过 {}"}, unit: seconds, part: datname}
+  PostgresArchivingFails: {text: {en: WAL archiving fails, zh: WAL 归档失败}}
+
 # For clusters that declared this pack with an earlier release.
 updates:
   - edition: 11
     patches:
       - old: 'on (instance, exporter)'
         new: 'on (project, instance, exporter)'
+  - edition: 12
+    replaces:
+      - old: "PostgreSQL on {{ $labels.instance }} cannot be reached"
+        new: "PostgreSQL on {{ $labels.instance }} is down or refuses the login"
+      - old: "The replica {{ $labels.client_addr }} no longer copies {{ $labels.instance }}"
+        new: "The replica {{ $labels.client_addr }} has disconnected from {{ $labels.instance }}"
+      - old: "Transactions in {{ $labels.datname }} on {{ $labels.instance }} were ended by a deadlock"
+        new: "Deadlocks in {{ $labels.datname }} on {{ $labels.instance }}"
+      - old: "PostgreSQL on {{ $labels.instance }} cannot archive its log"
+        new: "PostgreSQL on {{ $labels.instance }} cannot archive its WAL"
 
 tests:
   - name: nothing fires where all is well
@@ -295,7 +314,7 @@ tests:
         alertname: PostgresDown
         exp_alerts:
           - exp_labels: {severity: critical, instance: db-1}
-            exp_annotations: {summary: PostgreSQL on db-1 cannot be reached}
+            exp_annotations: {summary: "PostgreSQL on db-1 is down or refuses the login"}
       - eval_time: 30m
         alertname: PostgresConnectionsHigh
         exp_alerts:
@@ -310,12 +329,12 @@ tests:
         alertname: PostgresReplicaLost
         exp_alerts:
           - exp_labels: {severity: critical, instance: db-7, application_name: walreceiver, client_addr: 10.0.1.9}
-            exp_annotations: {summary: The replica 10.0.1.9 no longer copies db-7}
+            exp_annotations: {summary: "The replica 10.0.1.9 has disconnected from db-7"}
       - eval_time: 30m
         alertname: PostgresDeadlocks
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-4, datname: shop}
-            exp_annotations: {summary: Transactions in shop on db-4 were ended by a deadlock}
+            exp_annotations: {summary: "Deadlocks in shop on db-4"}
       - eval_time: 30m
         alertname: PostgresIdleInTransaction
         exp_alerts:
@@ -325,7 +344,7 @@ tests:
         alertname: PostgresArchivingFails
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-6}
-            exp_annotations: {summary: PostgreSQL on db-6 cannot archive its log}
+            exp_annotations: {summary: "PostgreSQL on db-6 cannot archive its WAL"}
 
 manual:
   en: |

@@ -1,9 +1,9 @@
 # Metrics: process-exporter.
 name: process
-title: {en: Programs, zh: 进程}
+title: {en: Processes, zh: 进程}
 monitor: {type: service, up: namedprocess_namegroup_num_procs, program_label: groupname, alert: ProcessGone}
 about:
-  en: Whether programs run, and what they use of processor, memory, threads and files.
+  en: Whether processes are running, with their CPU, memory, threads and open files.
   zh: 进程是否在运行，以及占用的 CPU、内存、线程和文件。
 
 fields:
@@ -12,7 +12,7 @@ fields:
     title: {en: Hosts, zh: 主机}
   - name: names
     type: words
-    title: {en: Names of the programs, zh: 进程名}
+    title: {en: Process names, zh: 进程名}
     help: {en: "As `ps -e` shows them, such as nginx or java", zh: "以 `ps -e` 显示的为准，例如 nginx 或 java"}
   - name: project
     type: project
@@ -32,7 +32,7 @@ shared:
   - kind: rule-group
     name: process
     spec:
-      title: {en: Programs, zh: 进程}
+      title: {en: Processes, zh: 进程}
       rules:
         - alert: ProcessGone
           # The exporter knows only what it has seen: nothing of what did not come back with the machine.
@@ -47,7 +47,7 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "{{ $labels.groupname }} does not run on {{ $labels.instance }}"
+              en: "{{ $labels.groupname }} is not running on {{ $labels.instance }}"
               zh: "{{ $labels.instance }} 上的进程 {{ $labels.groupname }} 没有运行"
         - alert: ProcessFilesHigh
           expr: namedprocess_namegroup_worst_fd_ratio > 0.85
@@ -55,13 +55,13 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "{{ $labels.groupname }} on {{ $labels.instance }} has opened {{ $value | humanizePercentage }} of the files that it may"
+              en: "{{ $labels.groupname }} on {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
               zh: "{{ $labels.instance }} 上的进程 {{ $labels.groupname }} 已使用 {{ $value | humanizePercentage }} 的文件描述符"
   - kind: dashboard
     name: process
     spec:
-      title: {en: Programs, zh: 进程}
-      description: {en: "What programs use of processor, memory, threads and files.", zh: 进程占用的 CPU、内存、线程和文件。}
+      title: {en: Processes, zh: 进程}
+      description: {en: "CPU, memory, threads and open files of processes.", zh: 进程占用的 CPU、内存、线程和文件。}
       tags: [process_exporter]
       schemaVersion: 39
       refresh: 1m
@@ -91,8 +91,8 @@ shared:
             - {refId: A, legendFormat: '{{instance}} {{groupname}}', expr: 'min by (instance, groupname) (namedprocess_namegroup_num_procs{project=~"$project",instance=~"$instance"} > bool 0)'}
         - id: 2
           type: timeseries
-          title: {en: Processors, zh: CPU}
-          description: {en: "1 is one processor, all of the time.", zh: 1 表示始终占满一个核。}
+          title: {en: CPU, zh: CPU}
+          description: {en: "1 is one full core.", zh: 1 表示始终占满一个核。}
           gridPos: {x: 0, "y": 8, w: 12, h: 8}
           fieldConfig: {defaults: {unit: short, min: 0}, overrides: []}
           targets:
@@ -126,6 +126,10 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}} {{groupname}}', expr: 'sum by (instance, groupname) (namedprocess_namegroup_open_filedesc{project=~"$project",instance=~"$instance"})'}
 
+checks:
+  ProcessGone: {text: {en: A process is not running, zh: 有进程没有在运行}, part: groupname}
+  ProcessFilesHigh: {text: {en: "More than {} of file descriptors used", zh: "文件描述符使用率超过 {}"}, unit: ratio, part: groupname}
+
 # For clusters that declared this pack with an earlier release.
 updates:
   - edition: 11
@@ -134,6 +138,12 @@ updates:
         new: 'on (project, instance, exporter)'
       - old: '(time() - node_boot_time_seconds < 86400)'
         new: '(time() - node_boot_time_seconds{project=~".*"} < 86400)'
+  - edition: 12
+    replaces:
+      - old: "{{ $labels.groupname }} does not run on {{ $labels.instance }}"
+        new: "{{ $labels.groupname }} is not running on {{ $labels.instance }}"
+      - old: "{{ $labels.groupname }} on {{ $labels.instance }} has opened {{ $value | humanizePercentage }} of the files that it may"
+        new: "{{ $labels.groupname }} on {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
 
 tests:
   - name: nothing fires where all is well
@@ -160,14 +170,14 @@ tests:
         alertname: ProcessGone
         exp_alerts:
           - exp_labels: {severity: critical, instance: web-1, groupname: nginx}
-            exp_annotations: {summary: nginx does not run on web-1}
+            exp_annotations: {summary: "nginx is not running on web-1"}
           - exp_labels: {severity: critical, instance: web-3, exporter: p, groupname: java}
-            exp_annotations: {summary: java does not run on web-3}
+            exp_annotations: {summary: "java is not running on web-3"}
       - eval_time: 30m
         alertname: ProcessFilesHigh
         exp_alerts:
           - exp_labels: {severity: warning, instance: web-2, groupname: nginx}
-            exp_annotations: {summary: "nginx on web-2 has opened 90% of the files that it may"}
+            exp_annotations: {summary: "nginx on web-2 uses 90% of its file descriptors"}
 
 manual:
   en: |

@@ -52,7 +52,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: '{{ $labels.instance }} uses {{ $value | printf "%.0f" }} % of the series that it may send'
+              en: '{{ $labels.instance }} uses {{ $value | printf "%.0f" }}% of its series limit'
               zh: '{{ $labels.instance }} 已使用序列数上限的 {{ $value | printf "%.0f" }}%'
   - kind: dashboard
     name: push
@@ -88,6 +88,17 @@ shared:
           fieldConfig: {defaults: {min: 0, max: 1, decimals: 0}, overrides: []}
           targets: [{refId: A, legendFormat: '{{instance}}', expr: watchkeep_sender_refused}]
 
+checks:
+  SenderSilent: {text: {en: Push is overdue, zh: 没有按时推送}}
+  SenderRefused: {text: {en: A push was refused, zh: 有推送被拒绝}}
+  SenderNearLimit: {text: {en: "More than {} of the series limit used", zh: "序列数超过上限的 {}"}, unit: percent}
+
+updates:
+  - edition: 12
+    replaces:
+      - old: '{{ $labels.instance }} uses {{ $value | printf "%.0f" }} % of the series that it may send'
+        new: '{{ $labels.instance }} uses {{ $value | printf "%.0f" }}% of its series limit'
+
 tests:
   - name: each fault alerts, and the first two outlast a restart of the node
     interval: 1m
@@ -114,7 +125,7 @@ tests:
         alertname: SenderNearLimit
         exp_alerts:
           - exp_labels: {severity: warning, job: "watchkeep:senders", instance: full}
-            exp_annotations: {summary: full uses 95 % of the series that it may send}
+            exp_annotations: {summary: "full uses 95% of its series limit"}
 
 manual:
   en: |

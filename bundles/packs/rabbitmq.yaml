@@ -3,13 +3,13 @@ name: rabbitmq
 title: {en: RabbitMQ, zh: RabbitMQ}
 monitor: {type: service, alert: RabbitmqDown}
 about:
-  en: Whether nodes answer, messages that wait, lost messages, memory and disk.
+  en: Whether nodes are up, queued and dropped messages, memory and disk.
   zh: 节点是否可用、积压的消息、丢失的消息、内存和磁盘。
 
 fields:
   - name: targets
     type: list
-    title: {en: Addresses of the metrics, zh: 指标地址}
+    title: {en: Metrics addresses, zh: 指标地址}
     help: {en: "All nodes of the cluster, such as 10.0.1.5:15692", zh: "集群的所有节点，例如 10.0.1.5:15692"}
   - name: project
     type: project
@@ -36,7 +36,7 @@ shared:
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: {en: "RabbitMQ at {{ $labels.instance }} does not answer", zh: "{{ $labels.instance }} 上的 RabbitMQ 没有响应"}
+            summary: {en: "RabbitMQ at {{ $labels.instance }} is down", zh: "{{ $labels.instance }} 上的 RabbitMQ 没有响应"}
         - alert: RabbitmqMemoryHigh
           expr: rabbitmq_process_resident_memory_bytes / rabbitmq_resident_memory_limit_bytes > 0.9
           for: 5m
@@ -60,7 +60,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary: &rabbitmq_messages_wait
-              en: '{{ $value | printf "%.0f" }} messages wait at {{ $labels.instance }}, and there are more and more'
+              en: '{{ $value | printf "%.0f" }} messages are queued at {{ $labels.instance }}, and the backlog is growing'
               zh: '{{ $labels.instance }} 上积压了 {{ $value | printf "%.0f" }} 条消息，并且还在增加'
         - alert: RabbitmqMessagesLost
           expr: sum without (protocol) (rate(rabbitmq_global_messages_unroutable_dropped_total[5m])) > 0
@@ -68,7 +68,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "RabbitMQ at {{ $labels.instance }} drops messages that lead to no queue"
+              en: "RabbitMQ at {{ $labels.instance }} drops unroutable messages"
               zh: "{{ $labels.instance }} 上的 RabbitMQ 正在丢弃无法路由到任何队列的消息"
         - alert: RabbitmqFilesHigh
           expr: rabbitmq_process_open_fds / rabbitmq_process_max_fds > 0.85
@@ -76,7 +76,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "RabbitMQ at {{ $labels.instance }} has opened {{ $value | humanizePercentage }} of the files and connections that it may"
+              en: "RabbitMQ at {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
               zh: "{{ $labels.instance }} 上的 RabbitMQ 已使用 {{ $value | humanizePercentage }} 的文件描述符"
   - kind: dashboard
     name: rabbitmq
@@ -149,7 +149,7 @@ shared:
           fieldConfig: {defaults: {unit: short, min: 0}, overrides: []}
           targets:
             - {refId: A, legendFormat: {en: waiting, zh: 等待投递}, expr: 'sum(rabbitmq_queue_messages_ready{project=~"$project",instance=~"$instance"})'}
-            - {refId: B, legendFormat: {en: being worked on, zh: 已投递未确认}, expr: 'sum(rabbitmq_queue_messages_unacked{project=~"$project",instance=~"$instance"})'}
+            - {refId: B, legendFormat: {en: unacknowledged, zh: 已投递未确认}, expr: 'sum(rabbitmq_queue_messages_unacked{project=~"$project",instance=~"$instance"})'}
         - id: 7
           type: timeseries
           title: {en: Consumers, zh: 消费者}
@@ -165,6 +165,14 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (rabbitmq_process_resident_memory_bytes{project=~"$project",instance=~"$instance"})'}
 
+checks:
+  RabbitmqDown: {text: {en: Node is down, zh: 节点不可用}}
+  RabbitmqMemoryHigh: {text: {en: "More than {} of the memory limit used", zh: "内存使用超过上限的 {}"}, unit: ratio}
+  RabbitmqDiskShort: {text: {en: Disk space close to the limit, zh: 磁盘空间接近下限}}
+  RabbitmqMessagesWait: {text: {en: "More than {} messages queued, and growing", zh: "积压消息超过 {} 条且在增长"}}
+  RabbitmqMessagesLost: {text: {en: Unroutable messages are dropped, zh: 无法路由的消息被丢弃}}
+  RabbitmqFilesHigh: {text: {en: "More than {} of file descriptors used", zh: "文件描述符使用率超过 {}"}, unit: ratio}
+
 # For clusters that declared this pack with an earlier release.
 updates:
   - edition: 8
@@ -173,6 +181,16 @@ updates:
           en: "{{ $value | humanize }} messages wait at {{ $labels.instance }}, and there are more and more"
           zh: "{{ $labels.instance }} 上积压了 {{ $value | humanize }} 条消息，并且还在增加"
         new: *rabbitmq_messages_wait
+  - edition: 12
+    replaces:
+      - old: "RabbitMQ at {{ $labels.instance }} does not answer"
+        new: "RabbitMQ at {{ $labels.instance }} is down"
+      - old: '{{ $value | printf "%.0f" }} messages wait at {{ $labels.instance }}, and there are more and more'
+        new: '{{ $value | printf "%.0f" }} messages are queued at {{ $labels.instance }}, and the backlog is growing'
+      - old: "RabbitMQ at {{ $labels.instance }} drops messages that lead to no queue"
+        new: "RabbitMQ at {{ $labels.instance }} drops unroutable messages"
+      - old: "RabbitMQ at {{ $labels.instance }} has opened {{ $value | humanizePercentage }} of the files and connections that it may"
+        new: "RabbitMQ at {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
 
 tests:
   - name: nothing fires where all is well
@@ -207,7 +225,7 @@ tests:
         alertname: RabbitmqDown
         exp_alerts:
           - exp_labels: {severity: critical, job: rabbitmq, instance: "a:15692"}
-            exp_annotations: {summary: "RabbitMQ at a:15692 does not answer"}
+            exp_annotations: {summary: "RabbitMQ at a:15692 is down"}
       - eval_time: 100m
         alertname: RabbitmqMemoryHigh
         exp_alerts:
@@ -224,18 +242,18 @@ tests:
         alertname: RabbitmqMessagesWait
         exp_alerts:
           - exp_labels: {severity: warning, instance: "d:15692"}
-            exp_annotations: {summary: "3000 messages wait at d:15692, and there are more and more"}
+            exp_annotations: {summary: "3000 messages are queued at d:15692, and the backlog is growing"}
       - eval_time: 100m
         alertname: RabbitmqMessagesLost
         exp_alerts:
           - exp_labels: {severity: warning, instance: "e:15692"}
-            exp_annotations: {summary: "RabbitMQ at e:15692 drops messages that lead to no queue"}
+            exp_annotations: {summary: "RabbitMQ at e:15692 drops unroutable messages"}
       - eval_time: 100m
         alertname: RabbitmqFilesHigh
         exp_alerts:
           - exp_labels: {severity: warning, instance: "f:15692"}
             exp_annotations:
-              summary: "RabbitMQ at f:15692 has opened 90% of the files and connections that it may"
+              summary: "RabbitMQ at f:15692 uses 90% of its file descriptors"
 
 manual:
   en: |

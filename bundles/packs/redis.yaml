@@ -3,7 +3,7 @@ name: redis
 title: {en: Redis and Valkey, zh: Redis 和 Valkey}
 monitor: {type: database, up: redis_up, alert: RedisDown}
 about:
-  en: Whether the server answers, memory, clients, hits, evicted keys and replication.
+  en: Whether the server is up, memory, clients, hits, evicted keys and replication.
   zh: 服务是否可用、内存、客户端连接、命中率、被淘汰的键和复制状态。
 
 fields:
@@ -12,17 +12,17 @@ fields:
     title: {en: Hosts, zh: 主机}
     help: {en: "The exporter is installed there, beside the server.", zh: 采集器会安装在这些主机上，与 Redis 同机运行。}
   - name: address
-    title: {en: Address of the server, zh: Redis 地址}
+    title: {en: Server address, zh: Redis 地址}
     help: {en: "As seen from the host; rediss:// for TLS.", zh: "从该主机访问的地址；使用 TLS 时以 rediss:// 开头。"}
     default: redis://127.0.0.1:6379
   - name: user
-    title: {en: Account, zh: 账号}
-    help: {en: Only for servers with accounts of their own (ACL)., zh: 仅用于配置了 ACL 账号的服务。}
+    title: {en: User name, zh: 账号}
+    help: {en: Only for servers with ACL users., zh: 仅用于配置了 ACL 账号的服务。}
     optional: true
   - name: password
     type: secret
     title: {en: Password, zh: 密码}
-    help: {en: Empty if the server asks for none., zh: 服务没有设置密码时留空。}
+    help: {en: Leave empty if the server needs none., zh: 服务没有设置密码时留空。}
     optional: true
   - name: project
     type: project
@@ -67,7 +67,7 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: "Redis on {{ $labels.instance }} cannot be reached"
+              en: "Redis on {{ $labels.instance }} is down or refuses the login"
               zh: "{{ $labels.instance }} 上的 Redis 无法连接"
         - alert: RedisMemoryFull
           # A cache that makes room by itself is full by design.
@@ -85,7 +85,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "Redis on {{ $labels.instance }} rejects clients: it has as many as it may"
+              en: "Redis on {{ $labels.instance }} rejects clients: maxclients is reached"
               zh: "{{ $labels.instance }} 上的 Redis 连接数已达上限，正在拒绝新的客户端"
         - alert: RedisReplicationStopped
           expr: redis_master_link_up == 0
@@ -204,12 +204,25 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'sum by (instance) (redis_connected_clients{project=~"$project",instance=~"$instance"})'}
 
+checks:
+  RedisDown: {text: {en: Server is down, zh: 服务不可用}}
+  RedisMemoryFull: {text: {en: "More than {} of maxmemory used", zh: "内存使用超过 maxmemory 的 {}"}, unit: ratio}
+  RedisRejectsClients: {text: {en: Clients are rejected, zh: 有客户端被拒绝}}
+  RedisReplicationStopped: {text: {en: Replication has stopped, zh: 复制已停止}}
+  RedisSaveFailed: {text: {en: Saving to disk fails, zh: 保存到磁盘失败}}
+
 # For clusters that declared this pack with an earlier release.
 updates:
   - edition: 11
     patches:
       - old: 'on (instance, exporter)'
         new: 'on (project, instance, exporter)'
+  - edition: 12
+    replaces:
+      - old: "Redis on {{ $labels.instance }} cannot be reached"
+        new: "Redis on {{ $labels.instance }} is down or refuses the login"
+      - old: "Redis on {{ $labels.instance }} rejects clients: it has as many as it may"
+        new: "Redis on {{ $labels.instance }} rejects clients: maxclients is reached"
 
 tests:
   - name: nothing fires where all is well
@@ -243,7 +256,7 @@ tests:
         alertname: RedisDown
         exp_alerts:
           - exp_labels: {severity: critical, instance: db-1}
-            exp_annotations: {summary: Redis on db-1 cannot be reached}
+            exp_annotations: {summary: "Redis on db-1 is down or refuses the login"}
       - eval_time: 30m
         alertname: RedisMemoryFull
         exp_alerts:
@@ -254,7 +267,7 @@ tests:
         alertname: RedisRejectsClients
         exp_alerts:
           - exp_labels: {severity: warning, instance: db-3}
-            exp_annotations: {summary: "Redis on db-3 rejects clients: it has as many as it may"}
+            exp_annotations: {summary: "Redis on db-3 rejects clients: maxclients is reached"}
       - eval_time: 30m
         alertname: RedisReplicationStopped
         exp_alerts:

@@ -4,19 +4,19 @@ title: {en: Network devices (SNMP), zh: 网络设备（SNMP）}
 monitor: {type: device, alert: DeviceDown}
 about:
   en: >-
-    Whether switches, routers and firewalls answer, and the traffic, errors and state of their ports. CPU, memory and
+    Whether switches, routers and firewalls are up, and the traffic, errors and state of their ports. CPU, memory and
     temperature of Cisco, Huawei, H3C and Ruijie are untested on real devices.
   zh: 交换机、路由器和防火墙是否有响应，以及端口的流量、错误和状态。思科、华为、H3C 和锐捷的 CPU、内存和温度未在真实设备上测试。
 
 fields:
   - name: devices
     type: list
-    title: {en: Addresses of the devices, zh: 设备地址}
+    title: {en: Device addresses, zh: 设备地址}
     help: {en: "Such as 10.0.9.1", zh: "例如 10.0.9.1"}
   - name: hosts
     type: hosts
-    title: {en: Host that asks them, zh: 执行采集的主机}
-    help: {en: "One that reaches the devices. Of several, each asks all devices.", zh: 能访问这些设备的一台主机；选择多台时，每台都会采集所有设备。}
+    title: {en: Host that polls them, zh: 执行采集的主机}
+    help: {en: "One that reaches the devices. With several, each polls all devices.", zh: 能访问这些设备的一台主机；选择多台时，每台都会采集所有设备。}
   - name: community
     type: secret
     title: {en: Community, zh: 团体名（Community）}
@@ -90,7 +90,7 @@ shared:
           for: 5m
           labels: {severity: critical}
           annotations:
-            summary: {en: "{{ $labels.instance }} does not answer to SNMP", zh: "{{ $labels.instance }} 的 SNMP 没有响应"}
+            summary: {en: "{{ $labels.instance }} does not respond to SNMP", zh: "{{ $labels.instance }} 的 SNMP 没有响应"}
         - alert: PortWentDown
           # Ports without a cable are down for good.
           expr: ifOperStatus == 2 and ifAdminStatus == 1 and min_over_time(ifOperStatus[1h]) == 1
@@ -116,7 +116,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "Port {{ $labels.ifName }} of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its speed"
+              en: "Port {{ $labels.ifName }} of {{ $labels.instance }} is at {{ $value | humanizePercentage }} of its bandwidth"
               zh: "{{ $labels.instance }} 的端口 {{ $labels.ifName }} 已使用 {{ $value | humanizePercentage }} 的带宽"
   # A group of its own, so that it also comes to clusters that have the one above already.
   - kind: rule-group
@@ -132,7 +132,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: 'The CPU of {{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }} is {{ $value | printf "%.0f" }} % busy'
+              en: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }}: CPU at {{ $value | printf "%.0f" }}%'
               zh: '{{ $labels.instance }}{{ with $labels.part }}（{{ . }}）{{ end }} 的 CPU 使用率为 {{ $value | printf "%.0f" }}%'
         - alert: DeviceMemoryShort
           expr: device_memory_percent > 90
@@ -140,7 +140,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }} uses {{ $value | printf "%.0f" }} % of its memory'
+              en: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }}: memory at {{ $value | printf "%.0f" }}%'
               zh: '{{ $labels.instance }}{{ with $labels.part }}（{{ . }}）{{ end }} 的内存使用率为 {{ $value | printf "%.0f" }}%'
         - alert: DeviceHot
           expr: device_temperature_celsius > 80
@@ -176,7 +176,7 @@ shared:
             - {refId: A, instant: true, expr: 'count(up{job="snmp_exporter",via!="",project=~"$project",instance=~"$instance"})'}
         - id: 2
           type: stat
-          title: {en: Do not answer, zh: 没有响应}
+          title: {en: Down, zh: 没有响应}
           gridPos: {x: 8, "y": 0, w: 8, h: 4}
           fieldConfig:
             defaults:
@@ -238,6 +238,15 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'topk(10, max by (instance) (device_temperature_celsius{project=~"$project",instance=~"$instance"}))'}
 
+checks:
+  DeviceDown: {text: {en: No response to SNMP, zh: SNMP 没有响应}}
+  PortWentDown: {text: {en: A port went down, zh: 有端口断开}, part: ifName}
+  PortErrors: {text: {en: "More than {} errors per second on a port", zh: "端口每秒错误包超过 {} 个"}, part: ifName}
+  PortFull: {text: {en: "Port utilisation above {}", zh: "端口带宽使用率超过 {}"}, unit: ratio, part: ifName}
+  DeviceCpuBusy: {text: {en: "CPU above {}", zh: "CPU 使用率超过 {}"}, unit: percent, part: part}
+  DeviceMemoryShort: {text: {en: "Memory more than {} used", zh: "内存使用率超过 {}"}, unit: percent, part: part}
+  DeviceHot: {text: {en: "Temperature above {}", zh: "温度超过 {}"}, unit: celsius, part: part}
+
 # For clusters that declared this pack with an earlier release.
 updates:
   - edition: 8
@@ -246,6 +255,16 @@ updates:
           en: "Port {{ $labels.ifName }} of {{ $labels.instance }} has {{ $value | humanize }} errors per second"
           zh: "{{ $labels.instance }} 的端口 {{ $labels.ifName }} 每秒有 {{ $value | humanize }} 个错误包"
         new: *port_errors
+  - edition: 12
+    replaces:
+      - old: "{{ $labels.instance }} does not answer to SNMP"
+        new: "{{ $labels.instance }} does not respond to SNMP"
+      - old: "Port {{ $labels.ifName }} of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its speed"
+        new: "Port {{ $labels.ifName }} of {{ $labels.instance }} is at {{ $value | humanizePercentage }} of its bandwidth"
+      - old: 'The CPU of {{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }} is {{ $value | printf "%.0f" }} % busy'
+        new: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }}: CPU at {{ $value | printf "%.0f" }}%'
+      - old: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }} uses {{ $value | printf "%.0f" }} % of its memory'
+        new: '{{ $labels.instance }}{{ with $labels.part }} ({{ . }}){{ end }}: memory at {{ $value | printf "%.0f" }}%'
 
 tests:
   - name: nothing fires where all is well
@@ -289,12 +308,12 @@ tests:
         alertname: DeviceCpuBusy
         exp_alerts:
           - exp_labels: {severity: warning, instance: 10.0.9.5, part: MPU Board 0}
-            exp_annotations: {summary: "The CPU of 10.0.9.5 (MPU Board 0) is 97 % busy"}
+            exp_annotations: {summary: "10.0.9.5 (MPU Board 0): CPU at 97%"}
       - eval_time: 1h
         alertname: DeviceMemoryShort
         exp_alerts:
           - exp_labels: {severity: warning, instance: 10.0.9.6}
-            exp_annotations: {summary: "10.0.9.6 uses 95 % of its memory"}
+            exp_annotations: {summary: "10.0.9.6: memory at 95%"}
       - eval_time: 1h
         alertname: DeviceHot
         exp_alerts:
@@ -304,7 +323,7 @@ tests:
         alertname: DeviceDown
         exp_alerts:
           - exp_labels: {severity: critical, job: snmp_exporter, instance: 10.0.9.1, via: snmp-ops-1}
-            exp_annotations: {summary: 10.0.9.1 does not answer to SNMP}
+            exp_annotations: {summary: "10.0.9.1 does not respond to SNMP"}
       - eval_time: 1h
         alertname: PortWentDown
         exp_alerts:
@@ -319,7 +338,7 @@ tests:
         alertname: PortFull
         exp_alerts:
           - exp_labels: {severity: warning, instance: 10.0.9.4, ifName: ge-1}
-            exp_annotations: {summary: "Port ge-1 of 10.0.9.4 uses 95% of its speed"}
+            exp_annotations: {summary: "Port ge-1 of 10.0.9.4 is at 95% of its bandwidth"}
 
 manual:
   en: |

@@ -1,9 +1,9 @@
 # Metrics: systemd_exporter 0.5 and later.
 name: systemd
-title: {en: Services of systemd, zh: systemd 服务}
+title: {en: systemd services, zh: systemd 服务}
 monitor: {type: service, alert: UnitFailed}
 about:
-  en: Which services have failed, and which start again and again.
+  en: Units that have failed or keep restarting.
   zh: 哪些服务运行失败，哪些服务反复重启。
 
 fields:
@@ -32,7 +32,7 @@ shared:
   - kind: rule-group
     name: systemd
     spec:
-      title: {en: Services of systemd, zh: systemd 服务}
+      title: {en: systemd services, zh: systemd 服务}
       rules:
         - alert: UnitFailed
           expr: systemd_unit_state{state="failed"} == 1
@@ -46,13 +46,13 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: "{{ $labels.name }} on {{ $labels.instance }} starts again and again"
+              en: "{{ $labels.name }} on {{ $labels.instance }} keeps restarting"
               zh: "{{ $labels.instance }} 上的 {{ $labels.name }} 反复重启"
   - kind: dashboard
     name: systemd
     spec:
-      title: {en: Services of systemd, zh: systemd 服务}
-      description: {en: "Services that have failed, and how often services start again.", zh: 运行失败的服务和服务的重启次数。}
+      title: {en: systemd services, zh: systemd 服务}
+      description: {en: "Services that have failed, and restarts.", zh: 运行失败的服务和服务的重启次数。}
       tags: [systemd_exporter]
       schemaVersion: 39
       refresh: 1m
@@ -117,6 +117,16 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}} {{name}}', expr: 'topk(10, sum by (instance, name) (increase(systemd_service_restart_total{project=~"$project",instance=~"$instance"}[1h])))'}
 
+checks:
+  UnitFailed: {text: {en: A unit has failed, zh: 有服务运行失败}, part: name}
+  UnitRestarts: {text: {en: "More than {} restarts in 30 minutes", zh: "30 分钟内重启超过 {} 次"}, part: name}
+
+updates:
+  - edition: 12
+    replaces:
+      - old: "{{ $labels.name }} on {{ $labels.instance }} starts again and again"
+        new: "{{ $labels.name }} on {{ $labels.instance }} keeps restarting"
+
 tests:
   - name: nothing fires where all is well
     interval: 1m
@@ -141,11 +151,11 @@ tests:
         alertname: UnitRestarts
         exp_alerts:
           - exp_labels: {severity: warning, instance: web-2, name: shop.service}
-            exp_annotations: {summary: shop.service on web-2 starts again and again}
+            exp_annotations: {summary: "shop.service on web-2 keeps restarting"}
 
 manual:
   en: |
-    # Services of systemd
+    # systemd services
 
     ```
     watchkeep monitor systemd --host web-1,web-2

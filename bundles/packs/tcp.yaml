@@ -1,8 +1,8 @@
 # Metrics: blackbox_exporter, which every node runs.
 name: tcp
-title: {en: Ports, zh: 端口}
+title: {en: TCP ports, zh: 端口}
 monitor: {type: port, up: probe_success, alert: PortClosed}
-about: {en: Whether something takes connections at a port., zh: 端口是否接受连接。}
+about: {en: Whether a TCP port accepts connections., zh: 端口是否接受连接。}
 
 fields:
   - name: targets
@@ -31,16 +31,25 @@ shared:
   - kind: rule-group
     name: blackbox-tcp
     spec:
-      title: {en: Ports, zh: 端口}
+      title: {en: TCP ports, zh: 端口}
       rules:
         - alert: PortClosed
           expr: probe_success{job="blackbox-tcp"} == 0
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: {en: "{{ $labels.instance }} takes no connections", zh: "{{ $labels.instance }} 无法建立连接"}
+            summary: {en: "{{ $labels.instance }} does not accept connections", zh: "{{ $labels.instance }} 无法建立连接"}
 
 dashboard: probes
+
+checks:
+  PortClosed: {text: {en: Port is closed, zh: 端口无法连接}}
+
+updates:
+  - edition: 12
+    replaces:
+      - old: "{{ $labels.instance }} takes no connections"
+        new: "{{ $labels.instance }} does not accept connections"
 
 tests:
   - name: a port that is closed
@@ -53,7 +62,7 @@ tests:
         alertname: PortClosed
         exp_alerts:
           - exp_labels: {severity: critical, job: blackbox-tcp, instance: "a.example:25"}
-            exp_annotations: {summary: "a.example:25 takes no connections"}
+            exp_annotations: {summary: "a.example:25 does not accept connections"}
 
 manual:
   en: |

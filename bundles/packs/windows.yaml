@@ -3,7 +3,7 @@ name: windows
 title: {en: Windows machines, zh: Windows 主机}
 monitor: {type: machine, alert: WindowsDown}
 about:
-  en: Whether they answer, and their disks, memory, processors and services, from windows_exporter. Untested on real Windows.
+  en: Whether they are up, and their disks, memory, CPU and services, from windows_exporter. Untested on real Windows.
   zh: 通过 windows_exporter 监控主机是否有响应，以及磁盘、内存、CPU 和服务。未在真实的 Windows 上测试。
 
 fields:
@@ -40,7 +40,7 @@ shared:
           labels: {severity: critical}
           annotations:
             summary:
-              en: 'Windows machine {{ $labels.instance }} does not answer'
+              en: "Windows machine {{ $labels.instance }} is down"
               zh: 'Windows 主机 {{ $labels.instance }} 没有响应'
         - alert: WindowsDiskAlmostFull
           # Volumes without a letter are for booting and recovery, and full by nature.
@@ -49,7 +49,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: '{{ $labels.volume }} on {{ $labels.instance }} has {{ $value | printf "%.1f" }} % free'
+              en: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% free on {{ $labels.volume }}'
               zh: '{{ $labels.instance }} 的 {{ $labels.volume }} 仅剩 {{ $value | printf "%.1f" }}%'
         - alert: WindowsMemoryShort
           expr: windows_memory_available_bytes / windows_memory_physical_total_bytes * 100 < 10
@@ -57,7 +57,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: '{{ $labels.instance }} has {{ $value | printf "%.1f" }} % of its memory available'
+              en: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% of memory available'
               zh: '{{ $labels.instance }} 的可用内存仅剩 {{ $value | printf "%.1f" }}%'
         - alert: WindowsCpuBusy
           expr: (1 - avg without (core, mode) (rate(windows_cpu_time_total{mode="idle"}[5m]))) * 100 > 95
@@ -65,7 +65,7 @@ shared:
           labels: {severity: warning}
           annotations:
             summary:
-              en: 'The processors of {{ $labels.instance }} are {{ $value | printf "%.0f" }} % busy'
+              en: '{{ $labels.instance }}: CPU at {{ $value | printf "%.0f" }}%'
               zh: '{{ $labels.instance }} 的 CPU 使用率为 {{ $value | printf "%.0f" }}%'
         - alert: WindowsServiceStopped
           # Many automatic services stop by design, so those that matter are named.
@@ -98,7 +98,7 @@ shared:
     name: windows
     spec:
       title: {en: Windows machines, zh: Windows 主机}
-      description: {en: "Processors, memory, disks and network of Windows machines.", zh: Windows 主机的 CPU、内存、磁盘和网络。}
+      description: {en: "CPU, memory, disks and network of Windows machines.", zh: Windows 主机的 CPU、内存、磁盘和网络。}
       tags: [windows_exporter]
       schemaVersion: 39
       refresh: 1m
@@ -153,6 +153,26 @@ shared:
           targets:
             - {refId: A, legendFormat: '{{instance}}', expr: 'topk(10, sum by (instance) (rate(windows_net_bytes_sent_total{project=~"$project",instance=~"$instance"}[$__rate_interval])) * 8)'}
 
+checks:
+  WindowsDown: {text: {en: Machine is down, zh: 主机失联}}
+  WindowsDiskAlmostFull: {text: {en: "Disk more than {} full", zh: "磁盘使用率超过 {}"}, unit: percent, inverted: true, part: volume}
+  WindowsMemoryShort: {text: {en: "Memory more than {} used", zh: "内存使用率超过 {}"}, unit: percent, inverted: true}
+  WindowsCpuBusy: {text: {en: "CPU above {}", zh: "CPU 使用率超过 {}"}, unit: percent}
+  WindowsServiceStopped: {text: {en: An important service is not running, zh: 重要服务没有在运行}, part: name}
+  WindowsCollectorFailing: {text: {en: A collector fails, zh: 有采集项失败}, part: collector}
+
+updates:
+  - edition: 12
+    replaces:
+      - old: "Windows machine {{ $labels.instance }} does not answer"
+        new: "Windows machine {{ $labels.instance }} is down"
+      - old: '{{ $labels.volume }} on {{ $labels.instance }} has {{ $value | printf "%.1f" }} % free'
+        new: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% free on {{ $labels.volume }}'
+      - old: '{{ $labels.instance }} has {{ $value | printf "%.1f" }} % of its memory available'
+        new: '{{ $labels.instance }}: {{ $value | printf "%.1f" }}% of memory available'
+      - old: 'The processors of {{ $labels.instance }} are {{ $value | printf "%.0f" }} % busy'
+        new: '{{ $labels.instance }}: CPU at {{ $value | printf "%.0f" }}%'
+
 tests:
   - name: nothing fires where all is well
     interval: 1m
@@ -190,22 +210,22 @@ tests:
         alertname: WindowsDown
         exp_alerts:
           - exp_labels: {severity: critical, job: windows, instance: "a:9182"}
-            exp_annotations: {summary: "Windows machine a:9182 does not answer"}
+            exp_annotations: {summary: "Windows machine a:9182 is down"}
       - eval_time: 1h
         alertname: WindowsDiskAlmostFull
         exp_alerts:
           - exp_labels: {severity: warning, instance: "b:9182", volume: "C:"}
-            exp_annotations: {summary: "C: on b:9182 has 4.0 % free"}
+            exp_annotations: {summary: "b:9182: 4.0% free on C:"}
       - eval_time: 1h
         alertname: WindowsMemoryShort
         exp_alerts:
           - exp_labels: {severity: warning, instance: "b:9182"}
-            exp_annotations: {summary: "b:9182 has 5.0 % of its memory available"}
+            exp_annotations: {summary: "b:9182: 5.0% of memory available"}
       - eval_time: 1h
         alertname: WindowsCpuBusy
         exp_alerts:
           - exp_labels: {severity: warning, instance: "b:9182"}
-            exp_annotations: {summary: "The processors of b:9182 are 100 % busy"}
+            exp_annotations: {summary: "b:9182: CPU at 100%"}
       - eval_time: 1h
         alertname: WindowsServiceStopped
         exp_alerts:

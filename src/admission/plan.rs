@@ -110,7 +110,7 @@ pub fn plan(state: &DeclaredState, request: &Request) -> Plan {
     if refused {
         return plan;
     }
-    plan.objects = objects(state, &selected.puts, &selected.deletes);
+    plan.objects = objects(state, request, &selected.puts, &selected.deletes);
     plan.command = command::command(state, request, &selected, &plan.objects);
     plan.candidate = selected.candidate;
     plan
@@ -131,7 +131,12 @@ fn conflicts(state: &DeclaredState, request: &Request) -> Vec<Conflict> {
     unmet.collect()
 }
 
-fn objects(state: &DeclaredState, puts: &[&Put], deletes: &[&Delete]) -> Vec<ObjectPlan> {
+fn objects(
+    state: &DeclaredState,
+    request: &Request,
+    puts: &[&Put],
+    deletes: &[&Delete],
+) -> Vec<ObjectPlan> {
     let current = |key: &Key| state.resources.get(&key.kind)?.get(&key.name).cloned();
     let puts = puts.iter().map(|put| {
         let key = put.key();
@@ -139,6 +144,7 @@ fn objects(state: &DeclaredState, puts: &[&Put], deletes: &[&Delete]) -> Vec<Obj
         let after = &put.declared;
         let action = match &before {
             None => Action::Create,
+            Some(_) if request.new_values.contains(&key) => Action::Update,
             Some(old) if old.labels == after.labels && *old.spec == after.spec => Action::Unchanged,
             Some(_) => Action::Update,
         };

@@ -49,6 +49,8 @@ pub struct Request {
     pub deletes: Vec<Delete>,
     /// Private rows written together with it, when something is written at all.
     pub rows: Vec<Change>,
+    /// Secrets among `puts` that get a new value in `rows`. They count as changed, also if their spec does not.
+    pub new_values: BTreeSet<Key>,
     /// Accounts that have no password: none of them is an admin who could set things right. Filled
     /// in by [`super::Admission`].
     pub without_password: BTreeSet<Name>,

@@ -1,6 +1,7 @@
 //! `/api/v1/alert-history`: changes of alert states, kept in the store and searchable.
 
 use super::alerts::monitor::{AlertMonitor, Monitors};
+use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::Policy;
@@ -106,13 +107,14 @@ pub(crate) struct HistoryQuery {
 #[utoipa::path(get, path = "/api/v1/alert-history", tag = "alerts", params(HistoryQuery),
     responses((status = 200, description = "One page", body = AlertHistory)))]
 async fn alert_history(
+    headers: HeaderMap,
     ScopedDeps(deps): ScopedDeps,
     Query(query): Query<HistoryQuery>,
 ) -> Result<axum::Json<AlertHistory>, Problem> {
     let (_, limit) = list::window(query.limit.as_deref(), None)?;
     let before: Option<EntryId> = given("before", query.before.as_deref(), str::parse)?;
     let filter = Filter { projects: deps.seen.names(), ..filter(query)? };
-    let monitors = Monitors::current(&deps).await?;
+    let monitors = Monitors::current(&deps, &headers).await?;
     let mut page = off_runtime(move || page(&deps.store, &filter, before, limit)).await??;
     page.items.iter_mut().for_each(|item| item.monitor = monitors.of_alert(&item.labels));
     Ok(axum::Json(page))

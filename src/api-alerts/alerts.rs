@@ -9,6 +9,7 @@ use super::{
     timeline::TimelineEntry,
 };
 use axum::extract::State as AxumState;
+use axum::http::HeaderMap;
 use filter::AlertFilter;
 use monitor::{AlertMonitor, Monitors};
 use serde::{Deserialize, Serialize};
@@ -132,7 +133,8 @@ impl AlertMaintenance {
 
 impl Alert {
     /// Without maintenance, acknowledgement, receipts and timeline.
-    pub(crate) fn new(alert: KnownAlert, monitors: &Monitors) -> Self {
+    pub(crate) fn new(mut alert: KnownAlert, monitors: &Monitors) -> Self {
+        monitors.rewrite(&mut alert);
         Self {
             monitor: monitors.of_alert(&alert.labels),
             fingerprint: alert.fingerprint,
@@ -188,7 +190,7 @@ pub(crate) struct AlertQuery {
     state: Option<String>,
     /// Comma-separated: `critical,warning`.
     severity: Option<String>,
-    /// `true`: only acknowledged ones; `false`: only the others that are not pending.
+    /// `true`: only acknowledged ones; `false`: only the others that are firing.
     acknowledged: Option<String>,
     /// Only this department.
     department: Option<String>,
@@ -208,6 +210,7 @@ pub(crate) struct AlertQuery {
 async fn alerts(
     AxumState(front): AxumState<AppState>,
     ScopedDeps(deps): ScopedDeps,
+    headers: HeaderMap,
     Query(query): Query<AlertQuery>,
 ) -> Result<axum::Json<Alerts>, Problem> {
     let window =
@@ -227,8 +230,9 @@ async fn alerts(
     let outside = outside.len();
     let hands = handling::hands(&deps, &inside)?;
     let chosen = AlertFilter::new(&query, &hands)?;
+    let monitors = Monitors::current(&deps, &headers).await?;
     let found: Vec<&KnownAlert> =
-        inside.into_iter().filter(|alert| chosen.has_words(alert)).collect();
+        inside.into_iter().filter(|alert| chosen.has_words(alert, &monitors)).collect();
     let facets = chosen.facets(&found);
     let mut items: Vec<&KnownAlert> =
         found.into_iter().filter(|alert| chosen.takes(alert)).collect();
@@ -236,7 +240,6 @@ async fn alerts(
     if is_by_need(query.sort.as_deref()) {
         chosen.nobodys_first(&mut items);
     }
-    let monitors = Monitors::current(&deps).await?;
     let state = deps.whole();
     let open = LazyCell::new(|| OpenWindows::at(&state, now()));
     let shown = |alert: &KnownAlert| {
@@ -257,11 +260,12 @@ async fn alerts(
 async fn alert(
     AxumState(front): AxumState<AppState>,
     ScopedDeps(deps): ScopedDeps,
+    headers: HeaderMap,
     Path(fingerprint): Path<String>,
 ) -> Result<axum::Json<Alert>, Problem> {
     let wanted = parse(&fingerprint)?;
     let AlertSources { alert, episodes, states } = find(&front, &deps, wanted).await?;
-    let monitors = Monitors::current(&deps).await?;
+    let monitors = Monitors::current(&deps, &headers).await?;
     let filter = Filter { fingerprint: Some(wanted), ..Filter::default() };
     let receipts =
         deps.notify.receipts(&filter, None, RECEIPTS).map_err(Problem::internal)?.receipts;

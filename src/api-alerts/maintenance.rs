@@ -45,11 +45,13 @@ pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
 pub(crate) struct NamedMonitor {
     id: String,
     name: String,
+    /// What people call it.
+    title: String,
 }
 
 impl From<&Monitor> for NamedMonitor {
     fn from(monitor: &Monitor) -> Self {
-        Self { id: monitor.id.clone(), name: monitor.name.clone() }
+        Self { id: monitor.id.clone(), name: monitor.name.clone(), title: monitor.title.clone() }
     }
 }
 
@@ -113,6 +115,10 @@ pub(crate) struct MaintenanceState {
     window: Option<TimeWindow>,
     /// It has a `repeat`.
     repeats: bool,
+    /// `weekly` or `monthly`, if it repeats.
+    repetition: Option<&'static str>,
+    /// The time zone of its schedule.
+    zone: String,
     /// The monitors that it names.
     monitors: Vec<NamedMonitor>,
     /// How many more it covers because they depend on these.
@@ -228,6 +234,11 @@ fn describe(
         },
         window: open.or(window).map(TimeWindow::from),
         repeats: spec.repeat.is_some(),
+        repetition: spec
+            .repeat
+            .as_ref()
+            .map(|it| if it.week.or(it.day).is_some() { "monthly" } else { "weekly" }),
+        zone: if spec.zone.is_empty() { "UTC" } else { &spec.zone }.to_owned(),
         monitors: all.select(project, names).into_iter().map(Into::into).collect(),
         behind: graph.coverage(project, names).behind.len(),
         unmatched: all.unmatched(project, names).into_iter().map(Into::into).collect(),

@@ -1,6 +1,7 @@
 //! Silences: what one would hide, where each stands, ending one now.
 
 use super::alerts::{self, Alert, monitor::Monitors};
+use axum::http::HeaderMap;
 use axum::{extract::Request, http::StatusCode};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -81,6 +82,7 @@ pub(crate) struct Preview {
 #[utoipa::path(post, path = "/api/v1/silences/preview", tag = "silences",
     request_body = Matchers, responses((status = 200, description = "It would hide", body = Preview)))]
 async fn preview_silence(
+    headers: HeaderMap,
     ScopedDeps(deps): ScopedDeps,
     Json(form): Json<Matchers>,
 ) -> Result<axum::Json<Preview>, Problem> {
@@ -102,7 +104,7 @@ async fn preview_silence(
         |alert: &&KnownAlert| alert.severity == "critical" && Some(&alert.project) != home.as_ref();
     let critical_elsewhere = hidden.iter().filter(elsewhere).count();
     let total = hidden.len();
-    let monitors = Monitors::current(&deps).await?;
+    let monitors = Monitors::current(&deps, &headers).await?;
     let alerts = hidden.into_iter().take(SHOWN).map(|it| Alert::new(it, &monitors)).collect();
     Ok(axum::Json(Preview { total, alerts, critical_elsewhere }))
 }

@@ -118,7 +118,12 @@ fn answer(deps: &Deps, mut given: Labels, at: UnixMs, now: UnixMs) -> Result<Why
     history.extend(
         table.iter().filter(|(_, it)| it.since <= at).map(|(id, it)| it.last_transition(*id)),
     );
-    let meant = why::meant(&history, &given).map(|transition| transition.labels.clone());
+    let meant = why::meant(&history, &given);
+    // Without a time, the question is about its last firing.
+    if let Some(end) = meant.filter(|it| at == now && it.to == State::Resolved) {
+        return answer(deps, end.labels.clone(), UnixMs(end.at.0.saturating_sub(1)), now);
+    }
+    let meant = meant.map(|transition| transition.labels.clone());
     let is_known = meant.is_some();
     let labels = meant.unwrap_or_else(|| {
         let mut labels = given;

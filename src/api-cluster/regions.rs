@@ -234,6 +234,7 @@ pub(super) fn faults(deps: &Deps) -> impl Iterator<Item = FaultLine> {
             ("WK-3051", format!("lacks rules or dashboards: {}", handed.trouble), handed.since)
         };
         Some(FaultLine {
+            node: None,
             code: code.to_owned(),
             object: format!("region/{name}"),
             message: format!("region {name} {message}"),

@@ -142,6 +142,9 @@ pub struct ComponentLine {
 /// Something an operator should look at.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, utoipa::ToSchema)]
 pub struct FaultLine {
+    /// Name of the node that reports it about itself; none if it is about the cluster.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
     /// Stable code; its page is `/help/CODE`.
     pub code: String,
     /// What it is about.

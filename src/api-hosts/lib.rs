@@ -1,6 +1,7 @@
 //! Routes for what is monitored: hosts, exporters, jobs, packs, discovery sources and the Consul API.
 
 pub mod consul;
+mod default_project;
 mod deployment_check;
 mod deployments;
 pub mod exporters;
@@ -11,6 +12,7 @@ mod install;
 mod install_windows;
 mod jobs;
 mod pack_alerts;
+mod pack_edit;
 mod pack_list;
 mod pack_update;
 mod packs;
@@ -18,6 +20,7 @@ mod source_pulls;
 mod sources;
 mod version_rollouts;
 mod versions;
+mod website_trial;
 
 use watchkeep_web::router::GuardedRouter;
 
@@ -33,10 +36,12 @@ pub fn routes(router: GuardedRouter) -> GuardedRouter {
         install_windows::routes,
         jobs::routes,
         pack_alerts::routes,
+        pack_edit::routes,
         pack_list::routes,
         pack_update::routes,
         packs::routes,
         version_rollouts::routes,
+        website_trial::routes,
         source_pulls::routes,
         sources::routes,
         versions::routes,

@@ -12,6 +12,7 @@ use watchkeep_model::{
     resource::Key,
     spec::RoleName,
 };
+use watchkeep_pack::MONITOR_KINDS;
 use watchkeep_pack::{Field, PACK, Pack, SERVICE};
 use watchkeep_web::{
     error::Problem,
@@ -45,6 +46,9 @@ pub(crate) struct PackLine {
     update: Option<String>,
     /// What is monitored.
     title: String,
+    /// The type of its monitors: `machine`, `website`, …
+    #[serde(rename = "type")]
+    monitor_type: &'static str,
     /// What one learns of it.
     about: String,
     /// The form.
@@ -92,6 +96,8 @@ pub(crate) struct PackField {
 pub(crate) struct PackService {
     /// Unique in its pack.
     name: String,
+    /// What people call it; empty if it was given no name.
+    title: String,
     /// What was declared for it alone: `exporter/mysqld-db-1`.
     objects: Vec<String>,
 }
@@ -108,12 +114,19 @@ async fn list_packs(
     let language = preferences::language(&deps, &identity, &headers, query.language);
     let there: BTreeSet<String> =
         programs::exporters(&deps.store)?.into_iter().map(|program| program.name).collect();
-    let services = services(&deps.state());
+    let state = deps.state();
+    let services = services(&state);
+    let title = |key: &Key| {
+        let object =
+            state.get(key.kind, key.name.as_str()).filter(|it| MONITOR_KINDS.contains(&it.kind))?;
+        object.spec["title"].as_str().map(str::to_owned)
+    };
     let offered = OfferedPacks::read(&deps.store)?;
     let line = |pack: &Pack| {
         let services = services.get(pack.name.as_str()).into_iter().flatten();
         let service = |(name, objects): (&String, &Vec<Key>)| PackService {
             name: name.clone(),
+            title: objects.iter().find_map(title).unwrap_or_default(),
             objects: objects.iter().map(ToString::to_string).collect(),
         };
         PackLine {
@@ -144,6 +157,7 @@ impl PackLine {
             version: Some(pack.version.clone()).filter(|it| !it.is_empty()),
             update: None,
             title: say(&pack.title),
+            monitor_type: pack.monitor.monitor_type.as_str(),
             about: say(&pack.about),
             fields: pack.fields.iter().map(field).collect(),
             program: pack.program().map(str::to_owned),

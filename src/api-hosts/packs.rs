@@ -1,7 +1,10 @@
 //! `/api/v1/packs/{pack}/services`: monitors something, and stops that. A service of a pack is the objects that
 //! were declared together for one thing; they are removed together, too.
 
-use super::pack_list::{objects, services};
+use super::{
+    default_project,
+    pack_list::{objects, services},
+};
 use axum::{
     extract::{FromRequest as _, State},
     http::StatusCode,
@@ -12,7 +15,7 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use watchkeep_access::{Identity, Policy};
 use watchkeep_admission::{
-    Delete, Expect, Put, Request,
+    Delete, Expect, Outcome, Put, Request,
     authorize::may_touch,
     pack_alerts::{self, Record},
     packs::OfferedPacks,
@@ -64,9 +67,12 @@ pub(crate) struct MonitorQuery {
 #[derive(Deserialize, utoipa::ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Monitored {
-    /// What it is to be called; else it is named after the pack and the place.
+    /// Its id; else that is derived from the title, or from the pack and the place.
     #[serde(default)]
     name: Option<String>,
+    /// What people call it, in any script.
+    #[serde(default)]
+    title: String,
     /// What was filled in, by field: a text, or a list of texts.
     #[serde(default)]
     #[schema(value_type = Object)]
@@ -79,7 +85,7 @@ pub(crate) struct Monitored {
 /// What monitoring something does, or would do.
 #[derive(Debug, Clone, PartialEq, Serialize, utoipa::ToSchema)]
 pub(crate) struct MonitorOutcome {
-    /// What it is called.
+    /// Its id.
     service: String,
     /// The objects and what notices them.
     #[serde(flatten)]
@@ -107,26 +113,27 @@ async fn monitor(
     let identity = &author.identity;
     let language = preferences::language(&deps, identity, &parts.headers, query.language);
     let request = axum::extract::Request::from_parts(parts, body);
-    let SecretJson(form) = SecretJson::<Monitored>::from_request(request, &front).await?;
-    let (service, mut declaration) = declared(pack, form, language)?;
+    let SecretJson(mut form) = SecretJson::<Monitored>::from_request(request, &front).await?;
+    if !dry_run {
+        // The leader may just have added the pack's alerts, and another node a project or a service.
+        deps.store.barrier(WRITE_DEADLINE).await?;
+    }
+    let new_project = default_project::fill(&deps, pack, &mut form.values, language);
+    let (service, mut declaration) = declared(&deps.whole(), pack, form, language)?;
     // With the label, it goes with the last service, like all that they share.
     let labels = [(PACK.to_owned(), pack.name.to_string())].into();
     let definition = offered.undeclared(pack.name.as_str()).cloned();
     declaration.shared.extend(definition.map(|it| Declared { labels, ..it }));
-    if !dry_run {
-        // The leader may just have added the pack's alerts.
-        deps.store.barrier(WRITE_DEADLINE).await?;
-    }
     refuse_second_copy(&deps.state(), pack, &service)?;
     let mut batch = author.request(&format!("monitors {service}"));
     if !dry_run {
-        let rows = values(&deps, &declaration, batch.at, identity)?;
+        let rows = secret_rows(&deps, (&declaration.own, &declaration.values), batch.at, identity)?;
         batch.rows.extend(rows);
     }
     let shared = shared(&deps.whole(), pack, declaration.shared, identity)?;
     let unknown = unknown_hosts(&deps.whole(), &declaration.own);
     let own = declaration.own.into_iter().map(|it| own_put(&deps.whole(), pack, it));
-    batch.puts = own.chain(shared).collect();
+    batch.puts = new_project.into_iter().chain(own).chain(shared).collect();
     let has_no_alerts = pack_alerts::withhold(&deps.store, pack, &mut batch.puts)?;
     if batch.puts.iter().any(|put| put.declared.kind == Kind::RuleGroup) {
         batch.rows.push(Record::Added.put(pack));
@@ -146,12 +153,21 @@ async fn monitor(
             "the alerts of {pack} are not set up: `watchkeep monitor {pack} --add-alerts` adds them"
         )
     }));
+    respond(&deps, &service, dry_run, outcome).await
+}
+
+pub(super) async fn respond(
+    deps: &Deps,
+    service: &Name,
+    dry_run: bool,
+    outcome: Outcome,
+) -> Result<Response, Problem> {
     let index = outcome.written.as_ref().map(|written| written.index.to_string());
-    let applied = apply::applied(&deps, dry_run, index.clone(), outcome).await?;
-    let answer = axum::Json(MonitorOutcome { service: service.to_string(), applied });
+    let applied = apply::applied(deps, dry_run, index.clone(), outcome).await?;
+    let body = axum::Json(MonitorOutcome { service: service.to_string(), applied });
     Ok(match index {
-        Some(index) => ([(INDEX, index)], answer).into_response(),
-        None => answer.into_response(),
+        Some(index) => ([(INDEX, index)], body).into_response(),
+        None => body.into_response(),
     })
 }
 
@@ -198,34 +214,51 @@ fn refuse_second_copy(state: &DeclaredState, pack: &Pack, service: &Name) -> Res
     Err(Problem::new(StatusCode::CONFLICT, "WK-2008", detail))
 }
 
-/// What a form stands for, and what it is called.
+pub(super) fn invalid_fields(wrong: Vec<pack::FieldError>) -> Problem {
+    let item = |it: pack::FieldError| {
+        ProblemItem::new(format!("values/{}", it.field), "WK-1005", it.message)
+    };
+    Problem::invalid(wrong.into_iter().map(item).collect())
+}
+
+/// The id of a form's service, and its objects.
 fn declared(
+    state: &DeclaredState,
     pack: &Pack,
     form: Monitored,
     language: Language,
 ) -> Result<(Name, Declaration), Problem> {
     let secrets = form.secrets.into_iter().map(|(field, value)| (field, Secret::new(value)));
-    let answers = pack.answers(form.values, secrets.collect()).map_err(|wrong| {
-        let item = |it: pack::FieldError| {
-            ProblemItem::new(format!("values/{}", it.field), "WK-1005", it.message)
-        };
-        Problem::invalid(wrong.into_iter().map(item).collect())
-    })?;
-    let named = form.name.filter(|name| !name.is_empty());
-    if named.is_none() && pack.needs_name() {
-        return Err(Problem::invalid(vec![ProblemItem::new("name", "WK-1005", "is missing")]));
-    }
-    let named = named.unwrap_or_else(|| pack.usual_name(&answers));
+    let answers = pack.answers(form.values, secrets.collect()).map_err(invalid_fields)?;
+    let title = form.title.trim();
+    let named = match form.name.filter(|name| !name.is_empty()) {
+        Some(name) => name,
+        None if !title.is_empty() => unused_name(state, pack.derived_name(title, &answers)),
+        None if pack.needs_name() => {
+            return Err(Problem::invalid(vec![ProblemItem::new("name", "WK-1005", "is missing")]));
+        }
+        None => pack.usual_name(&answers),
+    };
     let bad_name = |error: watchkeep_model::name::NameError| {
         Problem::invalid(vec![ProblemItem::new("name", "WK-1004", error.to_string())])
     };
     let service: Name = named.parse().map_err(bad_name)?;
-    let declaration = pack.declare(&service, answers, language).map_err(bad_name)?;
+    let mut declaration = pack.declare(&service, answers, language).map_err(bad_name)?;
+    declaration.set_title(title);
     Ok((service, declaration))
 }
 
+/// Titles need not be unique, so their ids get a number.
+fn unused_name(state: &DeclaredState, name: String) -> String {
+    let is_free = |name: &String| {
+        MONITOR_KINDS.into_iter().chain([Kind::Secret]).all(|kind| state.get(kind, name).is_none())
+    };
+    let numbered = (2..usize::MAX).map(|number| format!("{name}-{number}"));
+    std::iter::once(name.clone()).chain(numbered).find(is_free).unwrap_or(name)
+}
+
 /// The hosts that exporters are to run on and that do not exist: nothing would be monitored there.
-fn unknown_hosts(state: &DeclaredState, own: &[Declared]) -> Vec<ProblemItem> {
+pub(super) fn unknown_hosts(state: &DeclaredState, own: &[Declared]) -> Vec<ProblemItem> {
     let exporters = own.iter().filter(|it| it.kind == Kind::Exporter);
     let hosts = exporters.filter_map(|it| it.spec["hosts"].as_array()).flatten();
     let unknown = hosts.filter_map(Value::as_str).filter(|it| state.get(Kind::Host, it).is_none());
@@ -237,18 +270,19 @@ fn unknown_hosts(state: &DeclaredState, own: &[Declared]) -> Vec<ProblemItem> {
     unknown.map(item).collect()
 }
 
-/// The rows with the values of the secrets that are declared at the time `at`, and notes that they were set.
-fn values(
+/// The rows with the values of secrets among `own`, and notes that they were set. New ones are declared at the time `at`.
+pub(super) fn secret_rows(
     deps: &Deps,
-    declaration: &Declaration,
+    (own, values): (&[Declared], &[(Name, Secret<String>)]),
     at: UnixMs,
     identity: &Identity,
 ) -> Result<Vec<Change>, Problem> {
     let mut rows = Vec::new();
-    for (name, value) in &declaration.values {
+    for (name, value) in values {
         let is_it = |it: &&Declared| it.kind == Kind::Secret && it.name == *name;
-        let Some(secret) = declaration.own.iter().find(is_it) else { continue };
-        let row = deps.notify.first_secret(secret, at, value, &identity.actor);
+        let Some(secret) = own.iter().find(is_it) else { continue };
+        let created = deps.whole().get(Kind::Secret, name.as_str()).map_or(at, |it| it.created);
+        let row = deps.notify.first_secret(secret, created, value, &identity.actor);
         rows.push(row.map_err(|error| match error {
             SecretError::Length => {
                 let path = format!("secret/{name}/value");

@@ -1,30 +1,36 @@
 //! `GET /api/v1/monitors/{id}/checks`: the alerting rules that watch a monitor, with their thresholds.
 
+use futures_util::{StreamExt as _, stream};
+use http::HeaderMap;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_access::Policy;
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, Resource,
     cluster::DeclaredState,
     label::Labels,
+    language::Language,
     matcher::{Matcher, Op},
     monitor::{self, IDENTITY, Monitor},
     spec::{RoleName, Rule, RuleGroup},
 };
 use watchkeep_observe::prometheus::{self, QueryRequest};
+use watchkeep_pack::{CheckText, PACK, Pack, Packs};
 use watchkeep_render::thresholds::{AlertRule, Override, Thresholds};
-use watchkeep_scope::Projects;
+use watchkeep_scope::{Projects, promql};
 use watchkeep_web::{
     deps::Deps,
     error::Problem,
     extract::{Path, ScopedDeps},
+    language,
     router::GuardedRouter,
     routes,
 };
 
 const TIMEOUT: Duration = Duration::from_secs(5);
-/// The label of objects that a pack declared.
-const PACK: &str = "pack";
+const CONCURRENT_QUERIES: usize = 4;
+const MAX_VALUES: usize = 200;
 const MACHINE_PACK: &str = "node";
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
@@ -55,6 +61,33 @@ pub(crate) struct MonitorCheck {
     never: bool,
     /// The thresholds that apply, in the order in which they are tried.
     thresholds: Vec<CheckThreshold>,
+    /// How it reads, if it is a pack's rule and still measures the same.
+    wording: Option<CheckWording>,
+    /// What its number is compared with now, the nearest to firing first; at most 200.
+    current: Vec<CheckValue>,
+    #[serde(skip)]
+    query: Option<(String, Option<CheckText>)>,
+}
+
+/// A check in the terms of people. They see `offset + scale * number`, followed by `suffix`.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct CheckWording {
+    /// `{}` stands for the number; without it, the number is not for people.
+    text: String,
+    offset: f64,
+    scale: f64,
+    suffix: &'static str,
+    /// The label that names a part of the monitor.
+    part: Option<String>,
+}
+
+/// One series of a check.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct CheckValue {
+    /// The value of the label `part`.
+    part: Option<String>,
+    /// In the terms of the rule's number.
+    value: f64,
 }
 
 /// A threshold that applies to a monitor, or to a part of it.
@@ -78,6 +111,7 @@ struct CheckThreshold {
     responses((status = 200, description = "By group, in the order of the rules", body = Vec<MonitorCheck>)))]
 async fn monitor_checks(
     ScopedDeps(deps): ScopedDeps,
+    headers: HeaderMap,
     Path(id): Path<String>,
 ) -> Result<axum::Json<Vec<MonitorCheck>>, Problem> {
     let state = deps.whole();
@@ -91,7 +125,34 @@ async fn monitor_checks(
     };
     let metrics = metrics(&deps, &monitor).await;
     let seen = deps.seen.clone();
-    blocking(move || axum::Json(checks(&state, &monitor, &metrics, &seen))).await
+    let language = language::of_answer(&headers);
+    let mut checks =
+        blocking(move || checks(&state, &monitor, &metrics, (&seen, language))).await?;
+    let reads = checks.iter_mut().map(|check| check.read_values(&deps));
+    stream::iter(reads.collect::<Vec<_>>()).buffer_unordered(CONCURRENT_QUERIES).count().await;
+    Ok(axum::Json(checks))
+}
+
+#[derive(Deserialize)]
+struct Vector {
+    result: Vec<Sample>,
+}
+
+#[derive(Deserialize)]
+struct Sample {
+    metric: Labels,
+    value: (f64, String),
+}
+
+/// Empty if Prometheus does not respond.
+async fn query(deps: &Deps, expression: &str) -> Vec<Sample> {
+    let request = QueryRequest::post("/api/v1/query", &[("query", expression)]);
+    let response = prometheus::first::<Vector>(&deps.replicas(), &request, TIMEOUT).await;
+    response
+        .into_iter()
+        .filter_map(|(_, response)| response.data)
+        .flat_map(|it| it.result)
+        .collect()
 }
 
 async fn blocking<T: Send + 'static>(
@@ -102,21 +163,11 @@ async fn blocking<T: Send + 'static>(
 
 /// The metrics that a monitor had in the last hour. Without Prometheus only `up` is known.
 async fn metrics(deps: &Deps, monitor: &Monitor) -> BTreeSet<String> {
-    #[derive(Deserialize)]
-    struct Vector {
-        result: Vec<Sample>,
-    }
-    #[derive(Deserialize)]
-    struct Sample {
-        metric: Labels,
-    }
     let matchers =
         IDENTITY.map(|name| Matcher::new(name, Op::Equal, monitor.label(name)).to_string());
-    let query = format!("group by (__name__) (last_over_time({{{}}}[1h]))", matchers.join(","));
-    let request = QueryRequest::post("/api/v1/query", &[("query", &query)]);
-    let response = prometheus::first::<Vector>(&deps.replicas(), &request, TIMEOUT).await;
-    let samples =
-        response.into_iter().filter_map(|(_, response)| response.data).flat_map(|it| it.result);
+    let expression =
+        format!("group by (__name__) (last_over_time({{{}}}[1h]))", matchers.join(","));
+    let samples = query(deps, &expression).await.into_iter();
     let names = samples.filter_map(|mut sample| sample.metric.remove("__name__"));
     names.chain(["up".to_owned()]).collect()
 }
@@ -125,9 +176,9 @@ fn checks(
     state: &DeclaredState,
     monitor: &Monitor,
     metrics: &BTreeSet<String>,
-    seen: &Projects,
+    (seen, language): (&Projects, Language),
 ) -> Vec<MonitorCheck> {
-    let thresholds = Thresholds::of(state);
+    let (thresholds, packs) = (Thresholds::cached(state), Packs::of(state));
     let source = state.get(monitor.source.kind, monitor.source.name.as_str());
     let pack = source.and_then(|it| it.labels.get(PACK)).map(String::as_str);
     let pack = pack.or(monitor.is_machine().then_some(MACHINE_PACK));
@@ -142,6 +193,10 @@ fn checks(
                 let mut check = MonitorCheck::new(object, &group, rule, &parsed);
                 check.for_ = thresholds.delay(&parsed, monitor).map(str::to_owned).or(check.for_);
                 check.add(thresholds.of_monitor(&parsed, monitor), seen);
+                let owner = object.labels.get(PACK).and_then(|name| packs.get(name));
+                let text = owner.and_then(|pack| check_text(pack, rule, &parsed));
+                check.wording = text.map(|it| CheckWording::new(it, language));
+                check.query = parsed.series_of(monitor).map(|series| (series, text.cloned()));
                 checks.push(check);
             }
         }
@@ -149,7 +204,41 @@ fn checks(
     checks
 }
 
+/// The pack's sentence would be false for a rule that has been changed to measure something else.
+fn check_text<'p>(pack: &'p Pack, rule: &Rule, parsed: &AlertRule) -> Option<&'p CheckText> {
+    let name = rule.alert.as_deref()?;
+    let groups = pack.alerts(Language::En).ok()?;
+    let mut rules = groups.iter().filter_map(|group| group.spec["rules"].as_array()).flatten();
+    let original =
+        AlertRule::of_expression(rules.find(|it| it["alert"] == name)?["expr"].as_str()?)?;
+    pack.checks.get(name).filter(|_| original.measures_like(parsed))
+}
+
+impl CheckWording {
+    fn new(text: &CheckText, language: Language) -> Self {
+        let (offset, scale) = text.offset_and_scale();
+        let (suffix, part) = (text.suffix(language), text.part.clone());
+        Self { text: text.text.of(language).to_owned(), offset, scale, suffix, part }
+    }
+}
+
 impl MonitorCheck {
+    async fn read_values(&mut self, deps: &Deps) {
+        let Some((series, text)) = self.query.take() else { return };
+        // A rule for all projects may join series that the client must not read.
+        let Ok(series) = promql::confine(&series, &deps.seen) else { return };
+        let part = text.as_ref().and_then(|it| it.part.as_ref());
+        let value = |mut sample: Sample| {
+            let value = sample.value.1.parse().ok().filter(|it: &f64| it.is_finite())?;
+            let value = text.as_ref().map_or(value, |it| it.comparable(value, now()));
+            Some(CheckValue { part: part.and_then(|label| sample.metric.remove(label)), value })
+        };
+        self.current = query(deps, &series).await.into_iter().filter_map(value).collect();
+        let sign = if self.op.is_some_and(|op| op.starts_with('<')) { 1.0 } else { -1.0 };
+        self.current.sort_by(|a, b| (sign * a.value).total_cmp(&(sign * b.value)));
+        self.current.truncate(MAX_VALUES);
+    }
+
     fn new(object: &Resource, group: &RuleGroup, rule: &Rule, parsed: &AlertRule) -> Self {
         let comparison = parsed.comparison();
         let severity = rule.labels.get("severity").or_else(|| group.labels.get("severity"));
@@ -164,6 +253,9 @@ impl MonitorCheck {
             value: comparison.map(|it| it.value),
             never: false,
             thresholds: Vec::new(),
+            wording: None,
+            current: Vec::new(),
+            query: None,
         }
     }
 

@@ -1,6 +1,7 @@
 //! `POST /api/v1/rules/preview`: what a rule would have done in the last hours or days.
 
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 use watchkeep_access::Policy;
 use watchkeep_admission::{self as admission, Code};
 use watchkeep_base::clock::now;
@@ -9,14 +10,14 @@ use watchkeep_model::{
     label::Labels,
     monitor,
     promql::may_be_newer,
-    spec::{RoleName, Threshold},
+    spec::{RoleName, RuleGroup, Threshold},
 };
 use watchkeep_observe::{
     preview::{self, Firing, GridSeries, Preview, PreviewError, Timing, Warning},
     prometheus::QueryError,
 };
 use watchkeep_protocol::problem::ProblemItem;
-use watchkeep_render::thresholds::{AlertRule, Override};
+use watchkeep_render::thresholds::{AlertRule, Override, Thresholds};
 use watchkeep_scope::promql;
 use watchkeep_web::{
     deps::Deps,
@@ -41,6 +42,12 @@ pub(crate) struct PreviewRequest {
     /// Looks only at the series that this threshold selects, and compares them with its value.
     #[serde(default)]
     threshold: Option<PreviewOverride>,
+    /// Name of the alert, whose thresholds then apply.
+    #[serde(default)]
+    alert: Option<String>,
+    /// Its severity, which thresholds may select by.
+    #[serde(default)]
+    severity: Option<String>,
     /// Prometheus duration.
     #[serde(default, rename = "for")]
     for_: Option<String>,
@@ -171,8 +178,11 @@ async fn preview_rule(
         !deps.admission.newer_promql(&deps.whole(), strange).await.is_empty()
     };
     let threshold = request.threshold.take();
+    let with_exceptions = with_exceptions(&deps, &request).filter(|_| threshold.is_none());
     let mut query = parse(request, !is_newer)?;
-    if let Some(threshold) = threshold {
+    if let Some(expr) = with_exceptions {
+        query.expr = expr;
+    } else if let Some(threshold) = threshold {
         query.expr = with_threshold(&deps, &query.expr, threshold)?;
     }
     query.expr = promql::confine(&query.expr, &deps.seen).map_err(|fault| {
@@ -181,6 +191,18 @@ async fn preview_rule(
     let now_s = i64::try_from(now().0 / 1000).unwrap_or(i64::MAX);
     let preview = preview::preview(&deps.replicas(), &query, now_s).await.map_err(problem)?;
     Ok(axum::Json(preview.into()))
+}
+
+/// The expression as Prometheus runs it, with the thresholds that the client may see.
+fn with_exceptions(deps: &Deps, request: &PreviewRequest) -> Option<String> {
+    let (alert, state) = (request.alert.as_ref()?, deps.state());
+    admission::check_promql(&request.expr).ok()?;
+    let labels: Labels =
+        request.severity.iter().map(|it| ("severity".to_owned(), it.clone())).collect();
+    let rule = json!({"alert": alert, "expr": request.expr, "labels": labels});
+    let group = json!({"project": request.project.clone().unwrap_or_default(), "rules": [rule]});
+    let group: RuleGroup = serde_json::from_value(group).ok()?;
+    Thresholds::cached(&state).applied_to(&AlertRule::new(&state, &group, group.rules.first()?)?)
 }
 
 fn with_threshold(deps: &Deps, expr: &str, threshold: PreviewOverride) -> Result<String, Problem> {

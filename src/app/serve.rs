@@ -41,6 +41,7 @@ use watchkeep_base::shutdown::Shutdown;
 use watchkeep_bundle::{Item, Trust};
 use watchkeep_discovery::{Finder, Puller};
 use watchkeep_garage as garage;
+use watchkeep_health::describe::AlertDescriber;
 use watchkeep_health::{Replicas, daily::Summaries, unnotified};
 use watchkeep_history::replicas::{LocalBlocks, ReplicaBlocks};
 use watchkeep_membership::{Patience, keeper::Keeper, level::Raiser, relocation};
@@ -245,6 +246,8 @@ impl Node {
         tasks.spawn(silences.run(self.shutdown.clone()));
         let cluster: Arc<dyn Cluster> = Arc::new(view.clone());
         let series = Replicas { cluster: cluster.clone(), me: self.me.id };
+        let describer = AlertDescriber { store: self.store.clone(), replicas: series.clone() };
+        self.notify.describer.set(Box::new(describer));
         self.notify.graphs.ask(Arc::new(series));
         let (store, rounds) = (self.store.clone(), self.notify.rounds());
         let metadata = observer::start(cluster, self.me.id, store, rounds, tasks, &self.shutdown);

@@ -139,7 +139,12 @@ pub(super) fn summary(alert: &AlertView) -> Option<&str> {
 }
 
 pub(super) fn place(alert: &AlertView) -> Option<&str> {
-    monitor::place(&alert.labels)
+    alert
+        .ours
+        .monitor
+        .as_ref()
+        .map(|it| it.title.as_str())
+        .or_else(|| monitor::place(&alert.labels))
 }
 
 /// The same without a port.

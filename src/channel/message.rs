@@ -106,6 +106,12 @@ pub struct AlertView {
 /// Part of [`AlertView`]: where it leads, and who has it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct AlertExtras {
+    /// The monitor that it is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub monitor: Option<AlertMonitor>,
+    /// Its condition with the threshold that applies: `Disk more than 70% full`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub check: Option<String>,
     /// Why it has ended; only of an alert that has.
     #[serde(rename = "endReason", skip_serializing_if = "Option::is_none")]
     pub end_reason: Option<EndReason>,
@@ -136,6 +142,14 @@ pub struct AlertExtras {
     /// What the receiver's template says of it, for people.
     #[serde(skip)]
     pub text: Option<String>,
+}
+
+/// Part of [`AlertExtras`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct AlertMonitor {
+    pub id: String,
+    /// What people call it.
+    pub title: String,
 }
 
 impl AlertView {

@@ -273,7 +273,8 @@ fn in_full_of(entry: &Entry<'_>, language: Language, mut room: Budget) -> Messag
         let lines = room.script.cut_lines(own, room.left, LINE);
         lines.lines().map(|line| line.trim().to_owned()).collect()
     } else {
-        let value = measured(alert, language).filter(|_| entry.has_details).unwrap_or_default();
+        let value = alert.ours.check.clone().or_else(|| measured(alert, language));
+        let value = value.filter(|_| entry.has_details).unwrap_or_default();
         let description = if entry.has_details { text("description") } else { "" };
         let labels = labels(alert, language);
         [(entry.summary.as_str(), 3), (value.as_str(), 3), (description, 2), (labels.as_str(), 1)]

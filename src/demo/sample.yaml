@@ -65,7 +65,7 @@ spec:
       expr: up{job="node"} == 0
       for: 30s
       labels: {severity: critical}
-      annotations: {summary: "{{ $labels.instance }} does not answer"}
+      annotations: {summary: "{{ $labels.instance }} is down"}
 ---
 kind: rule-group
 name: web-shop-demo

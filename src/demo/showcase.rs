@@ -69,7 +69,11 @@ impl Demo {
             api.post(&format!("/api/v1/packs/{pack}/services"), &json!({})).await?;
         }
         let values = json!({"targets": [self.website()], "project": WEBSITE_PROJECT});
-        api.post("/api/v1/packs/http/services", &json!({"name": "shop", "values": values})).await?;
+        api.post(
+            "/api/v1/packs/http/services",
+            &json!({"name": "shop", "title": "Shop front page", "values": values}),
+        )
+        .await?;
         Ok(())
     }
 

@@ -41,6 +41,16 @@ pub fn correct(
         end.is_none_or(|end| UnixMs::parse(&alert.starts_at).is_ok_and(|start| start > end.at))
     });
 
+    // After a restart, Prometheus and Alertmanager know a later start.
+    for alert in alerts.iter_mut() {
+        let firing = id(alert).and_then(|id| table.get(&id)).filter(|it| it.state == State::Firing);
+        if let Some(firing) =
+            firing.filter(|it| UnixMs::parse(&alert.starts_at).is_ok_and(|at| it.since < at))
+        {
+            alert.starts_at = firing.since.to_string();
+        }
+    }
+
     let windows = LazyCell::new(|| OpenWindows::at(state, now));
     let tree = LazyCell::new(|| routing::tree(state).ok());
     let matching = LazyCell::new(|| Matching::of(tree.as_ref()?).ok());

@@ -14,11 +14,13 @@
 //! what they may see: `web` does, and makes its answers of these types.
 
 pub mod alert;
+pub mod alert_text;
 pub mod alertmanagers;
 pub mod count;
 pub mod counts;
 pub mod daily;
 pub mod declared;
+pub mod describe;
 pub mod failing_rules;
 pub mod firings;
 pub mod monitor;

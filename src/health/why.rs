@@ -291,7 +291,8 @@ fn cause(known: &Evidence<'_>, since: UnixMs, routes: &[MatchedRoute<'_>]) -> St
         // An Alertmanager that has missed the end before this firing reports it only with its next repeat.
         ms(&route.timing.group_wait) + 2 * ms(&route.timing.group_interval) + SKEW_MS
     };
-    let wait_ms = routes.iter().map(wait_ms).max().unwrap_or_default();
+    let wait_ms = routes.iter().map(wait_ms).max().unwrap_or_default()
+        + dependency::start_delay_ms(known.state);
     let before = UnixMs(known.at.0.saturating_sub(wait_ms));
     let is_recent = known.ended.unwrap_or(known.now).since(since) <= wait_ms
         || routing::is_silenced(known.state, known.labels, before)

@@ -3,8 +3,9 @@
 use crate::{
     Kind, Name,
     cluster::DeclaredState,
+    duration::duration_ms,
     monitor::{self, Monitor, Monitors},
-    spec::Dependency,
+    spec::{Dependency, Settings},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -17,6 +18,19 @@ pub const ALERT: &str = "DependencyDown";
 /// Label of that alert with the parent's id.
 pub const PARENT_LABEL: &str = "parent_monitor";
 const PING_JOB: &str = "blackbox-icmp";
+/// Prometheus sends a firing alert again with the first evaluation after at most this time.
+const RESEND_MS: u64 = 60_000;
+
+/// How long an Alertmanager that has started waits for the alerts of parents; 0 without dependencies.
+#[must_use]
+pub fn start_delay_ms(state: &DeclaredState) -> u64 {
+    if state.of(Kind::Dependency).next().is_none() {
+        return 0;
+    }
+    let settings = state.of(Kind::Settings).find_map(|it| it.spec_as::<Settings>().ok());
+    let interval = duration_ms(&settings.unwrap_or_default().prometheus.evaluation_interval);
+    RESEND_MS + interval.unwrap_or(0).min(RESEND_MS) + 5_000
+}
 
 /// The monitor that decides whether the parent is down. Of several with its name or address, a ping says most
 /// about the way through it. A name that several projects use is no parent.

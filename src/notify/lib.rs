@@ -35,7 +35,7 @@ pub use secret::Secrets;
 pub use sending::{push::Pushes, schedule::Tuning, test_send::TestSender};
 
 use bytes::Bytes;
-use content::graph::Graphs;
+use content::{describe::Describer, graph::Graphs};
 use episodes::firings::Firings;
 use futures_util::future::BoxFuture;
 use heartbeat::{Heartbeat, replicas::OwnReplica};
@@ -62,6 +62,7 @@ pub struct Notify {
     pub secrets: Secrets,
     /// Draws the pictures of messages, once it knows whom to ask for series.
     pub graphs: Arc<Graphs>,
+    pub describer: Describer,
     /// Takes messages of programs.
     pub pushes: Pushes,
     own_replica: Arc<OwnReplica>,

@@ -1,5 +1,6 @@
 //! How the parts of the notifier come together.
 
+use crate::content::describe::Describer;
 use crate::{
     Notify,
     cluster::Cluster,
@@ -42,6 +43,7 @@ struct Common {
     secrets: SecretValue,
     metrics: Arc<Metrics>,
     graphs: Arc<Graphs>,
+    describer: Describer,
     firings: Firings,
     replicas: LocalReplicas,
     spool: Arc<Spool>,
@@ -90,6 +92,7 @@ impl Notify {
             secrets: secrets.source(),
             metrics: Arc::default(),
             graphs: Arc::new(Graphs::new(tuning.picture)),
+            describer: Describer::default(),
             firings: Firings::default(),
             replicas: LocalReplicas::default(),
             spool,
@@ -109,6 +112,7 @@ impl Notify {
             trials: TestSender::new(cluster.clone(), common.channels),
             secrets,
             graphs: common.graphs,
+            describer: common.describer,
             pushes: Pushes::new(cluster, common.metrics.clone()),
             metrics: common.metrics,
             own_replica: Arc::new(OwnReplica { replicas: own_replica, local: common.replicas }),
@@ -193,6 +197,7 @@ impl Common {
                 tuning: self.tuning.clone(),
                 signer: signer.clone(),
                 graphs: self.graphs.clone(),
+                describer: self.describer.clone(),
                 leading,
             };
             self.tasks.spawn(sender.run(shutdown.clone()));

@@ -1,7 +1,8 @@
 //! What is wrong with a pack as a whole. Whether the objects that it declares are valid is for admission to say.
 
 use super::{
-    FieldError, FieldKind, FormValues, InputValue, Pack, Packs, Template, declare::NAME, fill::WHEN,
+    FieldError, FieldKind, FormValues, InputValue, Pack, Packs, Template, Unit, declare::NAME,
+    fill::WHEN,
 };
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,6 +36,7 @@ impl Pack {
         self.check_kinds(&mut problems);
         self.check_fields(&mut problems);
         self.check_monitor(&mut problems);
+        self.check_sentences(&mut problems);
         self.check_job(others, &mut problems);
         if ![&self.manual.en, &self.manual.zh].iter().all(|page| page.starts_with("# ")) {
             problems.push(("manual".into(), "must begin with a title: `# …`".into()));
@@ -148,9 +150,7 @@ impl Pack {
     /// The names go into queries.
     fn check_monitor(&self, problems: &mut Problems) {
         let monitor = &self.monitor;
-        let mut rules =
-            self.templates().filter_map(|(_, it)| it.spec["rules"].as_array()).flatten();
-        let rule = rules.find(|rule| rule["alert"] == *monitor.alert);
+        let rule = self.rules().find(|rule| rule["alert"] == *monitor.alert);
         let reads =
             |metric: &str| self.templates().any(|(_, it)| it.spec.to_string().contains(metric));
         let mut add = |field: &str, message: &str| {
@@ -167,6 +167,28 @@ impl Pack {
         if monitor.program_label.as_ref().is_some_and(|label| !is_label_name(label)) {
             add("program_label", "must be the name of a label");
         }
+    }
+
+    fn check_sentences(&self, problems: &mut Problems) {
+        for (alert, check) in &self.checks {
+            let message = if !self.rules().any(|rule| rule["alert"] == *alert) {
+                "must be an alert of this pack"
+            } else if check.text.en.matches("{}").count() > 1 {
+                "may have the number `{}` only once"
+            } else if check.inverted && !matches!(check.unit, Unit::Percent | Unit::Ratio) {
+                "`inverted` needs the unit `percent` or `ratio`"
+            } else if check.part.as_ref().is_some_and(|label| !is_label_name(label)) {
+                "`part` must be the name of a label"
+            } else {
+                continue;
+            };
+            problems.push((format!("checks/{alert}"), message.to_owned()));
+        }
+    }
+
+    /// The rules of its templates, with texts in both languages.
+    pub fn rules(&self) -> impl Iterator<Item = &Value> {
+        self.templates().filter_map(|(_, it)| it.spec["rules"].as_array()).flatten()
     }
 
     /// A monitor's pack is known by its job.
@@ -190,7 +212,7 @@ fn placeholders(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Adds the fields whose values a template takes, and those that it is conditional on.
-fn references<'t>(
+pub(super) fn references<'t>(
     value: &'t Value,
     values: &mut BTreeSet<&'t str>,
     conditions: &mut BTreeSet<&'t str>,

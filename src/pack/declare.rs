@@ -1,13 +1,13 @@
 //! A form that is filled in → the objects that monitor what it is about.
 
 use super::{
-    FormValues, Pack, Template,
+    FormValues, MONITOR_KINDS, Pack, Template,
     fill::{fill, fill_secret, fill_text},
 };
 use serde_json::{Map, Value};
 use watchkeep_base::redact::Secret;
 use watchkeep_model::{
-    Kind, Name, label::Labels, language::Language, name::NameError, resource::Declared,
+    Kind, Name, label::Labels, language::Language, monitor, name::NameError, resource::Declared,
 };
 
 /// Label of all objects that a pack declared: its name.
@@ -30,6 +30,26 @@ pub struct Declaration {
     pub values: Vec<(Name, Secret<String>)>,
 }
 
+impl Declaration {
+    /// Gives its monitors a title.
+    pub fn set_title(&mut self, title: &str) {
+        self.own.iter_mut().for_each(|it| set_title(it, title));
+    }
+}
+
+/// Without a title, a monitor is shown by the name that was chosen for it, which needs no feature level.
+pub(super) fn set_title(object: &mut Declared, title: &str) {
+    let Some(spec) = object.spec.as_object_mut().filter(|_| MONITOR_KINDS.contains(&object.kind))
+    else {
+        return;
+    };
+    if title.is_empty() || monitor::chosen_name(&object.labels) == Some(title) {
+        spec.remove("title");
+    } else {
+        spec.insert("title".to_owned(), title.into());
+    }
+}
+
 impl Pack {
     /// What a service is called that nobody gave a name: after the pack and the place that it is at.
     #[must_use]
@@ -40,6 +60,14 @@ impl Pack {
             .and_then(|field| answers.text(&field.name))
             .map_or_else(|| self.name.to_string(), plain);
         place.map_or_else(|| what.clone(), |place| format!("{what}-{place}"))
+    }
+
+    /// An id for a service that people call `title`: its Latin letters and digits, or else the usual name.
+    #[must_use]
+    pub fn derived_name(&self, title: &str, answers: &FormValues) -> String {
+        let words = title.split(|c: char| !c.is_ascii_alphanumeric()).filter(|it| !it.is_empty());
+        let name = plain(&words.collect::<Vec<_>>().join("-"));
+        if name.is_empty() { self.usual_name(answers) } else { name }
     }
 
     /// The objects for a service of this name. Texts for people are in one language.

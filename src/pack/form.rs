@@ -1,7 +1,7 @@
 //! What is asked before something is monitored, and what was answered.
 
 use super::Pack;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 use watchkeep_base::redact::Secret;
@@ -96,7 +96,7 @@ impl FieldKind {
 }
 
 /// What somebody fills in.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum InputValue {
     /// A text; for a field with several, they are separated by commas or spaces.
@@ -106,6 +106,14 @@ pub enum InputValue {
 }
 
 impl InputValue {
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        match self {
+            Self::One(text) => text.trim().is_empty(),
+            Self::Many(texts) => texts.is_empty(),
+        }
+    }
+
     fn texts(self) -> Vec<String> {
         let texts = match self {
             Self::One(text) => {
@@ -265,9 +273,19 @@ impl Pack {
     /// Everything that is missing, unknown or of another kind.
     pub fn answers(
         &self,
+        values: BTreeMap<String, InputValue>,
+        secrets: BTreeMap<String, Secret<String>>,
+    ) -> Result<FormValues, Vec<FieldError>> {
+        let (answers, wrong) = self.read_form(values, secrets);
+        if wrong.is_empty() { Ok(answers) } else { Err(wrong) }
+    }
+
+    /// The valid fields, and what is wrong with the others.
+    pub(super) fn read_form(
+        &self,
         mut values: BTreeMap<String, InputValue>,
         mut secrets: BTreeMap<String, Secret<String>>,
-    ) -> Result<FormValues, Vec<FieldError>> {
+    ) -> (FormValues, Vec<FieldError>) {
         let mut answers = FormValues::default();
         let mut wrong = Vec::new();
         for field in &self.fields {
@@ -306,7 +324,7 @@ impl Pack {
             field: field.chars().take(80).collect(),
             message: message.clone(),
         }));
-        if wrong.is_empty() { Ok(answers) } else { Err(wrong) }
+        (answers, wrong)
     }
 }
 

@@ -5,6 +5,7 @@
 //! ```text
 //! form ─► Answers ─► declare ─► objects of this service (exporter, secret, target …)   labels pack, service
 //!                            └► objects that all services of the pack share (rules …)   label  pack
+//! objects of a service ─► recover ─► its form ─► edit ─► the objects, merged with what people changed in them
 //! what listens on a host ─► found ─► packs that could monitor it, and what of their forms is known
 //! ```
 //!
@@ -19,8 +20,10 @@
 mod alerts;
 pub mod built_in;
 mod check;
+mod check_text;
 mod coverage;
 mod declare;
+mod edit;
 mod fill;
 mod find;
 mod form;
@@ -29,23 +32,31 @@ mod merge;
 mod monitor;
 mod outage;
 mod packs;
+mod pattern;
+mod recover;
+mod translation;
 mod update;
 mod upgrade;
 
 pub use alerts::{ENDPOINT, MONITOR_KINDS};
+pub use check_text::{CheckText, Unit};
 pub use coverage::Coverage;
 pub use declare::{Declaration, PACK, SERVICE};
+pub use edit::{Edit, FormChange};
 pub use find::{DetectedService, Product, found, is_packaged};
 pub use form::{Field, FieldError, FieldKind, FormValues, InputValue};
 pub use monitor::{MonitorSpec, MonitorType};
 pub use outage::{MonitorSeries, Outage, PROBE_SUCCESS};
 pub use packs::Packs;
+pub use recover::StoredForm;
+pub use translation::Translations;
 pub use update::Update;
 pub use upgrade::Upgrade;
 
 use find::Finds;
 use serde::Deserialize;
 use serde_json::Value;
+use std::collections::BTreeMap;
 use watchkeep_model::{Kind, Name, language::Text};
 
 /// Everything to monitor one kind of thing.
@@ -75,6 +86,9 @@ pub struct Pack {
     /// Objects that its services share, as they are.
     #[serde(default)]
     shared: Vec<Template>,
+    /// How its alerting rules read on a monitor's page, by the name of the alert.
+    #[serde(default)]
+    pub checks: BTreeMap<String, CheckText>,
     /// What clusters get that declared the pack with an earlier release.
     #[serde(default)]
     pub updates: Vec<Update>,

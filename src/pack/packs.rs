@@ -1,8 +1,8 @@
 //! The packs of one cluster.
 
-use super::{MonitorType, Pack, built_in};
+use super::{MonitorType, Pack, Translations, built_in};
 use std::sync::Arc;
-use watchkeep_model::{Kind, cluster::DeclaredState, monitor::MACHINE_JOBS};
+use watchkeep_model::{Kind, cluster::DeclaredState, language::Text, monitor::MACHINE_JOBS};
 
 /// The built-in packs and the declared ones. A declared one replaces the built-in one of its name.
 #[derive(Debug, Clone)]
@@ -42,6 +42,19 @@ impl Packs {
     #[must_use]
     pub fn get(&self, name: &str) -> Option<&Arc<Pack>> {
         self.iter().find(|pack| pack.name.as_str() == name)
+    }
+
+    /// The texts of all their alerts.
+    #[must_use]
+    pub fn translations(&self) -> Translations {
+        let mut translations = Translations::default();
+        for rule in self.iter().flat_map(|pack| pack.rules()) {
+            let texts = rule["annotations"].as_object().into_iter().flatten();
+            for text in texts.filter_map(|(_, text)| Text::try_from(text.clone()).ok()) {
+                translations.add(rule["alert"].as_str().unwrap_or_default(), &text);
+            }
+        }
+        translations
     }
 
     /// The pack whose series have this `job`.

@@ -1,12 +1,9 @@
 //! Brings the objects that one version of a pack made to another version, and keeps what people have changed.
 //!
-//! A service's form is not stored, since people edit its objects afterwards. Its values are read back from the
-//! places where the old templates have them; both versions are then filled in with these, and merged.
+//! Both versions are filled in with the form that is recovered from the objects, and merged.
 
 use super::{
-    FieldKind, FormValues, PACK, Pack, SERVICE,
-    declare::NAME,
-    fill::WHEN,
+    PACK, Pack, SERVICE,
     merge::{Versions, merge},
 };
 use serde_json::Value;
@@ -66,25 +63,6 @@ impl Pack {
         }
         Ok(upgrade)
     }
-
-    /// The form of a service that this version made, for `target`: fields that are new there have their defaults.
-    fn recovered(&self, target: &Self, service: &str, current: &[&Resource]) -> FormValues {
-        let mut values = FormValues::default();
-        for field in target.fields.iter().filter(|it| self.field(&it.name).is_none()) {
-            values.set_default(field);
-        }
-        for template in &self.own {
-            let name = template.name.replace("${name}", service);
-            let is_it = |it: &&&Resource| it.kind == template.kind && it.name.as_str() == name;
-            let Some(object) = current.iter().find(is_it) else { continue };
-            recover(&template.spec, &object.spec, &mut values);
-            let condition = template.when.as_deref().and_then(|name| self.field(name));
-            if let Some(field) = condition.filter(|it| it.kind == FieldKind::Secret) {
-                values.recover_secret(&field.name);
-            }
-        }
-        values
-    }
 }
 
 impl Upgrade {
@@ -123,31 +101,6 @@ impl Upgrade {
             }
             self.puts.push(Declared { kind: wanted.kind, name: wanted.name, labels, spec });
         }
-    }
-}
-
-/// Reads the values of a template's fields from what it became.
-fn recover(template: &Value, value: &Value, values: &mut FormValues) {
-    match (template, value) {
-        (Value::Object(fields), Value::Object(present)) => {
-            for (name, template) in fields.iter().filter(|(name, _)| *name != WHEN) {
-                present.get(name).into_iter().for_each(|value| recover(template, value, values));
-            }
-        }
-        (Value::Array(items), Value::Array(present)) if items.len() == present.len() => {
-            items.iter().zip(present).for_each(|(item, value)| recover(item, value, values));
-        }
-        (Value::String(template), _) => {
-            let Some((before, rest)) = template.split_once("${") else { return };
-            let Some((field, after)) = rest.split_once('}') else { return };
-            let inner = |text: &str| Some(text.strip_prefix(before)?.strip_suffix(after)?.into());
-            let is_alone = before.is_empty() && after.is_empty();
-            let found = if is_alone { Some(value.clone()) } else { value.as_str().and_then(inner) };
-            if let Some(found) = found.filter(|_| field != NAME) {
-                values.recover(field, &found);
-            }
-        }
-        _ => {}
     }
 }
 

@@ -7,8 +7,7 @@ use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
-    dependency::{ALERT, Graph, PARENT_LABEL, Parent},
-    duration::duration_ms,
+    dependency::{ALERT, Graph, PARENT_LABEL, Parent, start_delay_ms},
     language::Language,
     matcher::{Matcher, Op},
     monitor::{Monitor, matcher_sets},
@@ -20,8 +19,6 @@ const FOR: &str = "1m";
 pub(super) const SEVERITY: &str = "critical";
 /// How long the alert outlasts the outage, so that the monitors behind it can recover.
 const RECOVERY_MINUTES: usize = 3;
-/// Prometheus sends a firing alert again with the first evaluation after this time.
-const RESEND_SECONDS: u64 = 60;
 
 /// The matchers of one inhibition: source and target.
 pub(super) type Inhibition = (Vec<String>, Vec<String>);
@@ -113,7 +110,7 @@ fn is_down(monitor: &Monitor, packs: &Packs) -> String {
 
 fn summary(parent: &Parent<'_>, language: Language) -> String {
     // Annotations are templates, and the name is a user's text.
-    let name = parent.monitor.name.replace('{', r#"{{ "{" }}"#);
+    let name = parent.monitor.title.replace('{', r#"{{ "{" }}"#);
     match (language, parent.affected) {
         (Language::En, 1) => format!("{name} is down; 1 monitor behind it is affected"),
         (Language::En, count) => format!("{name} is down; {count} monitors behind it are affected"),
@@ -152,10 +149,8 @@ pub(super) fn inhibitions(state: &DeclaredState, muted: &BTreeSet<String>) -> Ve
 
 /// Keeps an Alertmanager that has started from notifying until it has received the parents' alerts again.
 pub(super) fn start_delay(context: &Context<'_>, version: (u32, u32)) -> Option<String> {
-    context.state.of(Kind::Dependency).next()?;
-    let interval = duration_ms(&context.settings.prometheus.evaluation_interval)? / 1_000;
-    let seconds = RESEND_SECONDS + interval.min(RESEND_SECONDS) + 5;
-    (version >= (0, 30)).then(|| format!("--dispatch.start-delay={seconds}s"))
+    let seconds = start_delay_ms(context.state) / 1_000;
+    (seconds > 0 && version >= (0, 30)).then(|| format!("--dispatch.start-delay={seconds}s"))
 }
 
 fn texts(matchers: impl IntoIterator<Item = Matcher>) -> Vec<String> {

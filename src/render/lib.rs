@@ -79,7 +79,7 @@ use watchkeep_model::{
 
 /// Label of a project-less series of our own components and the name of their scrape job. No
 /// scrape job may be declared under it.
-pub const OWN_JOB: &str = "watchkeep";
+pub const OWN_JOB: &str = watchkeep_model::monitor::OWN_JOB;
 
 /// The scrape job of hosts with an agent. No declared one can have this name.
 const HOSTS_JOB: &str = "watchkeep:hosts";

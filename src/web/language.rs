@@ -33,7 +33,8 @@ fn chosen(headers: &HeaderMap) -> Option<Language> {
 }
 
 /// The best one of `Accept-Language`; the earlier one of two that are wanted alike.
-fn asked_for(headers: &HeaderMap) -> Option<Language> {
+#[must_use]
+pub fn asked_for(headers: &HeaderMap) -> Option<Language> {
     let text = headers.get(header::ACCEPT_LANGUAGE)?.to_str().ok()?;
     let mut best: Option<(f32, Language)> = None;
     for range in text.split(',') {

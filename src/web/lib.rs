@@ -16,6 +16,7 @@
 pub mod alert_action;
 pub mod apply;
 pub mod auth;
+mod blocked;
 pub mod brand;
 pub mod cache;
 pub mod change;

@@ -12,8 +12,13 @@ mod merge;
 pub use keeper::{Keeper, UNPROVEN_GROUPS, is_delivered};
 
 use serde::Deserialize;
-use std::sync::LazyLock;
-use watchkeep_model::spec::{Rule, RuleGroup};
+use std::{collections::BTreeMap, sync::LazyLock};
+use watchkeep_model::{
+    label::Labels,
+    language::Text,
+    spec::{Rule, RuleGroup},
+};
+use watchkeep_pack::Translations;
 
 /// Name of the group.
 pub const GROUP: &str = "watchkeep";
@@ -22,7 +27,7 @@ pub const ORIGIN: (&str, &str) = ("origin", "watchkeep");
 
 /// Grows with every change of [`RULES`] and every update of a pack: an older release in the cluster takes nothing
 /// back.
-const EDITION: u32 = 11;
+const EDITION: u32 = 12;
 const RULES: &str = include_str!("rules.yml");
 
 /// What became of a rule that came with the product.
@@ -61,6 +66,26 @@ fn shipped() -> &'static RuleGroup {
         RuleGroup { rules, ..merge::nothing() }
     });
     &SHIPPED
+}
+
+/// Adds the texts of the built-in rules, in English and Chinese.
+pub fn add_translations(translations: &mut Translations) {
+    for (alert, text) in texts() {
+        translations.add(alert, &text);
+    }
+}
+
+fn texts() -> Vec<(&'static str, Text)> {
+    let chinese: BTreeMap<String, Labels> =
+        serde_saphyr::from_str(include_str!("texts.zh.yml")).unwrap_or_default();
+    let mut texts = Vec::new();
+    for rule in &shipped().rules {
+        let alert = rule.alert.as_deref().unwrap_or_default();
+        texts.extend(rule.annotations.iter().filter_map(|(name, en)| {
+            Some((alert, Text { en: en.clone(), zh: chinese.get(alert)?.get(name)?.clone() }))
+        }));
+    }
+    texts
 }
 
 /// As much of Prometheus' format as [`RULES`] uses.

@@ -8,22 +8,21 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.node }} does not answer"
+          summary: "Node {{ $labels.node }} is down"
           description: >-
-            The others do its work. Bring it back soon: when most nodes are gone, nothing can be
-            changed any more. A machine that will not return is taken out with
-            `watchkeep members remove {{ $labels.node }}`.
+            The other nodes have taken over. Without a majority of nodes, nothing can be changed. Remove a machine
+            that will not return with `watchkeep members remove {{ $labels.node }}`.
 
       - alert: WatchkeepNoQuorum
         expr: watchkeep_raft_has_quorum{job="watchkeep"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.node }} is without a quorum"
+          summary: "Node {{ $labels.node }} has no quorum"
           description: >-
-            It reaches fewer than half of the other nodes: nothing can be changed from here. Scraping
-            and alerting go on. Look at the other nodes and at the network between them. If most
-            machines are lost for good, `watchkeep recover` makes a new cluster of what is left.
+            It cannot reach a majority of the nodes, so nothing can be changed through it. Scraping and alerting
+            continue. Check the other nodes and the network. If most machines are lost for good, `watchkeep recover`
+            rebuilds the cluster.
 
       - alert: WatchkeepReplicaMissing
         # A node that is down has an alert of its own.
@@ -33,10 +32,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.component }} on node {{ $labels.node }} does not answer"
+          summary: "{{ $labels.component }} on node {{ $labels.node }} is down"
           description: >-
-            The other replicas do its work; there is no spare one until it is back.
-            `watchkeep logs {{ $labels.component }} --node {{ $labels.node }}` says why.
+            The other replicas have taken over, with less redundancy. See `watchkeep logs {{ $labels.component }}
+            --node {{ $labels.node }}`.
 
       - alert: WatchkeepExporterDown
         # Declared exporters, unless HostDown is pending or firing for their host. An inhibition alone would let this
@@ -49,10 +48,9 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.exporter }} on host {{ $labels.instance }} does not answer"
+          summary: "The exporter of {{ $labels.exporter }} on {{ $labels.instance }} is down"
           description: >-
-            Nothing is known of what it watches ({{ $labels.job }}). The page of the host has its last
-            error and the end of its log.
+            There are no metrics from {{ $labels.job }}. The machine's page shows its last error and log lines.
 
       - alert: WatchkeepListHeld
         # All nodes know of it.
@@ -60,10 +58,10 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "A new list leaves out too much: {{ $labels.list }}"
+          summary: "The new list of {{ $labels.list }} removes too many targets"
           description: >-
-            Nothing was changed, and what is monitored stays so. Look at the system that the list comes
-            from. If it is right, let it pass: `watchkeep status` says how.
+            The list was not applied. Check the system that it comes from. If the list is right, `watchkeep status`
+            says how to accept it.
 
       - alert: WatchkeepRulesFailing
         # All nodes know of it. The series name the group's project in labels of their own, since they would otherwise
@@ -83,8 +81,7 @@ groups:
         annotations:
           summary: "A rule of group {{ $labels.rule_group }} fails to evaluate"
           description: >-
-            That rule raises no alerts, whatever happens. `watchkeep status` and the page Rules show which
-            rule it is, and the error.
+            That rule cannot raise alerts. `watchkeep status` and the Rules page show the rule and the error.
 
       - alert: WatchkeepBackupOverdue
         # All nodes know of it; one that is cut off knows less.
@@ -94,8 +91,8 @@ groups:
         annotations:
           summary: "The scheduled backup is {{ $value | humanizeDuration }} overdue"
           description: >-
-            What has changed since the last one would be lost with the cluster. `watchkeep snapshot list`
-            shows the last backup and why the next one failed.
+            Changes since the last backup would be lost with the cluster. `watchkeep snapshot list` shows the last
+            backup and why the next one failed.
 
       - alert: WatchkeepDiskFilling
         # Less than a tenth is left, or less than a quarter that lasts no 4 hours at this rate.
@@ -112,8 +109,8 @@ groups:
         annotations:
           summary: "The disk of node {{ $labels.node }} has {{ $value | humanizePercentage }} left"
           description: >-
-            It is the disk with the data directory. A node whose disk is full stops. Make room, or
-            keep metrics for a shorter time (`retention_time` in the settings).
+            This is the disk of the data directory. A node stops when it is full. Free some space, or keep metrics
+            for a shorter time (`retention_time` in the settings).
 
       - alert: WatchkeepCertificateEnding
         # Those that Watchkeep makes are renewed 30 days before their end.
@@ -122,13 +119,10 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: >-
-            The {{ $labels.certificate }} certificate of node {{ $labels.node }} ends in
-            {{ $value | humanizeDuration }}
+          summary: "The {{ $labels.certificate }} certificate of node {{ $labels.node }} expires in {{ $value | humanizeDuration }}"
           description: >-
-            `public` is the certificate of the portal: one of your own must be replaced in time, and
-            the node restarted. All others renew themselves: `watchkeep logs watchkeep` says why this
-            one did not.
+            `public` is the portal's certificate: if it is your own, replace it and restart the node. All others are
+            renewed automatically; `watchkeep logs watchkeep` shows why this one was not.
 
       - alert: WatchkeepNotificationsFailing
         # Other failures have had their own notice, and this alert would ring the failing channel again.
@@ -137,8 +131,8 @@ groups:
         annotations:
           summary: "Notifications could not be delivered"
           description: >-
-            Within the last 15 minutes at least one was given up, and no notice of that could be sent.
-            `watchkeep receipts` and the page Notifications say which, over which channel and why.
+            At least one failed for good in the last 15 minutes, and the failure could not be reported. `watchkeep
+            receipts` and the Notifications page show the channel and the reason.
 
       - alert: WatchkeepNotificationsLate
         expr: >-
@@ -148,8 +142,8 @@ groups:
         annotations:
           summary: "A notification has been waiting for {{ $value | humanizeDuration }}"
           description: >-
-            Its channel does not answer or takes no more for now; it is tried again. The page
-            Notifications says which channel it is.
+            Its channel is unreachable or rate limited, and is being retried. The Notifications page shows the
+            channel.
 
       - alert: WatchkeepRemoteStorageBehind
         # Where nothing waits, nothing is late.
@@ -159,10 +153,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Remote storage {{ $labels.remote_name }} does not keep up with node {{ $labels.node }}"
+          summary: "Remote storage {{ $labels.remote_name }} is falling behind node {{ $labels.node }}"
           description: >-
-            What is scraped has been waiting for more than 5 minutes to be sent there. Nothing is lost yet;
-            after about 2 hours without an answer samples are. The page Remote storage has the last error.
+            Samples have been queued for more than 5 minutes. They are lost after about 2 hours. The Remote storage
+            page shows the last error.
 
       - alert: WatchkeepRemoteStorageLosing
         # What matchers leave out is not lost. Prometheus keeps what waits for about 2 hours.
@@ -178,10 +172,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Remote storage {{ $labels.remote_name }} loses samples of node {{ $labels.node }}"
+          summary: "Remote storage {{ $labels.remote_name }} is losing samples of node {{ $labels.node }}"
           description: >-
-            It refuses them, or has not answered for 2 hours. Prometheus here still has them. The page
-            Remote storage has the last error: usual are a wrong password and a wrong address.
+            It rejects them, or has not responded for 2 hours. Prometheus here still has them. The Remote storage
+            page shows the last error, often a wrong password or address.
 
       - alert: WatchkeepRegionLost
         # Its series are copied through this node, which cannot ask it.
@@ -189,10 +183,10 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "Region {{ $labels.region }} cannot be asked"
+          summary: "Region {{ $labels.region }} is unreachable"
           description: >-
-            Its own monitoring and notifications go on without this cluster. The page Regions says why it
-            cannot be asked, and what it said last.
+            Its own monitoring and notifications do not depend on this cluster. The Regions page shows the error and
+            its last known state.
 
       - alert: WatchkeepConfigurationRefused
         # A refused change is undone within seconds: the counter remembers it. The gauge is also 0 for a moment while
@@ -203,10 +197,10 @@ groups:
           or increase(watchkeep_config_refusals_total{job="watchkeep"}[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.exported_component }} on node {{ $labels.node }} refused its configuration"
+          summary: "{{ $labels.exported_component }} on node {{ $labels.node }} rejected its configuration"
           description: >-
-            It goes on with the one before. `watchkeep status` has its words, and the history says
-            which change it was and whether it was undone.
+            It keeps running with the previous one. `watchkeep status` shows the error, and the history shows the
+            change and whether it was undone.
 
       - alert: WatchkeepUploadsFailing
         # Its sidecar tries it twice a minute. One that fails in between is no news.
@@ -214,10 +208,10 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.node }} uploads no metrics to long-term storage"
+          summary: "Node {{ $labels.node }} cannot upload metrics to long-term storage"
           description: >-
-            Prometheus keeps them for as long as the settings say, and they are uploaded as soon as that
-            works again. `watchkeep storage` says what is wrong, `watchkeep storage try` what to change.
+            Prometheus keeps them for its retention time, and uploads them once that works again. `watchkeep
+            storage` shows the error, and `watchkeep storage try` tests the settings.
 
       - alert: WatchkeepCompactFailing
         # It tries every five minutes. One try that fails in between is no news.
@@ -225,21 +219,20 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "Compact on node {{ $labels.node }} gets no further"
+          summary: "Thanos Compact on node {{ $labels.node }} keeps failing"
           description: >-
-            Nothing is lost, and graphs go on. But blocks in long-term storage are neither merged nor
-            deleted meanwhile. `watchkeep storage` says what is wrong, `watchkeep storage try` what to change.
+            No data is lost, but blocks in long-term storage are neither compacted nor deleted. `watchkeep storage`
+            shows the error, and `watchkeep storage try` tests the settings.
 
       - alert: WatchkeepCompactHalted
         expr: thanos_compact_halted{job="watchkeep"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Compact on node {{ $labels.node }} has halted"
+          summary: "Thanos Compact on node {{ $labels.node }} has halted"
           description: >-
-            Nothing is lost, and graphs go on. But blocks in long-term storage are neither merged nor
-            deleted before somebody has looked at it: `watchkeep storage` says why. It tries again when its
-            process is ended; `watchkeep status` has the process id.
+            No data is lost, but blocks in long-term storage are neither compacted nor deleted. `watchkeep storage`
+            shows why. It tries again once its process is ended; `watchkeep status --wide` shows the process id.
 
       - alert: WatchkeepCredentialsRefused
         # Somebody mistypes a password a few times. A program with an old token tries for ever.
@@ -248,5 +241,5 @@ groups:
         annotations:
           summary: '{{ $value | printf "%.0f" }} requests with wrong credentials within 10 minutes'
           description: >-
-            Somebody tries passwords, or a program has a token that was revoked: an Alertmanager
-            elsewhere then delivers nothing. The audit says who it claims to be and from where.
+            Passwords are being guessed, or a program uses a revoked token; an outside Alertmanager with such a
+            token delivers nothing. The audit log shows the names and addresses.

@@ -46,11 +46,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: watchkeep, component: watchkeep, node: a, instance: a}
             exp_annotations:
-              summary: Node a does not answer
+              summary: Node a is down
               description: >-
-                The others do its work. Bring it back soon: when most nodes are gone, nothing can be
-                changed any more. A machine that will not return is taken out with
-                `watchkeep members remove a`.
+                The other nodes have taken over. Without a majority of nodes, nothing can be changed. Remove a machine
+                that will not return with `watchkeep members remove a`.
       - {eval_time: 20m, alertname: WatchkeepReplicaMissing}
 
   - name: a missing replica on a node that is there
@@ -77,10 +76,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: mysqld_exporter, exporter: mysql, instance: db-1}
             exp_annotations:
-              summary: mysql on host db-1 does not answer
+              summary: The exporter of mysql on db-1 is down
               description: >-
-                Nothing is known of what it watches (mysqld_exporter). The page of the host has its last
-                error and the end of its log.
+                There are no metrics from mysqld_exporter. The machine's page shows its last error and log lines.
 
   - name: a list that leaves out too much, and one whose next answer was whole again
     interval: 30s

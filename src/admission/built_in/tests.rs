@@ -16,7 +16,7 @@ const DEADLINE: Duration = testing::PATIENCE;
 #[test]
 fn a_change_of_the_rules_comes_with_a_new_edition() {
     let hash = data_encoding::HEXLOWER.encode(&Sha256::digest(RULES)[..8]);
-    let known = (11, "d0b8e487c78fa308");
+    let known = (12, "cb2f205e03d34140");
     assert_eq!((EDITION, hash.as_str()), known, "count EDITION up and write the new hash here");
 }
 
@@ -231,5 +231,18 @@ fn no_summary_has_a_prefix_for_small_numbers_or_a_second_line() {
     let summaries = shipped().rules.iter().map(|rule| &rule.annotations["summary"]);
     for summary in summaries {
         assert!(!summary.contains("humanize ") && !summary.contains('\n'), "{summary}");
+    }
+}
+
+#[test]
+fn every_text_is_there_in_chinese_with_the_same_values() {
+    let actions = |text: &str| {
+        let all = text.split("{{").skip(1).filter_map(|it| Some(it.split_once("}}")?.0.to_owned()));
+        all.collect::<std::collections::BTreeSet<_>>()
+    };
+    assert_eq!(texts().len(), shipped().rules.iter().map(|it| it.annotations.len()).sum::<usize>());
+    for (alert, text) in texts() {
+        assert_eq!(actions(&text.en), actions(&text.zh), "{alert}");
+        assert!(!text.zh.is_ascii(), "{alert}");
     }
 }

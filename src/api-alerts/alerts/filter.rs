@@ -1,6 +1,6 @@
 //! Which alerts a list shows, and how many there would be otherwise.
 
-use super::{Acknowledged, AlertQuery};
+use super::{Acknowledged, AlertQuery, monitor::Monitors};
 use std::collections::{BTreeMap, HashMap};
 use watchkeep_health::alert::KnownAlert;
 use watchkeep_web::{error::Problem, list};
@@ -26,9 +26,10 @@ impl<'a> AlertFilter<'a> {
         Ok(Self { query, hands, acknowledged })
     }
 
-    pub(super) fn has_words(&self, alert: &KnownAlert) -> bool {
+    pub(super) fn has_words(&self, alert: &KnownAlert, monitors: &Monitors) -> bool {
         let texts = alert.labels.values().chain(alert.annotations.values()).map(String::as_str);
-        list::matches_words(self.query.q.as_deref(), texts)
+        let title = self.query.q.as_ref().and_then(|_| monitors.title(&alert.labels));
+        list::matches_words(self.query.q.as_deref(), texts.chain(title))
     }
 
     fn in_state(&self, alert: &KnownAlert) -> bool {
@@ -43,10 +44,10 @@ impl<'a> AlertFilter<'a> {
         self.acknowledged.is_none_or(|wanted| Some(wanted) == self.acknowledgement(alert))
     }
 
-    /// A pending alert has notified nobody yet, so it is not waiting to be acknowledged.
+    /// An alert that is pending, silenced or inhibited notifies nobody, so it is not waiting to be acknowledged.
     fn acknowledgement(&self, alert: &KnownAlert) -> Option<bool> {
         let is_held = self.is_held(alert);
-        (is_held || alert.state != "pending").then_some(is_held)
+        (is_held || alert.state == "firing").then_some(is_held)
     }
 
     fn is_held(&self, alert: &KnownAlert) -> bool {

@@ -1,11 +1,13 @@
 //! The monitor that an alert is about.
 
+use axum::http::HeaderMap;
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
-use watchkeep_model::{label::Labels, monitor};
+use watchkeep_health::{alert::KnownAlert, alert_text::AlertTexts};
+use watchkeep_model::{label::Labels, language::Language, monitor::Monitor};
 use watchkeep_web::{
     deps::{Deps, off_runtime},
     error::Problem,
+    language,
 };
 
 /// The monitor that an alert is about.
@@ -13,22 +15,37 @@ use watchkeep_web::{
 pub struct AlertMonitor {
     /// As in `/api/v1/monitors`.
     pub id: String,
-    /// What people call it.
+    /// Objects may select it by this.
     pub name: String,
+    /// What people call it.
+    #[serde(default)]
+    pub title: String,
 }
 
 /// The monitors of one declared state.
-pub(crate) struct Monitors(Arc<monitor::Monitors>);
+pub(crate) struct Monitors {
+    texts: AlertTexts,
+    language: Option<Language>,
+}
 
 impl Monitors {
-    pub(crate) async fn current(deps: &Deps) -> Result<Self, Problem> {
-        let state = deps.whole();
-        off_runtime(move || Self(monitor::all(&state))).await
+    /// Texts are translated only if the request names a language.
+    pub(crate) async fn current(deps: &Deps, headers: &HeaderMap) -> Result<Self, Problem> {
+        let (state, language) = (deps.whole(), language::asked_for(headers));
+        off_runtime(move || Self { texts: AlertTexts::of(&state), language }).await
     }
 
     /// A monitor has the project of its alerts, so it is visible wherever they are.
     pub(crate) fn of_alert(&self, labels: &Labels) -> Option<AlertMonitor> {
-        let monitor = self.0.of_alert(labels).next()?;
-        Some(AlertMonitor { id: monitor.id.clone(), name: monitor.name.clone() })
+        let Monitor { id, name, title, .. } = self.texts.monitor(labels)?;
+        Some(AlertMonitor { id: id.clone(), name: name.clone(), title: title.clone() })
+    }
+
+    pub(crate) fn title(&self, labels: &Labels) -> Option<&str> {
+        self.texts.monitor(labels).map(|it| it.title.as_str())
+    }
+
+    pub(crate) fn rewrite(&self, alert: &mut KnownAlert) {
+        self.texts.rewrite(&alert.labels, &mut alert.annotations, self.language);
     }
 }

@@ -25,8 +25,11 @@ pub(super) fn of(
     seen: &[ObservedNode],
     nodes: &mut [NodeLine],
 ) -> Vec<FaultLine> {
-    let mut faults: Vec<FaultLine> =
-        seen.iter().flat_map(|node| node.status.faults.iter().map(line)).collect();
+    let mut faults = Vec::new();
+    for status in seen.iter().map(|node| &node.status) {
+        let node = state.members.get(&status.id).map(|it| &it.name);
+        faults.extend(status.faults.iter().map(|it| FaultLine { node: node.cloned(), ..line(it) }));
+    }
     faults.extend(reach::faults(state.members.get(&deps.node), seen, nodes));
     replicas::explain(deps, state, seen, &mut faults);
     faults.extend(backups::fault(deps).as_ref().map(line));
@@ -54,6 +57,7 @@ pub(super) fn remove_downloaded(faults: &mut Vec<FaultLine>, downloads: &[Downlo
 
 pub(super) fn line(fault: &Fault) -> FaultLine {
     FaultLine {
+        node: None,
         code: fault.code.clone(),
         object: fault.object.clone(),
         message: names::with_names(&fault.message),
@@ -67,6 +71,7 @@ fn divergence_faults(seen: &[ObservedNode]) -> Vec<FaultLine> {
     for (place, one) in seen.iter().enumerate() {
         for other in &seen[place + 1..] {
             faults.extend(divergence(one, other).map(|message| FaultLine {
+                node: None,
                 code: "WK-3025".into(),
                 object: format!("node/{}", one.status.id),
                 message,
@@ -101,6 +106,7 @@ fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine
     let since = read.shifts(handover, at).last().map_or(at, |(_, shift)| shift.start);
     let since = since.max(rotation.created);
     Some(FaultLine {
+        node: None,
         code: "WK-5004".into(),
         object: format!("rotation/{name}"),
         message: format!(
@@ -115,6 +121,7 @@ fn on_call_fault(state: &DeclaredState, rotation: &Resource) -> Option<FaultLine
 fn kept_faults(deps: &Deps) -> impl Iterator<Item = FaultLine> {
     let kept = kept_fault::all(&deps.store).map(|(standing, _)| standing);
     kept.unwrap_or_default().into_iter().map(|fault| FaultLine {
+        node: None,
         code: fault.code,
         object: fault.object,
         message: fault.message,

@@ -37,7 +37,8 @@ fn silent_faults(
     };
     let fault = |node: &NodeLine| {
         FaultLine {
-        code: "WK-3001".into(),
+        node: None,
+code: "WK-3001".into(),
         object: format!("node/{}", node.name),
         message: match is_foreign(node) {
             true => "is not responding: a node with a certificate of another cluster answers at its address. Is \
@@ -78,6 +79,7 @@ fn unheard(
     }
     let last_heard = others().filter_map(|node| node.last_seen.clone()).max();
     let fault = FaultLine {
+        node: None,
         code: "WK-3002".into(),
         object: format!("node/{}", me.name),
         // Not where: what this node knows of its own address may be as old.
@@ -107,6 +109,7 @@ fn unreached_faults(seen: &[ObservedNode], nodes: &mut [NodeLine]) -> Vec<FaultL
         let by = about.iter().map(|(by, _)| by.to_string());
         let by: Vec<String> = by.map(|id| names.get(&id).cloned().unwrap_or(id)).collect();
         faults.push(FaultLine {
+            node: None,
             code: "WK-3002".into(),
             object: format!("node/{}", node.name),
             message: format!(

@@ -48,6 +48,7 @@ pub(super) fn explain(
     let is_down =
         faults.iter().any(|fault| fault.code == "WK-3001" || fault.code == super::STORAGE_FAILED);
     faults.extend(unmonitored.iter().filter(|_| is_down).map(|shard| FaultLine {
+        node: None,
         code: "WK-3003".into(),
         object: format!("component/{}", shard.prometheus()),
         message: format!(
@@ -64,7 +65,8 @@ fn unevaluated_rules(deps: &Deps, state: &DeclaredState) -> Option<FaultLine> {
     }
     let missing = complete::missing(&deps.replicas(), state);
     (!missing.is_empty()).then(|| FaultLine {
-        code: "WK-3052".into(),
+        node: None,
+code: "WK-3052".into(),
         object: format!("component/{}", thanos::RULE),
         message: format!(
             "rules across targets are not evaluated, and their alerts neither fire nor resolve: no replica of {} is ready",

@@ -226,7 +226,15 @@ pub(super) fn service(
     fitting(&mut labels, &state.project_labels(&project));
     let targets = vec![format!("{host}:{port}")];
     let there = registered(state, &id, own).min_by_key(|there| there.spec["project"] != project);
-    let spec = Target { job: job.to_string(), project, targets, labels, shard: None, check: None };
+    let spec = Target {
+        title: String::new(),
+        job: job.to_string(),
+        project,
+        targets,
+        labels,
+        shard: None,
+        check: None,
+    };
     let name = there.map_or_else(|| free(&id, state), |there| there.name.clone());
     let mut labels = there.map(|there| there.labels.clone()).unwrap_or_default();
     labels.insert(ID.to_owned(), id.clone());

@@ -1,4 +1,4 @@
-//! The availability of projects over a period.
+//! The availability of projects and monitors over a period.
 
 use super::{list::natural, observe, visible};
 use axum::{Json, extract::State};
@@ -7,13 +7,16 @@ use std::collections::BTreeMap;
 use watchkeep_access::Policy;
 use watchkeep_base::clock::now;
 use watchkeep_health::monitor::{
-    Status,
-    history::{Checks, Day, History, Period},
+    Measured, OutageLine, Status,
+    history::{Checks, Day, History},
     load::Load,
+    outage_lines,
+    uptime::Uptime,
 };
 use watchkeep_model::{UnixMs, maintenance::Window, spec::RoleName};
 use watchkeep_web::{
     AppState,
+    deps::off_runtime,
     error::Problem,
     extract::{Query, ScopedDeps},
     list::Scope,
@@ -21,6 +24,7 @@ use watchkeep_web::{
     routes,
 };
 
+const MAX_OUTAGES: usize = 10_000;
 const DAY_MS: u64 = 86_400_000;
 const DEFAULT_PERIOD_MS: u64 = 7 * DAY_MS;
 const MAX_PERIOD_MS: u64 = 366 * DAY_MS;
@@ -41,6 +45,8 @@ struct AvailabilityQuery {
     day: bool,
     /// Also the load of machines.
     machines: bool,
+    /// Also a row for each monitor, and the outages.
+    monitors: bool,
     /// Only this department.
     department: Option<String>,
     /// Only this project.
@@ -62,6 +68,45 @@ struct Availability {
     items: Vec<ProjectAvailability>,
     /// With `machines`: each of them, by project and name.
     machines: Vec<MachineLoad>,
+    /// With `monitors`: by project and title, with those that were removed during the period.
+    monitors: Vec<MonitorAvailability>,
+    /// With `monitors`: the newest 10,000.
+    outages: Vec<MonitorOutage>,
+    /// How many outages there were.
+    n_outages: usize,
+}
+
+/// One monitor over the period.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MonitorAvailability {
+    id: String,
+    title: String,
+    project: String,
+    /// It was deleted, or has another address or project now.
+    removed: bool,
+    /// None if it was not observed.
+    availability: Option<f64>,
+    /// With data, and outside of maintenance.
+    observed_seconds: u64,
+    down_seconds: u64,
+    maintenance_seconds: u64,
+    n_outages: usize,
+}
+
+/// A time in which a monitor was down.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MonitorOutage {
+    /// Of the monitor; none if that was removed.
+    id: Option<String>,
+    title: String,
+    project: String,
+    /// RFC 3339.
+    from: String,
+    /// RFC 3339; none if it was still down at the end of the period.
+    to: Option<String>,
+    down_seconds: u64,
+    /// Title of a monitor in front of it that was down at the same time.
+    parent: Option<String>,
 }
 
 /// What a machine used, from 0 to 1; none without data.
@@ -70,6 +115,7 @@ struct MachineLoad {
     /// Of its monitor.
     id: String,
     name: String,
+    title: String,
     project: String,
     cpu_average: Option<f64>,
     /// Of the busiest five minutes; beyond a week, of a longer time.
@@ -80,15 +126,19 @@ struct MachineLoad {
     disk_peak: Option<f64>,
 }
 
-/// The monitors that a project has today, over the period.
+/// The monitors that a project had during the period.
 #[derive(Debug, Default, Serialize, utoipa::ToSchema)]
 struct ProjectAvailability {
     /// Empty for monitors without a project.
     project: String,
     /// Monitors that were checked in the period, outside of maintenance.
     monitors: u32,
-    /// The average of their shares of checks that found them up; none if there are none.
+    /// The share of `observed_seconds` in which they were up; none if there are none.
     availability: Option<f64>,
+    /// With data and outside of maintenance, summed over its monitors.
+    observed_seconds: u64,
+    /// Summed over its monitors.
+    down_seconds: u64,
     /// Time in maintenance, summed over all of its monitors.
     maintenance_seconds: u64,
     /// With `day`: the half hours of the last day that have checks outside of maintenance, the oldest first.
@@ -112,35 +162,99 @@ async fn availability(
     Query(query): Query<AvailabilityQuery>,
 ) -> Result<Json<Availability>, Problem> {
     let period = period(&query, now())?;
-    let AvailabilityQuery { department, project, owner, environment, day, machines, .. } = query;
+    let AvailabilityQuery {
+        department, project, owner, environment, day, machines, monitors, ..
+    } = query;
     let scope = Scope { department, project, owner, environment };
-    let observation = observe(&front, &deps).await?;
-    let statuses = visible(&deps, &scope, observation.statuses(None, now()));
-    let statuses: Vec<_> = statuses.iter().collect();
-    let (state, replicas) = (deps.whole(), deps.replicas());
+    let (observation, state, replicas) =
+        (observe(&front, &deps).await?, deps.whole(), deps.replicas());
+    let (of, store, whole) = (observation.clone(), deps.store.clone(), state.clone());
+    let past = off_runtime(move || of.of_removed(&store, &whole, period.start)).await??;
+    let [current, removed] =
+        [&observation, &past].map(|it| visible(&deps, &scope, it.statuses(None, now())));
     let history = History { replicas: &replicas, state: &state, catalog: &observation.catalog };
-    let periods = history.period(&statuses, period).await.map_err(Problem::no_replica)?;
-    let mut projects: BTreeMap<&str, ProjectAvailability> = BTreeMap::new();
-    for (status, period) in statuses.iter().zip(periods) {
-        projects.entry(status.entry.monitor.project()).or_default().add(period);
-    }
+    let rows = history.measure(&current, &removed, period).await.map_err(Problem::no_replica)?;
+    let mut projects = projects(&rows);
+    let current: Vec<_> = current.iter().collect();
     if day {
-        let days = history.day(&statuses, now()).await.map_err(Problem::no_replica)?;
-        let of_projects = statuses.iter().map(|status| status.entry.monitor.project()).zip(&days);
+        let days = history.day(&current, now()).await.map_err(Problem::no_replica)?;
+        let of_projects = current.iter().map(|status| status.entry.monitor.project()).zip(&days);
         for ((project, at), availability) in half_hours(of_projects) {
             let point = AvailabilityPoint { at: at.to_string(), availability };
             projects.entry(project).or_default().day.push(point);
         }
     }
-    let machines = if machines { loads(&history, &statuses, period).await? } else { Vec::new() };
-    let items = projects.into_iter();
-    let items = items.map(|(name, sum)| ProjectAvailability { project: name.to_owned(), ..sum });
+    let listed = if monitors { &rows[..] } else { &[] };
+    let outages = outage_lines(listed, &state);
+    let mut monitors: Vec<_> = listed.iter().map(MonitorAvailability::from).collect();
+    monitors.sort_by(|a, b| a.project.cmp(&b.project).then_with(|| natural(&a.title, &b.title)));
     Ok(Json(Availability {
         from: period.start.to_string(),
         to: period.end.to_string(),
-        items: items.collect(),
-        machines,
+        items: projects.into_values().collect(),
+        machines: if machines { loads(&history, &current, period).await? } else { Vec::new() },
+        monitors,
+        n_outages: rows.iter().map(|row| row.uptime.outages.len()).sum(),
+        outages: outages.iter().take(MAX_OUTAGES).map(MonitorOutage::from).collect(),
     }))
+}
+
+fn projects<'r>(rows: &'r [Measured<'_>]) -> BTreeMap<&'r str, ProjectAvailability> {
+    let mut sums: BTreeMap<&str, (u32, Uptime)> = BTreeMap::new();
+    for row in rows {
+        let (monitors, sum) = sums.entry(row.status.entry.monitor.project()).or_default();
+        *monitors += u32::from(row.uptime.observed_ms > 0);
+        *sum += &row.uptime;
+    }
+    let project = |(name, (monitors, sum)): (&'r str, (u32, Uptime))| {
+        let item = ProjectAvailability {
+            project: name.to_owned(),
+            monitors,
+            availability: sum.availability(),
+            observed_seconds: seconds(sum.observed_ms),
+            down_seconds: seconds(sum.down_ms),
+            maintenance_seconds: seconds(sum.maintenance_ms),
+            day: Vec::new(),
+        };
+        (name, item)
+    };
+    sums.into_iter().map(project).collect()
+}
+
+pub(super) const fn seconds(ms: u64) -> u64 {
+    (ms + 500) / 1_000
+}
+
+impl From<&Measured<'_>> for MonitorAvailability {
+    fn from(Measured { status, is_removed, uptime }: &Measured<'_>) -> Self {
+        let monitor = &status.entry.monitor;
+        Self {
+            id: monitor.id.clone(),
+            title: monitor.title.clone(),
+            project: monitor.project().to_owned(),
+            removed: *is_removed,
+            availability: uptime.availability(),
+            observed_seconds: seconds(uptime.observed_ms),
+            down_seconds: seconds(uptime.down_ms),
+            maintenance_seconds: seconds(uptime.maintenance_ms),
+            n_outages: uptime.outages.len(),
+        }
+    }
+}
+
+impl From<&OutageLine<'_>> for MonitorOutage {
+    fn from(OutageLine { of, outage, parent }: &OutageLine<'_>) -> Self {
+        let monitor = &of.status.entry.monitor;
+        Self {
+            id: (!of.is_removed).then(|| monitor.id.clone()),
+            title: monitor.title.clone(),
+            project: monitor.project().to_owned(),
+            from: outage.start.to_string(),
+            to: (of.is_removed || !outage.reaches_end).then(|| outage.end.to_string()),
+            down_seconds: seconds(outage.down_ms),
+            parent: parent.map(|row| row.status.entry.monitor.title.clone()),
+        }
+    }
 }
 
 async fn loads(
@@ -154,6 +268,7 @@ async fn loads(
         Some(MachineLoad {
             id: monitor.id.clone(),
             name: monitor.name.clone(),
+            title: monitor.title.clone(),
             project: monitor.project().to_owned(),
             cpu_average: average.cpu,
             cpu_peak: peak.cpu,
@@ -163,34 +278,21 @@ async fn loads(
         })
     });
     let mut machines: Vec<_> = machines.collect();
-    machines.sort_by(|a, b| a.project.cmp(&b.project).then_with(|| natural(&a.name, &b.name)));
+    machines.sort_by(|a, b| a.project.cmp(&b.project).then_with(|| natural(&a.title, &b.title)));
     Ok(machines)
 }
 
-/// For each project and half hour, the average availability of its monitors.
+/// For each project and half hour, the share of its checks that succeeded.
 fn half_hours<'a, 'd>(
     days: impl Iterator<Item = (&'a str, &'d Day)>,
 ) -> Vec<((&'a str, UnixMs), f64)> {
     let mut sums: BTreeMap<_, Checks> = BTreeMap::new();
     for (project, day) in days {
         for bucket in day.buckets.iter().filter(|bucket| !bucket.maintenance) {
-            if let Some(up) = bucket.checks.availability() {
-                *sums.entry((project, bucket.start)).or_default() += Checks { up, total: 1.0 };
-            }
+            *sums.entry((project, bucket.start)).or_default() += bucket.checks;
         }
     }
     sums.into_iter().filter_map(|(key, sum)| Some((key, sum.availability()?))).collect()
-}
-
-impl ProjectAvailability {
-    fn add(&mut self, period: Period) {
-        self.maintenance_seconds += period.maintenance_ms / 1000;
-        if let Some(own) = period.checks.availability() {
-            let sum = self.availability.unwrap_or_default() * f64::from(self.monitors) + own;
-            self.monitors += 1;
-            self.availability = Some(sum / f64::from(self.monitors));
-        }
-    }
 }
 
 fn period(query: &AvailabilityQuery, now: UnixMs) -> Result<Window, Problem> {

@@ -1,14 +1,18 @@
 //! The list of monitors, and one of them.
 
 use super::{
-    find, observe,
+    behind::Behind,
+    observe,
     response::{self, Monitor, Monitors},
     visible,
 };
 use axum::{Json, extract::State};
 use http::HeaderMap;
 use serde::Deserialize;
-use std::{cmp::Ordering, collections::BTreeMap};
+use std::{
+    cmp::Ordering,
+    collections::{BTreeMap, HashSet},
+};
 use watchkeep_access::Policy;
 use watchkeep_api_alerts::alerts;
 use watchkeep_base::clock::now;
@@ -40,7 +44,7 @@ struct MonitorQuery {
     offset: Option<String>,
     /// `next` of the page before.
     cursor: Option<String>,
-    /// Words that must all occur in the name, the address or the labels.
+    /// Words that must all occur in the title, the name, the address or the labels.
     q: Option<String>,
     /// `state` (worst first, the default), `name`, `type` or `project`; `-` reverses it.
     sort: Option<String>,
@@ -49,6 +53,12 @@ struct MonitorQuery {
     /// Comma-separated: `machine,website`.
     #[serde(rename = "type")]
     monitor_type: Option<String>,
+    /// Leaves out the monitors behind a parent that is down; the facets still count them.
+    fold: bool,
+    /// Only the monitors that are behind the one with this id.
+    behind: Option<String>,
+    /// Only the monitors that this object declares: `target/shop`.
+    source: Option<String>,
     /// Only this department.
     department: Option<String>,
     /// Only this project.
@@ -83,17 +93,11 @@ async fn list_monitors(
         environment: query.environment.clone(),
     };
     let alerts = alerts.as_ref().map(|all| &all.0[..]);
-    let statuses = observation.statuses(alerts, now());
-    let Page { items, total, next, facets } =
-        page(visible(&deps, &scope, statuses), &query, window)?;
-    let items = response::monitors(
-        &deps,
-        &observation,
-        &items,
-        alerts.unwrap_or_default(),
-        language::of_answer(&headers),
-    )
-    .await;
+    let statuses = visible(&deps, &scope, observation.statuses(alerts, now()));
+    let behind = Behind::among(&statuses, &deps.whole());
+    let Page { items, total, next, facets } = page(statuses, &behind, &query, window)?;
+    let (known, language) = ((alerts.unwrap_or_default(), &behind), language::of_answer(&headers));
+    let items = response::monitors(&deps, &observation, &items, known, language).await;
     let as_of = observation.scrapes.as_of.map(|at| at.to_string());
     Ok(Json(Monitors { page: Page { items, total, next, facets }, as_of }))
 }
@@ -112,28 +116,27 @@ async fn get_monitor(
         tokio::join!(observe(&front, &deps), alerts::everywhere(&front, &deps, false));
     let (observation, alerts) = (observation?, alerts.ok());
     let alerts = alerts.as_ref().map(|all| &all.0[..]);
-    let statuses = observation.statuses(alerts, now());
-    let status = [find(&deps, statuses, &id)?];
-    let mut found = response::monitors(
-        &deps,
-        &observation,
-        &status,
-        alerts.unwrap_or_default(),
-        language::of_answer(&headers),
-    )
-    .await;
+    let mut statuses = visible(&deps, &Scope::default(), observation.statuses(alerts, now()));
+    let behind = Behind::among(&statuses, &deps.whole());
+    statuses.retain(|status| status.entry.monitor.id == id);
+    let (known, language) = ((alerts.unwrap_or_default(), &behind), language::of_answer(&headers));
+    let mut found = response::monitors(&deps, &observation, &statuses, known, language).await;
     found.pop().map(Json).ok_or_else(|| Problem::missing(format!("monitor {id}")))
 }
 
 fn page<'o>(
     mut all: Vec<Status<'o>>,
+    behind: &Behind<'_>,
     query: &MonitorQuery,
     window: (usize, usize),
 ) -> Result<Page<Status<'o>>, Problem> {
     all.retain(|status| {
         let monitor = &status.entry.monitor;
-        let texts = [&monitor.name, &monitor.address].into_iter().chain(status.labels().values());
-        list::matches_words(query.q.as_deref(), texts.map(String::as_str))
+        let texts = [&monitor.title, &monitor.name, &monitor.address]
+            .into_iter()
+            .chain(status.labels().values());
+        query.source.as_ref().is_none_or(|it| *it == monitor.source.to_string())
+            && list::matches_words(query.q.as_deref(), texts.map(String::as_str))
     });
     let is_among = |wanted: Option<&str>, value: &str| {
         wanted.is_none_or(|wanted| wanted.is_empty() || wanted.split(',').any(|it| it == value))
@@ -147,6 +150,14 @@ fn page<'o>(
         *types.entry(monitor_type).or_default() += usize::from(in_state);
         in_state && of_type
     });
+    let parent = |status: &Status<'_>| behind.parent(&status.entry.monitor.id).map(|it| &it.id);
+    if query.behind.is_some() {
+        all.retain(|status| parent(status) == query.behind.as_ref());
+    } else if query.fold {
+        // A search or filter may have left out the parent.
+        let listed: HashSet<&String> = all.iter().map(|status| &status.entry.monitor.id).collect();
+        all.retain(|status| parent(status).is_none_or(|id| !listed.contains(id)));
+    }
     sort(&mut all, query.sort.as_deref(), window.0.saturating_add(window.1))?;
     let facet = |counts: BTreeMap<&str, usize>| {
         let counts = counts.into_iter().filter(|(_, count)| *count > 0);
@@ -169,7 +180,7 @@ fn sort(items: &mut [Status<'_>], sort: Option<&str>, count: usize) -> Result<()
     };
     let compare = |a: &Status<'_>, b: &Status<'_>| {
         let (first, second) = (&a.entry.monitor, &b.entry.monitor);
-        let order = by(a, b).then_with(|| natural(&first.name, &second.name));
+        let order = by(a, b).then_with(|| natural(&first.title, &second.title));
         if reverse { order.reverse() } else { order }.then_with(|| first.id.cmp(&second.id))
     };
     let head =

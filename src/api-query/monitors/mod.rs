@@ -1,10 +1,13 @@
 //! `/api/v1/monitors`: everything that is watched, with its state. `/api/v1/availability`: the same over a period.
 
 mod availability;
+mod behind;
 mod check;
+mod events;
 mod held_back;
 mod list;
 mod response;
+mod titles;
 
 pub(crate) use watchkeep_web::observation::observe;
 
@@ -12,7 +15,13 @@ use watchkeep_health::monitor::Status;
 use watchkeep_web::{deps::Deps, error::Problem, list::Scope, router::GuardedRouter};
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {
-    router.add_all(&[availability::routes, check::routes, list::routes])
+    router.add_all(&[
+        availability::routes,
+        check::routes,
+        events::routes,
+        list::routes,
+        titles::routes,
+    ])
 }
 
 /// Those that the client may see, within the scope that it asks for.

@@ -1,15 +1,21 @@
 //! Monitors as the API shows them.
 
-use super::held_back::{HeldBackBy, ParentAlerts};
+use super::{
+    behind::Behind,
+    held_back::{HeldBackBy, ParentAlerts},
+};
 use serde::Serialize;
 use std::{collections::HashSet, time::Duration};
 use watchkeep_base::clock::now;
 use watchkeep_health::{
     alert::KnownAlert,
+    alert_text::AlertTexts,
     monitor::{
-        Observation, Rules, Status, WatchingRule,
+        Observation, ProbeFailure, Reason, Rules, Status, WatchingRule,
         history::{Day, History},
+        job_output,
         load::Usage,
+        with_detail,
     },
     receivers,
 };
@@ -42,8 +48,10 @@ pub(super) struct Monitors {
 pub(super) struct Monitor {
     /// Unique and stable.
     id: String,
-    /// What people call it; not unique.
+    /// Thresholds, maintenances and dependencies may select it by this; not unique.
     name: String,
+    /// What people call it; not unique, and free to change.
+    title: String,
     /// What is scraped or probed; for an exporter, the host that runs it.
     address: String,
     /// Empty if it belongs to none.
@@ -87,6 +95,17 @@ pub(super) struct Monitor {
     maintenance: Option<MonitorMaintenance>,
     /// What keeps its alerts, or some of them, from being notified now.
     held_back: Vec<HeldBackBy>,
+    /// The monitor in front of it that is down, while this one is not up either.
+    behind: Option<MonitorParent>,
+    /// How many monitors are behind it in that way.
+    n_behind: usize,
+}
+
+/// A monitor that others depend on.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MonitorParent {
+    id: String,
+    title: String,
 }
 
 /// The object that declares a monitor.
@@ -150,7 +169,7 @@ pub(super) async fn monitors(
     deps: &Deps,
     observation: &Observation,
     statuses: &[Status<'_>],
-    alerts: &[KnownAlert],
+    (alerts, behind): (&[KnownAlert], &Behind<'_>),
     language: Language,
 ) -> Vec<Monitor> {
     let (state, replicas) = (deps.whole(), deps.replicas());
@@ -162,19 +181,36 @@ pub(super) async fn monitors(
     let tree = routing::tree(&state).ok();
     let matching = tree.as_ref().and_then(|tree| Matching::of(tree).ok());
     let (seen, parents) = (deps.state(), ParentAlerts::among(alerts));
-    let rules = Rules::of(state.clone());
+    let (rules, texts) = (Rules::of(state.clone()), AlertTexts::of(&state));
     let item = |status: &Status<'_>| {
         let past = (days.next().unwrap_or_default(), usage.next().flatten());
         let mut down = rules.reporting_down(status);
         down.retain(|rule| !rule.never);
         let offered = down.is_empty().then(|| rules.offered_pack(status)).flatten();
+        let own = &status.entry.monitor;
+        let alerts: Vec<_> = status.alerts.iter().map(|it| alert(it, &texts, language)).collect();
+        let reason = status.reason_text(language);
+        let quoted =
+            status.alerts.iter().position(|it| it.annotations.get("summary") == Some(&reason));
+        let has_failed = matches!(status.reason, Reason::ProbeFailed(ProbeFailure::JobFailed(_)));
+        let output = has_failed.then(|| job_output(&deps.store, &state, own)).flatten();
         Monitor {
+            reason: with_detail(
+                language,
+                quoted.map_or(&reason, |at| &alerts[at].summary),
+                output.as_deref(),
+            ),
+            alerts,
+            behind: behind
+                .parent(&own.id)
+                .map(|it| MonitorParent { id: it.id.clone(), title: it.title.clone() }),
+            n_behind: behind.count(&own.id),
             notifies: matching.iter().flat_map(|it| notifies(&state, it, &down)).collect(),
             down_alerts: down.into_iter().map(|rule| rule.alert).collect(),
             offered_pack: offered.map(|pack| pack.name.to_string()),
             maintenance: maintenance(&seen, status),
             held_back: parents.held_back(status),
-            ..monitor(&state, status, past, language)
+            ..monitor(&state, status, past)
         }
     };
     statuses.into_iter().map(item).collect()
@@ -207,7 +243,6 @@ fn monitor(
     state: &DeclaredState,
     status: &Status<'_>,
     (day, usage): (Day, Option<Usage>),
-    language: Language,
 ) -> Monitor {
     let (monitor, labels) = (&status.entry.monitor, status.labels());
     let source = state.get(monitor.source.kind, monitor.source.name.as_str());
@@ -219,6 +254,7 @@ fn monitor(
     Monitor {
         id: monitor.id.clone(),
         name: monitor.name.clone(),
+        title: monitor.title.clone(),
         address: monitor.address.clone(),
         project: monitor.project().to_owned(),
         machine: monitor.machine.clone(),
@@ -232,10 +268,10 @@ fn monitor(
         labels: labels.clone(),
         matchers: monitor.identity().filter_map(|(name, _)| matcher(name)).collect(),
         state: status.state().as_str(),
-        reason: status.reason_text(language),
+        reason: String::new(),
         error: status.scrape.and_then(|scrape| scrape.error.clone()),
         last_scrape: status.scrape.and_then(|scrape| scrape.last_scrape.clone()),
-        alerts: status.alerts.iter().copied().map(alert).collect(),
+        alerts: Vec::new(),
         down_alerts: Vec::new(),
         notifies: Vec::new(),
         offered_pack: None,
@@ -244,6 +280,8 @@ fn monitor(
         usage: usage.map(|Usage { cpu, memory, disk }| MonitorUsage { cpu, memory, disk }),
         maintenance: None,
         held_back: Vec::new(),
+        behind: None,
+        n_behind: 0,
     }
 }
 
@@ -253,13 +291,15 @@ fn maintenance(seen: &DeclaredState, status: &Status<'_>) -> Option<MonitorMaint
     Some(MonitorMaintenance { name, until: until.to_string() })
 }
 
-fn alert(alert: &KnownAlert) -> MonitorAlert {
+fn alert(alert: &KnownAlert, texts: &AlertTexts, language: Language) -> MonitorAlert {
+    let mut annotations = alert.annotations.clone();
+    texts.rewrite(&alert.labels, &mut annotations, Some(language));
     MonitorAlert {
         fingerprint: alert.fingerprint.clone(),
         name: alert.name.clone(),
         severity: alert.severity.clone(),
         state: alert.state.clone(),
-        summary: alert.annotations.get("summary").cloned().unwrap_or_default(),
+        summary: annotations.remove("summary").unwrap_or_default(),
         starts_at: alert.starts_at.clone(),
     }
 }

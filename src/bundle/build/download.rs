@@ -281,7 +281,7 @@ fn successful(response: Response) -> Result<Response, Failure> {
         return Ok(response);
     }
     Err(Failure {
-        reason: format!("the server answered {status}"),
+        reason: format!("the server responded with {status}"),
         not_found: matches!(status, StatusCode::NOT_FOUND | StatusCode::GONE),
         is_temporary: status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS,
     })

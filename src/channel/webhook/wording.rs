@@ -69,6 +69,7 @@ fn entry<'a>(alert: &'a AlertView, headline: &str, language: Language) -> Entry<
         handled.clone(),
     ];
     let place = label(if alert.ours.is_message { "sender" } else { "instance" });
+    let place = alert.ours.monitor.as_ref().map(|it| it.title.as_str()).or(place);
     let brief = [label("severity"), place, (alert.status == Status::Resolved).then_some(status)];
     let brief = brief.into_iter().flatten().collect::<Vec<_>>().join(" ");
     let name = words::name(alert, language);

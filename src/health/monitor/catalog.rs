@@ -1,6 +1,7 @@
 //! What is declared of every monitor, read once for each state. Pure.
 
 use crate::targets::ObservedScrape;
+use serde::Deserialize as _;
 use std::{collections::HashMap, sync::Arc};
 use watchkeep_model::{
     Kind, UnixMs,
@@ -9,7 +10,7 @@ use watchkeep_model::{
     label::Labels,
     maintenance::{Schedule, Window},
     monitor::{self, IDENTITY, Monitor},
-    spec::Maintenance,
+    spec::{HttpCheck, Maintenance},
 };
 use watchkeep_pack::{Pack, Packs};
 
@@ -23,6 +24,7 @@ pub struct Entry {
     pub(super) scrape_job: String,
     /// Known by the name of its job.
     pub(super) pack: Option<Arc<Pack>>,
+    pub(super) check: Option<Box<HttpCheck>>,
     /// Positions in [`Catalog::schedules`].
     pub(super) maintenances: Vec<usize>,
 }
@@ -39,6 +41,8 @@ struct NamedSchedule {
 #[derive(Debug, Default)]
 pub struct Catalog {
     pub(super) entries: Vec<Entry>,
+    /// In `entries`, by id.
+    positions: HashMap<String, usize>,
     schedules: Vec<NamedSchedule>,
     pub(super) packs: Arc<Packs>,
 }
@@ -86,12 +90,27 @@ impl Catalog {
                 public_labels: (!monitor.labels.keys().all(is_public)).then(public),
                 pack: packs.of_job(&scrape_job).cloned(),
                 scrape_job,
+                check: source
+                    .and_then(|it| HttpCheck::deserialize(it.spec.get("check")?).ok())
+                    .map(Box::new),
                 maintenances: maintenances.remove(&monitor.id).unwrap_or_default(),
                 monitor,
             }
         };
         let entries = monitors.shared().iter().cloned().map(entry).collect();
-        Self { entries, schedules, packs }
+        Self { schedules, packs, ..Self::default() }.with_entries(entries)
+    }
+
+    /// The same maintenances and packs for other monitors.
+    pub(super) fn with_entries(self, entries: Vec<Entry>) -> Self {
+        let positions = entries.iter().map(|it| it.monitor.id.clone()).zip(0..).collect();
+        Self { entries, positions, ..self }
+    }
+
+    /// The entry of the monitor with this id.
+    #[must_use]
+    pub fn entry(&self, id: &str) -> Option<&Entry> {
+        self.entries.get(*self.positions.get(id)?)
     }
 
     /// For each schedule: its name and the end of its window, if one is open.

@@ -1,7 +1,4 @@
-//! The availability of monitors.
-//!
-//! Availability is the share of checks that found a monitor up. Times without checks, and times in maintenance, count
-//! neither way.
+//! The last day of monitors, in half hours.
 
 use super::{
     Catalog, Status,
@@ -9,12 +6,7 @@ use super::{
     signals::is_probe,
 };
 use crate::Replicas;
-use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    ops::AddAssign,
-    time::Duration,
-};
+use std::{collections::BTreeSet, ops::AddAssign, time::Duration};
 use watchkeep_model::{UnixMs, cluster::DeclaredState, maintenance::Window, matcher::Matcher};
 use watchkeep_pack::Packs;
 
@@ -22,7 +14,6 @@ use watchkeep_pack::Packs;
 const BUCKETS: u64 = 48;
 const BUCKET_MS: u64 = 1_800_000;
 const TIMEOUT: Duration = Duration::from_mins(1);
-const CONCURRENT_QUERIES: usize = 4;
 /// For more monitors, reading all series costs less than matching a pattern.
 const MAX_NAMED_INSTANCES: usize = 1_000;
 const SCRAPE: &str = "up";
@@ -51,14 +42,6 @@ impl AddAssign for Checks {
     }
 }
 
-/// One monitor over a period.
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
-pub struct Period {
-    /// Outside of maintenance.
-    pub checks: Checks,
-    pub maintenance_ms: u64,
-}
-
 /// Half an hour of one monitor.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct Bucket {
@@ -84,46 +67,6 @@ pub struct History<'a> {
 }
 
 impl History<'_> {
-    /// Monitors with the same maintenances share their queries: one for each time between two windows.
-    ///
-    /// # Errors
-    /// Prometheus does not respond.
-    pub async fn period(
-        &self,
-        monitors: &[&Status<'_>],
-        period: Window,
-    ) -> Result<Vec<Period>, String> {
-        let windows = self.catalog.windows(period);
-        let mut groups: BTreeMap<Vec<Window>, Vec<usize>> = BTreeMap::new();
-        for (at, status) in monitors.iter().enumerate() {
-            groups.entry(gaps(period, own_windows(status, &windows))).or_default().push(at);
-        }
-        let mut sums = vec![Period::default(); monitors.len()];
-        let mut queries = Vec::new();
-        for (gaps, members) in &groups {
-            let outside: u64 = gaps.iter().map(|gap| gap.end.since(gap.start)).sum();
-            members
-                .iter()
-                .for_each(|at| sums[*at].maintenance_ms = period.end.since(period.start) - outside);
-            let group: Vec<_> = members.iter().map(|at| monitors[*at]).collect();
-            for gap in gaps {
-                let parts =
-                    check_parts(&group, &self.catalog.packs, gap.end.since(gap.start), gap.end);
-                queries.push(async move {
-                    Ok::<_, String>((members, self.query(&parts, Evaluation::At(gap.end)).await?))
-                });
-            }
-        }
-        let mut results = stream::iter(queries).buffered(CONCURRENT_QUERIES);
-        while let Some((members, samples)) = results.try_next().await? {
-            for at in members {
-                let series = samples.of(monitors[*at].entry, monitors[*at].labels());
-                sums[*at].checks += checks(monitors[*at], &series, |_| true);
-            }
-        }
-        Ok(sums)
-    }
-
     /// # Errors
     /// Prometheus does not respond.
     pub async fn day(&self, monitors: &[&Status<'_>], now: UnixMs) -> Result<Vec<Day>, String> {
@@ -141,8 +84,8 @@ impl History<'_> {
         let (maintained, their_days): (Vec<_>, Vec<_>) = (monitors.iter().copied().zip(&mut days))
             .filter(|(status, _)| own_windows(status, &windows).next().is_some())
             .unzip();
-        for (day, sum) in their_days.into_iter().zip(self.period(&maintained, period).await?) {
-            day.availability = sum.checks.availability();
+        for (day, sum) in their_days.into_iter().zip(self.uptime(&maintained, period).await?) {
+            day.availability = sum.availability();
         }
         Ok(days)
     }
@@ -156,19 +99,7 @@ impl History<'_> {
     }
 }
 
-/// The parts of `period` outside of all windows, which lie within it and may overlap.
-fn gaps<'w>(period: Window, windows: impl Iterator<Item = &'w Window>) -> Vec<Window> {
-    let (mut gaps, mut start) = (Vec::new(), period.start);
-    for window in windows.collect::<BTreeSet<_>>() {
-        gaps.push(Window { start, end: window.start });
-        start = start.max(window.end);
-    }
-    gaps.push(Window { start, end: period.end });
-    gaps.retain(|gap| gap.start < gap.end);
-    gaps
-}
-
-fn own_windows<'w>(
+pub(super) fn own_windows<'w>(
     status: &'w Status<'_>,
     windows: &'w [Vec<Window>],
 ) -> impl Iterator<Item = &'w Window> {
@@ -177,15 +108,18 @@ fn own_windows<'w>(
 
 pub(super) fn selector(monitors: &[&Status<'_>]) -> String {
     let instances = monitors.iter().filter_map(|status| status.labels().get("instance"));
-    let instances: BTreeSet<&str> = instances.map(String::as_str).collect();
+    instance_matcher(&instances.map(String::as_str).collect())
+}
+
+pub(crate) fn instance_matcher(instances: &BTreeSet<&str>) -> String {
     if instances.len() > MAX_NAMED_INSTANCES {
         return r#"instance!="""#.to_owned();
     }
-    Matcher::any_of("instance", &instances.into_iter().collect::<Vec<_>>()).to_string()
+    Matcher::any_of("instance", &instances.iter().copied().collect::<Vec<_>>()).to_string()
 }
 
 /// The metric that has a sample for every check, and the one that must be 1 as well.
-fn metrics<'o>(status: &Status<'o>) -> (&'o str, Option<&'o str>) {
+pub(super) fn metrics<'o>(status: &Status<'o>) -> (&'o str, Option<&'o str>) {
     match status.up_metric {
         Some(metric) if is_probe(metric) => (metric, None),
         metric => (SCRAPE, metric),
@@ -271,12 +205,5 @@ mod tests {
             "(min without () (kafka_brokers{} > bool 0) and on () vector(time()) <= 601)[120000ms:1000ms]"
         );
         assert_eq!(of("redis_up"), "redis_up{}[120000ms]");
-    }
-
-    #[test]
-    fn overlapping_windows_are_left_out_once() {
-        let window = |(start, end)| Window { start: UnixMs(start), end: UnixMs(end) };
-        let windows = [(50, 60), (0, 10), (20, 55), (30, 40)].map(window);
-        assert_eq!(gaps(window((0, 100)), windows.iter()), [(10, 20), (60, 100)].map(window));
     }
 }

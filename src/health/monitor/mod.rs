@@ -10,19 +10,24 @@
 mod catalog;
 pub mod history;
 pub mod load;
+mod outages;
+mod removed;
 mod rules;
 mod samples;
 mod signals;
 mod state;
 #[cfg(test)]
 mod tests;
+pub mod uptime;
 mod words;
 
 pub use catalog::{Catalog, Entry};
+pub use outages::{Measured, OutageLine, outage_lines};
 pub use rules::{Rules, WatchingRule};
 pub use signals::Signals;
 pub use state::{ProbeFailure, Reason, State};
 pub use watchkeep_pack::MonitorType;
+pub use words::{job_output, with_detail};
 
 use crate::{
     alert::KnownAlert,
@@ -31,7 +36,7 @@ use crate::{
 };
 use state::Facts;
 use std::{collections::HashMap, sync::Arc};
-use watchkeep_model::{Kind, UnixMs, label::Labels};
+use watchkeep_model::{Kind, UnixMs, dependency, label::Labels};
 use watchkeep_pack::{PROBE_SUCCESS, Pack};
 
 /// All that the states of monitors are decided from.
@@ -95,13 +100,17 @@ impl Observation {
             // A program that has not come back after a reboot has no signal, but its alert fires.
             let has_down_alert =
                 |pack: &Pack| own.iter().any(|it| it.name == pack.monitor.alert && degrades(it));
+            // The alert of a parent outlasts its outage, so that the monitors behind it can recover.
+            let is_of_parent = |alert: &&KnownAlert| alert.name == dependency::ALERT;
+            let mut firing = own.iter().copied().filter(|alert| degrades(alert));
             let reason = state::decide(&Facts {
                 prometheus: self.scrapes.as_of.is_some(),
                 scrape,
                 is_probe: up_metric.is_some_and(signals::is_probe),
                 needs_signal: up_metric.is_some() && !pack.is_some_and(has_down_alert),
                 signal,
-                alert: own.first().copied().filter(|alert| degrades(alert)),
+                is_recovering: firing.clone().any(|it| is_of_parent(&it)),
+                alert: firing.find(|it| !is_of_parent(it)),
                 alertmanager: alerts.is_some(),
             });
             let windows = entry.maintenances.iter().filter_map(|at| open[*at]);

@@ -7,7 +7,8 @@ use super::{
 use crate::Replicas;
 use std::{collections::BTreeSet, time::Duration};
 use watchkeep_model::{
-    cluster::DeclaredState, job, label::Labels, monitor::MACHINE_JOBS, spec::HOST_EXPORTER,
+    cluster::DeclaredState, job, label::Labels, maintenance::Window, monitor::MACHINE_JOBS,
+    spec::HOST_EXPORTER,
 };
 use watchkeep_pack::{PROBE_SUCCESS, Pack, Packs};
 
@@ -39,21 +40,32 @@ pub(super) struct Signal<'p> {
 impl Signals {
     /// Their latest values. Empty if Prometheus does not respond, which makes those monitors unknown.
     pub async fn current(replicas: &Replicas, state: &DeclaredState) -> Self {
-        let packs = Packs::of(state);
-        let own =
-            up_metrics(&packs).into_iter().map(|metric| (metric.to_owned(), metric.to_owned()));
-        let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION]
-            .map(|metric| (metric.to_owned(), format!("{metric} and {PROBE_SUCCESS} == 0")));
-        let of_jobs = [job::LATE, job::EXIT_CODE, job::REPORT_LOST]
-            .map(|it| (it.to_owned(), format!("{it} > 0")));
-        // In other jobs, the exporter often counts every program that has ever run.
-        let processes = packs.iter().filter_map(|pack| {
-            let metric = pack.monitor.program_label.as_ref().and(pack.monitor.up.clone())?;
-            let selector = format!(r#"{metric}{{job="{}"}}"#, pack.job()?);
-            Some((metric, selector))
-        });
-        Self::query(replicas, state, &own.chain(details).chain(of_jobs).chain(processes).collect())
-            .await
+        Self::query(replicas, state, &parts(state, ""), Evaluation::Now).await
+    }
+
+    /// The same for the instances that `only` selects.
+    pub(crate) async fn of_some(replicas: &Replicas, state: &DeclaredState, only: &str) -> Self {
+        Self::query(replicas, state, &parts(state, only), Evaluation::Now).await
+    }
+
+    /// Their worst values during `window`.
+    pub(super) async fn during(
+        replicas: &Replicas,
+        state: &DeclaredState,
+        only: &str,
+        window: Window,
+    ) -> Self {
+        let range = window.end.since(window.start);
+        let lowest = |(name, expression)| {
+            (name, format!("min_over_time(({expression})[{range}ms:{}ms])", range / 40))
+        };
+        let parts = parts(state, only).into_iter().map(lowest).collect();
+        Self::query(replicas, state, &parts, Evaluation::At(window.end)).await
+    }
+
+    /// Why the probe of a monitor fails, if it does.
+    pub(crate) fn failure(&self, entry: &Entry, packs: &Packs) -> Option<ProbeFailure> {
+        self.of(entry, entry.labels(), packs)?.failure
     }
 
     /// Those of the last day, in jobs whose names do not tell the pack.
@@ -67,11 +79,16 @@ impl Signals {
             let selector = format!(r#"{metric}{{job!~"{}"}}"#, known.join("|"));
             (metric.to_owned(), format!("last_over_time({selector}[1d])"))
         };
-        Self::query(replicas, state, &metrics.map(part).collect()).await
+        Self::query(replicas, state, &metrics.map(part).collect(), Evaluation::Now).await
     }
 
-    async fn query(replicas: &Replicas, state: &DeclaredState, parts: &Parts) -> Self {
-        let samples = Samples::query((replicas, state), parts, Evaluation::Now, TIMEOUT).await;
+    async fn query(
+        replicas: &Replicas,
+        state: &DeclaredState,
+        parts: &Parts,
+        at: Evaluation,
+    ) -> Self {
+        let samples = Samples::query((replicas, state), parts, at, TIMEOUT).await;
         Self(samples.unwrap_or_else(|error| {
             tracing::debug!(error, "the states of probes and exporters could not be queried");
             Samples::default()
@@ -107,6 +124,23 @@ impl Signals {
         let pack = packs.of_job(HOST_EXPORTER).map(|pack| &**pack);
         of_pack.or_else(|| get(MACHINE).map(|_| Signal { pack, is_up: true, failure: None }))
     }
+}
+
+/// `only` is a list of matchers, and may be empty.
+fn parts(state: &DeclaredState, only: &str) -> Parts {
+    let packs = Packs::of(state);
+    let own = up_metrics(&packs).into_iter().map(|it| (it.to_owned(), format!("{it}{{{only}}}")));
+    let details = [STATUS, REGEX, CEL, PROTOCOL, DURATION]
+        .map(|it| (it.to_owned(), format!("{it}{{{only}}} and {PROBE_SUCCESS}{{{only}}} == 0")));
+    let of_jobs = [job::LATE, job::EXIT_CODE, job::REPORT_LOST]
+        .map(|it| (it.to_owned(), format!("{it}{{{only}}} > 0")));
+    // In other jobs, the exporter often counts every program that has ever run.
+    let processes = packs.iter().filter_map(|pack| {
+        let metric = pack.monitor.program_label.as_ref().and(pack.monitor.up.clone())?;
+        let selector = format!(r#"{metric}{{job="{}",{only}}}"#, pack.job()?);
+        Some((metric, selector))
+    });
+    own.chain(details).chain(of_jobs).chain(processes).collect()
 }
 
 /// Whether the metric comes from a program of ours, whose failure says nothing about the monitor.

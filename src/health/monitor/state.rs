@@ -55,6 +55,8 @@ pub enum Reason<'o> {
     /// The exporter responds, but cannot reach its server.
     ServerUnreachable,
     Alert(&'o KnownAlert),
+    /// It is up, and the alert that holds back the monitors behind it has not ended yet.
+    Recovering,
     /// It is up, but no Alertmanager says whether an alert fires.
     AlertsUnknown,
     Responding,
@@ -69,7 +71,7 @@ impl Reason<'_> {
             | Self::ProberUnreachable
             | Self::ProbeFailed(ProbeFailure::JobReportLost) => State::Unknown,
             Self::ScrapeFailed | Self::ProbeFailed(_) | Self::ServerUnreachable => State::Down,
-            Self::Alert(_) => State::Degraded,
+            Self::Alert(_) | Self::Recovering => State::Degraded,
             Self::AlertsUnknown | Self::Responding => State::Up,
         }
     }
@@ -85,6 +87,7 @@ pub(super) struct Facts<'o> {
     /// A successful scrape alone does not show that it is up.
     pub(super) needs_signal: bool,
     pub(super) signal: Option<Signal<'o>>,
+    pub(super) is_recovering: bool,
     /// The worst one that fires, silenced or not.
     pub(super) alert: Option<&'o KnownAlert>,
 }
@@ -103,6 +106,7 @@ pub(super) fn decide<'o>(facts: &Facts<'o>) -> Reason<'o> {
         }
         (None, _) if facts.needs_signal => Reason::NotChecked,
         (_, Some(alert)) => Reason::Alert(alert),
+        _ if facts.is_recovering => Reason::Recovering,
         _ if facts.alertmanager => Reason::Responding,
         _ => Reason::AlertsUnknown,
     }

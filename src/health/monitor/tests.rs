@@ -95,10 +95,10 @@ fn a_scrape_alone_shows_neither_a_website_nor_a_database_to_be_up() {
 #[test]
 fn a_failed_probe_says_why_and_concerns_its_own_monitor_only() {
     for (metric, value, reason) in [
-        ("probe_http_status_code", "502", "Responds with HTTP status 502"),
+        ("probe_http_status_code", "502", "HTTP 502"),
         ("probe_failed_due_to_cel", "1", "The response does not have the expected content"),
         ("probe_ip_protocol", "0", "The name cannot be resolved"),
-        ("probe_duration_seconds", "5.001", "Does not respond in time"),
+        ("probe_duration_seconds", "5.001", "Timed out"),
         (
             "probe_http_status_code",
             "0",

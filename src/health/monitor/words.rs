@@ -1,24 +1,56 @@
 //! The reason for a monitor's state, as a sentence.
 
-use super::{MonitorType, ProbeFailure, Reason, Status};
-use watchkeep_model::{Kind, job, language::Language, spec::AGENT_PROGRAMS};
+use super::{Entry, MonitorType, ProbeFailure, Reason, Status};
+use watchkeep_job::JobState;
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    job,
+    language::Language,
+    monitor::Monitor,
+    spec::{AGENT_PROGRAMS, HttpCheck},
+};
+use watchkeep_store::Store;
+
+/// Of a job's output, in characters.
+const MAX_OUTPUT: usize = 200;
+
+fn pick(language: Language, (en, zh): (&str, &str)) -> String {
+    if language == Language::Zh { zh } else { en }.to_owned()
+}
+
+/// `text: detail`
+#[must_use]
+pub fn with_detail(language: Language, text: &str, detail: Option<&str>) -> String {
+    detail
+        .map_or_else(|| text.to_owned(), |it| format!("{text}{}{it}", pick(language, (": ", "："))))
+}
+
+/// The last line that the last run of a job printed, if that run failed.
+#[must_use]
+pub fn job_output(store: &Store, state: &DeclaredState, monitor: &Monitor) -> Option<String> {
+    let job = state
+        .get(Kind::Job, monitor.source.name.as_str())
+        .filter(|_| monitor.source.kind == Kind::Job)?;
+    let run = JobState::read(store, job).ok()??.last.filter(|run| run.exit_code > 0)?;
+    let line = run.output.lines().map(str::trim).rfind(|line| !line.is_empty())?;
+    Some(line.chars().filter(|c| !c.is_control()).take(MAX_OUTPUT).collect())
+}
 
 impl Status<'_> {
     /// What its checks say; in maintenance too, so that people see when it is back.
     #[must_use]
     pub fn reason_text(&self, language: Language) -> String {
-        let pick =
-            |(en, zh): (&str, &str)| if language == Language::Zh { zh } else { en }.to_owned();
         let is_job = self.monitor_type() == MonitorType::Job;
         let is_sender = self.entry.monitor.label("job") == job::SENDER_POOL;
         let is_check = AGENT_PROGRAMS.contains(&self.entry.monitor.label("job"));
         // Its alert has the check's own text, also while it is pending.
         let summary = self.alerts.first().and_then(|alert| alert.annotations.get("summary"));
-        pick(match self.reason {
+        let both = match self.reason {
             Reason::NotChecked | Reason::ServerUnreachable if is_check && summary.is_some() => {
                 return summary.cloned().unwrap_or_default();
             }
-            Reason::ServerUnreachable if is_check => ("The check fails", "检查未通过"),
+            Reason::ServerUnreachable if is_check => CHECK_FAILS,
             Reason::NotChecked if is_sender => {
                 ("No push has been accepted yet", "尚未收到有效的推送")
             }
@@ -37,10 +69,13 @@ impl Status<'_> {
                 "它的报告可能在集群停机期间丢失",
             ),
             Reason::ProbeFailed(ProbeFailure::JobFailed(code)) => {
-                return pick((
-                    &format!("Failed with exit code {code}"),
-                    &format!("运行失败，退出码为 {code}"),
-                ));
+                return pick(
+                    language,
+                    (
+                        &format!("Failed with exit code {code}"),
+                        &format!("运行失败，退出码为 {code}"),
+                    ),
+                );
             }
             Reason::NoPrometheus => ("No Prometheus is responding", "没有可用的 Prometheus"),
             Reason::NotChecked => ("Not checked yet", "尚未检查"),
@@ -57,21 +92,25 @@ impl Status<'_> {
                 "The exporter cannot connect or log in to the server",
                 "采集器无法连接或登录该服务",
             ),
-            Reason::ProbeFailed(ProbeFailure::Status(code)) => {
-                return pick((
-                    &format!("Responds with HTTP status {code}"),
-                    &format!("返回 HTTP 状态码 {code}"),
-                ));
+            Reason::ProbeFailed(failure) => {
+                return self
+                    .entry
+                    .failure_text(failure, language)
+                    .unwrap_or_else(|| pick(language, CHECK_FAILS));
             }
-            Reason::ProbeFailed(failure) => self.probe_failure(failure),
             Reason::Alert(alert) => {
                 return alert.annotations.get("summary").unwrap_or(&alert.name).clone();
             }
+            Reason::Recovering => (
+                "Recovering: it responds again, and the monitors behind it get a few minutes to follow",
+                "正在恢复：已重新响应，依赖它的监控项还有几分钟的恢复时间",
+            ),
             Reason::AlertsUnknown => {
                 ("Responds; its alerts cannot be read", "响应正常，但无法读取它的告警")
             }
             Reason::Responding => ("Responds", "响应正常"),
-        })
+        };
+        pick(language, both)
     }
 
     fn scrape_failure(&self) -> (&'static str, &'static str) {
@@ -96,9 +135,10 @@ impl Status<'_> {
             ("The exporter or its host does not respond", "采集器或其所在主机没有响应")
         } else if error.contains("connection refused") {
             ("The connection is refused", "连接被拒绝")
-        } else if ["deadline exceeded", "no route to host", "status 502"]
-            .iter()
-            .any(|it| error.contains(it))
+        } else if error.is_empty()
+            || ["deadline exceeded", "no route to host", "status 502"]
+                .iter()
+                .any(|it| error.contains(it))
         {
             ("Does not respond", "没有响应")
         } else if error.contains("no such host") {
@@ -107,22 +147,77 @@ impl Status<'_> {
             ("Its metrics cannot be read", "无法读取它的指标")
         }
     }
+}
 
-    fn probe_failure(&self, failure: ProbeFailure) -> (&'static str, &'static str) {
+const CHECK_FAILS: (&str, &str) = ("The check fails", "检查未通过");
+
+impl Entry {
+    /// `None` where the metrics tell no more than that the probe failed.
+    pub(crate) fn failure_text(&self, failure: ProbeFailure, language: Language) -> Option<String> {
+        let pick = |both| Some(pick(language, both));
+        let address = &self.monitor.address;
         match failure {
-            ProbeFailure::NameNotResolved => ("The name cannot be resolved", "无法解析域名"),
-            ProbeFailure::TimedOut => ("Does not respond in time", "响应超时"),
-            ProbeFailure::Content => {
-                ("The response does not have the expected content", "响应内容不符合预期")
+            ProbeFailure::NameNotResolved => pick(("The name cannot be resolved", "无法解析域名")),
+            ProbeFailure::TimedOut => pick(("Timed out", "响应超时")),
+            ProbeFailure::Status(code)
+                if (300.0..400.0).contains(&code) && self.check.is_some() =>
+            {
+                pick((
+                    &format!("HTTP {code}: this check does not follow redirects"),
+                    &format!("HTTP {code}：此检查不会跟随重定向"),
+                ))
             }
-            _ if self.entry.monitor.address.starts_with("https://") => (
+            ProbeFailure::Status(code) => Some(format!("HTTP {code}")),
+            ProbeFailure::Content => {
+                Some(content(self.check.as_deref().unwrap_or(&HttpCheck::default()), language))
+            }
+            ProbeFailure::NoConnection if address.starts_with("https://") => pick((
                 "The connection is refused, or the certificate is not trusted",
                 "连接被拒绝，或证书不受信任",
-            ),
-            _ if self.monitor_type() == MonitorType::Website => {
-                ("The connection fails", "连接失败")
+            )),
+            ProbeFailure::NoConnection
+                if address.starts_with("http://") || self.scrape_job == "blackbox-tcp" =>
+            {
+                pick((
+                    "The connection is refused, or the host is unreachable",
+                    "连接被拒绝，或主机不可达",
+                ))
             }
-            _ => ("The check fails", "检查未通过"),
+            _ => None,
         }
+    }
+}
+
+fn content(check: &HttpCheck, language: Language) -> String {
+    let missing = check.contains.iter().map(|text| {
+        let note = ("; only UTF-8 pages can be searched for it", "；只有 UTF-8 网页才能匹配该文本");
+        let note = if text.is_ascii() { String::new() } else { pick(language, note) };
+        pick(
+            language,
+            (&format!("the text “{text}” is missing{note}"), &format!("缺少文本“{text}”{note}")),
+        )
+    });
+    let found = check.excludes.iter().map(|text| {
+        pick(language, (&format!("the page contains “{text}”"), &format!("页面包含“{text}”")))
+    });
+    let json = check.json.iter().map(|it| {
+        let (path, value) = (&it.path, &it.equals);
+        pick(
+            language,
+            (&format!("the field {path} is not “{value}”"), &format!("字段 {path} 不是“{value}”")),
+        )
+    });
+    let text = missing
+        .chain(found)
+        .chain(json)
+        .collect::<Vec<_>>()
+        .join(&pick(language, (", or ", "，或")));
+    match text.strip_prefix('t') {
+        _ if text.is_empty() => pick(
+            language,
+            ("The response does not have the expected content", "响应内容不符合预期"),
+        ),
+        Some(rest) => format!("T{rest}"),
+        None => text,
     }
 }

@@ -8,15 +8,15 @@ use crate::{
     daily::{Incident, critical_incidents},
     declared::{DeclaredProjects, Project},
     monitor::{
-        Catalog, Observation, Signals, Status,
-        history::{History, Period},
-        load::Load,
+        Catalog, Observation, Signals, Status, history::History, load::Load, outage_lines,
+        uptime::Uptime,
     },
     targets::see,
 };
 use jiff::tz::TimeZone;
 use std::{collections::BTreeMap, sync::Arc};
 use watchkeep_base::clock::now;
+use watchkeep_channel::format_time;
 use watchkeep_model::{
     Kind, UnixMs,
     cluster::DeclaredState,
@@ -29,13 +29,21 @@ use watchkeep_notify::sending::push::Push;
 use watchkeep_store::Store;
 
 /// Sums over monitors.
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 struct Totals {
     /// Those that were checked outside of maintenance.
     monitors: u32,
-    /// The sum of their availabilities.
-    shares: f64,
-    maintenance_ms: u64,
+    uptime: Uptime,
+}
+
+#[derive(Debug)]
+struct OutageRow {
+    monitor: String,
+    /// In the report's time zone.
+    start: String,
+    down_ms: u64,
+    /// A monitor in front of it that was down, too.
+    parent: Option<String>,
 }
 
 /// A department or an owner.
@@ -51,8 +59,10 @@ struct Group {
 #[derive(Debug, Default)]
 struct Report {
     groups: Vec<Group>,
-    /// Monitors that were down, with their availability; the lowest first.
-    down: Vec<(String, f64)>,
+    /// By title, those with the most downtime first.
+    monitors: Vec<(String, Uptime)>,
+    /// The longest first.
+    outages: Vec<OutageRow>,
     incidents: Vec<Incident>,
     /// The busiest first.
     machines: Vec<(String, Load)>,
@@ -78,12 +88,12 @@ pub async fn message(
     let incidents = tokio::task::spawn_blocking(incidents).await.map_err(|it| it.to_string())?;
     let kept = &settings.prometheus.retention_time;
     let is_short = duration_ms(kept).is_some_and(|ms| ms < period.end.since(period.start));
+    let zone = zone(spec, &settings)?;
     let report = Report {
         incidents: incidents.map_err(|error| error.to_string())?,
         retention: (is_short && settings.storage.is_none()).then(|| kept.clone()),
-        ..measure(replicas, &state, spec, period).await?
+        ..measure((store, replicas), &state, spec, (period, &zone)).await?
     };
-    let zone = zone(spec, &settings)?;
     let [first, last] = [period.start, UnixMs(period.end.0.saturating_sub(1))]
         .map(|at| wall_clock::shown(&zone, at).0);
     let by = if spec.group_by == ReportGrouping::Owner { "&by=owner" } else { "" };
@@ -109,10 +119,10 @@ pub(crate) fn zone(spec: &ScheduledReport, settings: &Settings) -> Result<TimeZo
 }
 
 async fn measure(
-    replicas: &Replicas,
+    (store, replicas): (&Store, &Replicas),
     state: &Arc<DeclaredState>,
     spec: &ScheduledReport,
-    period: Window,
+    (period, zone): (Window, &TimeZone),
 ) -> Result<Report, String> {
     let of = Arc::clone(state);
     let (declared, scrapes, signals, past_signals) = tokio::join!(
@@ -128,23 +138,37 @@ async fn measure(
         signals: signals.into(),
         past_signals: past_signals.into(),
     };
-    let statuses = observation.statuses(None, period.end);
-    let is_covered = |status: &&Status<'_>| covers(&spec.projects, status.entry.monitor.project());
-    let statuses: Vec<&Status<'_>> = statuses.iter().filter(is_covered).collect();
+    let (now, of, store) = (observation.clone(), Arc::clone(state), store.clone());
+    let past = tokio::task::spawn_blocking(move || now.of_removed(&store, &of, period.start)).await;
+    let past = past.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
+    let [current, removed] = [&observation, &past].map(|it| {
+        let mut statuses = it.statuses(None, period.end);
+        statuses.retain(|status| covers(&spec.projects, status.entry.monitor.project()));
+        statuses
+    });
     let history = History { replicas, state, catalog: &observation.catalog };
-    let periods = history.period(&statuses, period).await?;
-    let loads = history.load(&statuses, period).await?;
-    let projects = statuses.iter().map(|status| status.entry.monitor.project());
-    let groups = groups(&declared.projects, spec.group_by, projects.zip(&periods));
-    let names = || statuses.iter().map(|status| status.entry.monitor.name.clone());
-    let shares =
-        names().zip(periods).filter_map(|(name, it)| Some((name, it.checks.availability()?)));
-    let mut down: Vec<_> = shares.filter(|(_, share)| *share < 1.0).collect();
-    down.sort_by(|a, b| a.1.total_cmp(&b.1));
-    let machines = names().zip(loads).filter_map(|(name, load)| Some((name, load?)));
+    let rows = history.measure(&current, &removed, period).await?;
+    let title = |status: &Status<'_>| status.entry.monitor.title.clone();
+
+    let projects = rows.iter().map(|row| (row.status.entry.monitor.project(), &row.uptime));
+    let groups = groups(&declared.projects, spec.group_by, projects);
+    let mut monitors: Vec<_> =
+        rows.iter().map(|row| (title(row.status), row.uptime.clone())).collect();
+    monitors.sort_by(|a, b| b.1.down_ms.cmp(&a.1.down_ms).then_with(|| a.0.cmp(&b.0)));
+    let outages = outage_lines(&rows, state).into_iter().map(|line| OutageRow {
+        monitor: title(line.of.status),
+        start: format_time(line.outage.start, spec.language, Some(zone)),
+        down_ms: line.outage.down_ms,
+        parent: line.parent.map(|row| title(row.status)),
+    });
+    let mut outages: Vec<_> = outages.collect();
+    outages.sort_by_key(|it| std::cmp::Reverse(it.down_ms));
+    let loads = history.load(&current.iter().collect::<Vec<_>>(), period).await?;
+    let machines =
+        current.iter().zip(loads).filter_map(|(status, load)| Some((title(status), load?)));
     let mut machines: Vec<_> = machines.filter(|(_, load)| highest(load).is_some()).collect();
     machines.sort_by(|a, b| highest(&b.1).unwrap_or(0.0).total_cmp(&highest(&a.1).unwrap_or(0.0)));
-    Ok(Report { groups, down, machines, ..Report::default() })
+    Ok(Report { groups, monitors, outages, machines, ..Report::default() })
 }
 
 /// No names stand for all projects.
@@ -160,12 +184,12 @@ fn highest(load: &Load) -> Option<f64> {
 fn groups<'m>(
     projects: &[Project],
     by: ReportGrouping,
-    monitors: impl Iterator<Item = (&'m str, &'m Period)>,
+    monitors: impl Iterator<Item = (&'m str, &'m Uptime)>,
 ) -> Vec<Group> {
     let title = |title: &str, name: &str| if title.is_empty() { name } else { title }.to_owned();
     let projects: BTreeMap<&str, &Project> = projects.iter().map(|it| (&*it.name, it)).collect();
     let mut groups: BTreeMap<Option<&str>, Group> = BTreeMap::new();
-    for (name, period) in monitors {
+    for (name, uptime) in monitors {
         let project = projects.get(name);
         let parent = project.and_then(|project| match by {
             ReportGrouping::Department => project.department.as_ref(),
@@ -173,9 +197,9 @@ fn groups<'m>(
         });
         let group = groups.entry(parent.map(|it| &*it.name)).or_default();
         group.title = parent.map(|it| title(&it.title, &it.name)).unwrap_or_default();
-        group.totals.add(period);
+        group.totals.add(uptime);
         let project = title(project.map_or("", |it| it.title.as_str()), name);
-        group.projects.entry(project).or_default().add(period);
+        group.projects.entry(project).or_default().add(uptime);
     }
     let mut groups: Vec<Group> = groups.into_values().collect();
     groups.sort_by_key(|group| (group.title.is_empty(), group.title.to_lowercase()));
@@ -183,16 +207,8 @@ fn groups<'m>(
 }
 
 impl Totals {
-    fn add(&mut self, period: &Period) {
-        self.maintenance_ms += period.maintenance_ms;
-        if let Some(share) = period.checks.availability() {
-            self.monitors += 1;
-            self.shares += share;
-        }
-    }
-
-    /// The average of the monitors, as in `/api/v1/availability`.
-    fn availability(self) -> Option<f64> {
-        (self.monitors > 0).then(|| self.shares / f64::from(self.monitors))
+    fn add(&mut self, uptime: &Uptime) {
+        self.monitors += u32::from(uptime.observed_ms > 0);
+        self.uptime += uptime;
     }
 }

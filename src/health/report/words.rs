@@ -1,9 +1,9 @@
 //! The text of a report. Pure.
 
-use super::{Group, Report, Totals};
+use super::{Group, OutageRow, Report, Totals};
 use crate::{
     daily::words::{lasted, line, list},
-    monitor::load::Load,
+    monitor::{load::Load, uptime::Uptime},
 };
 use jiff::civil::Date;
 use watchkeep_model::{
@@ -11,8 +11,8 @@ use watchkeep_model::{
     spec::{ReportGrouping, ReportSchedule, ScheduledReport},
 };
 
-/// Lines of the section on availability.
-const MAX_AVAILABILITY: usize = 200;
+/// Lines of each section on availability.
+const MAX_AVAILABILITY: usize = 100;
 /// Lines of each other section.
 const MAX_LINES: usize = 20;
 
@@ -33,13 +33,16 @@ pub(super) fn text(spec: &ScheduledReport, report: &Report) -> String {
         format!("{}\n{}", pick(language, en, zh), lines.collect::<Vec<_>>().join("\n"))
     };
     let groups = report.groups.iter().flat_map(|it| group(spec, it)).collect();
-    let down = report.down.iter().map(|(name, it)| item(language, name, &availability(*it)));
+    let monitors =
+        report.monitors.iter().map(|(name, it)| item(language, name, &uptime(language, it)));
+    let outages = report.outages.iter().map(|it| outage(language, it));
     let incidents = report.incidents.iter().map(|it| format!("- {}", line(language, it)));
     let machines =
         report.machines.iter().map(|(name, it)| item(language, name, &load(language, it)));
     let mut sections = vec![
         section("Availability", "可用率", groups, MAX_AVAILABILITY),
-        section("Monitors that were down", "发生过故障的监控项", down.collect(), MAX_LINES),
+        section("Outages", "故障", outages.collect(), MAX_LINES),
+        section("Monitors", "监控项", monitors.collect(), MAX_AVAILABILITY),
         section("Critical alerts", "严重告警", incidents.collect(), MAX_LINES),
         section("Machines (average / peak)", "主机（平均 / 峰值）", machines.collect(), MAX_LINES),
     ];
@@ -68,27 +71,54 @@ fn group(spec: &ScheduledReport, group: &Group) -> Vec<String> {
         ("", ReportGrouping::Owner) => pick(language, "No owner", "无负责人"),
         (title, _) => title,
     };
-    let head = format!("{title}{}{}", pick(language, ": ", "："), totals(language, group.totals));
+    let head = format!("{title}{}{}", pick(language, ": ", "："), totals(language, &group.totals));
     let projects = group.projects.iter().map(|(title, it)| {
         let title =
             if title.is_empty() { pick(language, "No project", "无项目") } else { title };
-        item(language, title, &totals(language, *it))
+        item(language, title, &totals(language, it))
     });
     std::iter::once(head).chain(projects).collect()
 }
 
-fn totals(language: Language, totals: Totals) -> String {
-    let measured = match (language, totals.availability().map(availability), totals.monitors) {
-        (_, None, _) => pick(language, "no data", "无数据").to_owned(),
-        (En, Some(share), 1) => format!("{share}, 1 monitor"),
-        (En, Some(share), n) => format!("{share}, {n} monitors"),
-        (Zh, Some(share), n) => format!("{share}，{n} 个监控项"),
-    };
-    match (language, totals.maintenance_ms) {
+fn totals(language: Language, totals: &Totals) -> String {
+    let measured = uptime(language, &totals.uptime);
+    match (language, totals.monitors) {
         (_, 0) => measured,
-        (En, ms) => format!("{measured}, {} in maintenance", lasted(En, ms)),
-        (Zh, ms) => format!("{measured}，维护 {}", lasted(Zh, ms)),
+        (En, 1) => format!("{measured}, 1 monitor"),
+        (En, n) => format!("{measured}, {n} monitors"),
+        (Zh, n) => format!("{measured}，{n} 个监控项"),
     }
+}
+
+fn uptime(language: Language, uptime: &Uptime) -> String {
+    let time = |ms, en: &str, zh: &str| match (ms, language) {
+        (0, _) => None,
+        (_, En) => Some(format!("{} {en}", minutes(En, ms))),
+        (_, Zh) => Some(format!("{zh} {}", minutes(Zh, ms))),
+    };
+    let share = uptime.availability().map(availability);
+    let parts = [
+        share.or_else(|| Some(pick(language, "no data", "无数据").to_owned())),
+        time(uptime.down_ms, "down", "中断"),
+        time(uptime.maintenance_ms, "in maintenance", "维护"),
+    ];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(pick(language, ", ", "，"))
+}
+
+/// To the nearest minute.
+fn minutes(language: Language, ms: u64) -> String {
+    lasted(language, ms + 30_000)
+}
+
+fn outage(language: Language, it: &OutageRow) -> String {
+    let (start, length) = (&it.start, minutes(language, it.down_ms));
+    let text = match (language, &it.parent) {
+        (En, None) => format!("{length} from {start}"),
+        (En, Some(parent)) => format!("{length} from {start}, while {parent} was down"),
+        (Zh, None) => format!("{start} 起 {length}"),
+        (Zh, Some(parent)) => format!("{start} 起 {length}，同时 {parent} 不可用"),
+    };
+    item(language, &it.monitor, &text)
 }
 
 /// Only what was never down has 100 %.
@@ -109,13 +139,7 @@ fn load(language: Language, Load { average, peak }: &Load) -> String {
 #[cfg(test)]
 mod tests {
     use super::{super::groups, *};
-    use crate::{
-        declared::DeclaredProjects,
-        monitor::{
-            history::{Checks, Period},
-            load::Usage,
-        },
-    };
+    use crate::{declared::DeclaredProjects, monitor::load::Usage};
     use serde_json::{Value, json};
     use watchkeep_model::{Kind, fixture};
 
@@ -126,11 +150,14 @@ mod tests {
         let shop = json!({"title": "Web shop", "department": "retail", "owner": "ann"});
         fixture::put(&mut state, Kind::Project, "shop", shop);
         fixture::put(&mut state, Kind::Project, "till", json!({"department": "retail"}));
-        let period =
-            |up, total, maintenance_ms| Period { checks: Checks { up, total }, maintenance_ms };
-        let (half, whole) = (period(1.0, 2.0, 7_200_000), period(9.0, 9.0, 0));
-        let monitors =
-            [("shop", &half), ("shop", &whole), ("till", &whole), ("", &Period::default())];
+        let minutes = |observed: u64, down: u64, maintenance: u64| Uptime {
+            observed_ms: observed * 60_000,
+            down_ms: down * 60_000,
+            maintenance_ms: maintenance * 60_000,
+            outages: Vec::new(),
+        };
+        let (young, old) = (minutes(4, 3, 120), minutes(996, 0, 0));
+        let monitors = [("shop", &young), ("shop", &old), ("till", &old), ("", &Uptime::default())];
         let usage = |share| Usage { cpu: Some(share), memory: Some(share / 2.0), disk: None };
         let report = Report {
             groups: groups(
@@ -138,7 +165,16 @@ mod tests {
                 spec.group_by,
                 monitors.into_iter(),
             ),
-            down: vec![("web-3".to_owned(), 0.5), ("web-4".to_owned(), 0.999_999)],
+            monitors: vec![
+                ("web-3".to_owned(), young.clone()),
+                ("web-4".to_owned(), minutes(900_000, 1, 0)),
+            ],
+            outages: vec![OutageRow {
+                monitor: "web-3".to_owned(),
+                start: "10:00".to_owned(),
+                down_ms: 179_000,
+                parent: Some("switch".to_owned()),
+            }],
             incidents: Vec::new(),
             machines: vec![("web-3".to_owned(), Load { average: usage(0.2), peak: usage(0.9) })],
             retention: Some("15d".to_owned()),
@@ -147,18 +183,21 @@ mod tests {
     }
 
     #[test]
-    fn a_group_has_the_average_of_its_monitors() {
+    fn a_monitor_weighs_as_much_as_it_was_observed() {
         let wanted = "\
 Availability
-Retail: 83.33 %, 3 monitors, 2 h in maintenance
-- Web shop: 75.00 %, 2 monitors, 2 h in maintenance
+Retail: 99.85 %, 3 min down, 2 h in maintenance, 3 monitors
+- Web shop: 99.70 %, 3 min down, 2 h in maintenance, 2 monitors
 - till: 100 %, 1 monitor
 No department: no data
 - No project: no data
 
-Monitors that were down
-- web-3: 50.00 %
-- web-4: 99.99 %
+Outages
+- web-3: 3 min from 10:00, while switch was down
+
+Monitors
+- web-3: 25.00 %, 3 min down, 2 h in maintenance
+- web-4: 99.99 %, 1 min down
 
 Critical alerts
 None
@@ -176,7 +215,9 @@ Metrics are kept for 15d, so earlier days are not included.";
             json!({"receiver": "r", "schedule": "weekly", "group_by": "owner", "language": "zh"});
         let text = text_of(spec);
         assert!(
-            text.starts_with("可用率\nann：75.00 %，2 个监控项，维护 2 小时\n- Web shop："),
+            text.starts_with(
+                "可用率\nann：99.70 %，中断 3 分钟，维护 2 小时，2 个监控项\n- Web shop："
+            ),
             "{text}"
         );
         assert!(text.contains("\n无负责人：100 %，1 个监控项\n"), "{text}");

@@ -112,7 +112,7 @@ impl Suspects {
                 suspect = Suspect { due: UnixMs(now.0 + MARGIN_MS), n_unexplained };
             }
             if suspect.n_unexplained >= 2 {
-                faults.insert(monitor.id.clone(), monitor.name.clone());
+                faults.insert(monitor.id.clone(), monitor.title.clone());
             }
             self.0.insert(monitor.id.clone(), suspect);
         }

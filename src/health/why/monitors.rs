@@ -40,6 +40,6 @@ pub(super) fn parent_down(known: &Evidence<'_>) -> Option<Step> {
     let parents = graph.parents();
     let down = parents.iter().filter_map(|parent| Some((parent, down_since(parent)?)));
     let (parent, since) = down.max_by_key(|(parent, _)| parent.inhibited.len())?;
-    let name = if known.shows(&parent.monitor.labels) { &parent.monitor.name } else { "?" };
+    let name = if known.shows(&parent.monitor.labels) { &parent.monitor.title } else { "?" };
     Some(Step::new("parent_down", Verdict::Stopped).about(name, "").since(since))
 }

@@ -37,7 +37,8 @@ impl Reader<'_> {
             let mut seen = HashSet::new();
             targets.retain(|address| seen.insert(address.clone()));
             let (job, project) = (job.to_string(), project.to_string());
-            let mut target = Target { job, project, targets, labels, shard: None, check };
+            let mut target =
+                Target { title: String::new(), job, project, targets, labels, shard: None, check };
             let name = match stored.counterpart(&target, &self.declared_targets) {
                 Some((name, same)) => {
                     target = same;
@@ -109,6 +110,9 @@ impl StoredTargets {
         let (name, stored) = of_project().find(|(name, stored)| {
             !taken.contains(**name) && stored.targets.iter().all(|it| addresses.contains(it))
         })?;
-        Some(((*name).clone(), Target { shard: stored.shard, ..new.clone() }))
+        Some((
+            (*name).clone(),
+            Target { title: stored.title.clone(), shard: stored.shard, ..new.clone() },
+        ))
     }
 }

@@ -137,7 +137,15 @@ impl<'a> Declarer<'a> {
         let project = project?;
         for (targets, labels) in found {
             let (job, project) = (job.to_string(), project.to_string());
-            let spec = Target { job, project, targets, labels, shard: None, check: None };
+            let spec = Target {
+                title: String::new(),
+                job,
+                project,
+                targets,
+                labels,
+                shard: None,
+                check: None,
+            };
             self.put(spec, entry.name.as_deref(), entry.line);
         }
         Ok(())

@@ -21,7 +21,7 @@ const USUAL_PORTS: [(&str, u16); 12] = [
     ("memcached", 9150),
 ];
 
-/// Of a list without a project, where there are none or several.
+/// Of a list without a project, where there are several.
 pub(super) const NO_PROJECT: &str =
     "say which project these targets belong to: `--project NAME`, or a column `project`";
 
@@ -65,7 +65,7 @@ impl Declarer<'_> {
         Ok(name)
     }
 
-    /// The project that an entry names, else that of the import, else the only one.
+    /// The project that an entry names, else that of the import, else the only one, else a new `default`.
     pub(super) fn project(&mut self, named: Option<&str>, line: u32) -> Result<Name, String> {
         let options = self.options;
         if let Some(project) = named.or(options.project.as_deref()) {
@@ -74,6 +74,7 @@ impl Declarer<'_> {
         let mut all = self.state.of(Kind::Project);
         match (all.next(), all.next()) {
             (Some(only), None) => Ok(only.name.clone()),
+            (None, _) => self.object(Kind::Project, "default", line),
             _ => Err(NO_PROJECT.to_owned()),
         }
     }

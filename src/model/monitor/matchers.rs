@@ -70,8 +70,8 @@ mod tests {
 
     fn monitor(labels: Labels) -> Monitor {
         let source = Key { kind: Kind::Target, name: "t".parse().unwrap() };
-        let (id, name, address) = Default::default();
-        Monitor { id, name, source, address, machine: None, labels, distinct: Vec::new() }
+        let (id, name, title, address) = Default::default();
+        Monitor { id, name, title, source, address, machine: None, labels, distinct: Vec::new() }
     }
 
     proptest! {

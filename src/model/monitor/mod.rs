@@ -8,7 +8,8 @@
 //! | exporter that `asks` | each address, from each place | `exporter:NAME:HOST:HASH` | the address |
 //! | job | the job | `job:NAME` | the job's |
 //!
-//! The labels agree with `render::targets`, which a test there checks.
+//! People see the title, which is the object's or else the name. Thresholds, maintenances and dependencies never select
+//! by it, so it can change at any time. The labels agree with `render::targets`, which a test there checks.
 
 mod matchers;
 mod select;
@@ -37,6 +38,8 @@ use targets::TargetMonitors;
 
 /// Scrape jobs whose targets are machines, even before they have been scraped.
 pub const MACHINE_JOBS: [&str; 2] = ["node", HOST_EXPORTER];
+/// The job of the nodes and their programs.
+pub const OWN_JOB: &str = "watchkeep";
 /// The labels that tell the series of one monitor from those of all others.
 pub const IDENTITY: [&str; 5] = ["project", "job", "instance", "exporter", "via"];
 
@@ -49,8 +52,10 @@ pub(crate) const SOURCES: [Kind; 5] =
 pub struct Monitor {
     /// Unique, stable, and safe in a URL's path.
     pub id: String,
-    /// What people call it. Not unique: a machine and an application on it may share one.
+    /// Objects may select it by this. Not unique: a machine and an application on it may share one.
     pub name: String,
+    /// What people call it; never empty.
+    pub title: String,
     /// The object that declares it.
     pub source: Key,
     /// What is scraped or probed; for an exporter, the host that runs it.
@@ -88,12 +93,13 @@ impl Monitor {
     }
 }
 
-/// What a message calls the subject of an alert: the name of its machine, or else its address.
+/// What a message calls the subject of an alert: the name of its node or machine, or else its address.
 #[must_use]
 pub fn place(labels: &Labels) -> Option<&str> {
     let label = |name: &str| labels.get(name).map(|it| it.trim()).filter(|it| !it.is_empty());
+    let node = label("node").filter(|_| label("job") == Some(OWN_JOB));
     // The `host` of a probe is the machine that it is sent from.
-    label("host").filter(|_| label("via").is_none()).or_else(|| label("instance"))
+    node.or_else(|| label("host").filter(|_| label("via").is_none())).or_else(|| label("instance"))
 }
 
 /// All monitors: hosts, then targets, then exporters, then jobs, each by name.
@@ -146,6 +152,7 @@ fn of_host(object: &Resource, state: &DeclaredState) -> Option<Monitor> {
     Some(Monitor {
         id: format!("host:{name}"),
         name: name.to_owned(),
+        title: title(own_title(object), None, name),
         source: object.key(),
         address: object.spec_as::<Host>().ok()?.address,
         machine: Some(name.to_owned()),
@@ -161,10 +168,16 @@ fn of_target(object: &Resource, target: &Target, address: &str, dimensions: &Lab
     let machine = labels.get("host").cloned();
     // Labels are for all addresses of a target, so they cannot name one of several.
     let named = machine.as_ref().or_else(|| labels.get("instance"));
-    let named = named.filter(|_| target.targets.len() == 1);
+    let is_one = target.targets.len() == 1;
+    let name = named.filter(|_| is_one).map_or(address, String::as_str);
     Monitor {
         id: format!("target:{}:{}", object.name, hash(address)),
-        name: named.map_or(address, String::as_str).to_owned(),
+        name: name.to_owned(),
+        title: title(
+            own_title(object).or_else(|| chosen_name(&object.labels)),
+            Some(address).filter(|_| !is_one),
+            name,
+        ),
         source: object.key(),
         address: address.to_owned(),
         machine,
@@ -192,9 +205,11 @@ fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) ->
             let inherited = host.map(|host| host::dimensions(host, state)).unwrap_or_default();
             let instance = host_name.unwrap_or(name);
             let shared = host_name.filter(|_| places.len() > 1);
+            let own_name = shared.map_or_else(|| name.to_owned(), |host| format!("{name}@{host}"));
             monitors.push(Monitor {
                 id,
-                name: shared.map_or_else(|| name.to_owned(), |host| format!("{name}@{host}")),
+                title: title(own_title(object), shared, &own_name),
+                name: own_name,
                 source: object.key(),
                 address: instance.to_owned(),
                 machine: host_name.map(str::to_owned),
@@ -209,6 +224,11 @@ fn of_exporter(object: &Resource, exporter: &Exporter, state: &DeclaredState) ->
             Monitor {
                 id: format!("{id}:{}", hash(address)),
                 name: address.clone(),
+                title: title(
+                    own_title(object).or_else(|| chosen_name(&object.labels)),
+                    (asked.targets.len() > 1).then_some(address),
+                    address,
+                ),
                 source: object.key(),
                 address: address.clone(),
                 machine: None,
@@ -228,12 +248,35 @@ pub fn of_job(object: &Resource, state: &DeclaredState) -> Monitor {
     Monitor {
         id: format!("job:{name}"),
         name: name.to_owned(),
+        title: title(own_title(object), None, name),
         source: object.key(),
         address: name.to_owned(),
         machine: None,
         distinct: Vec::new(),
         labels: with(labels, [("job", job::pool(&object.spec)), ("instance", name)]),
     }
+}
+
+/// `part` tells apart the monitors of one object.
+fn title(own: Option<&str>, part: Option<&str>, name: &str) -> String {
+    match (own, part) {
+        (Some(title), Some(part)) => format!("{title} ({part})"),
+        (Some(title), None) => title.to_owned(),
+        (None, _) => name.to_owned(),
+    }
+}
+
+fn own_title(object: &Resource) -> Option<&str> {
+    object.spec["title"].as_str().map(str::trim).filter(|it| !it.is_empty())
+}
+
+/// The name that was typed into a pack's form. One that was derived from the address begins with the pack's name.
+#[must_use]
+pub fn chosen_name(object_labels: &Labels) -> Option<&str> {
+    let (pack, service) = (object_labels.get("pack")?, object_labels.get("service")?);
+    let is_derived =
+        service.strip_prefix(pack).is_some_and(|it| it.is_empty() || it.starts_with('-'));
+    (!is_derived).then_some(service)
 }
 
 fn with<const N: usize>(mut labels: Labels, more: [(&str, &str); N]) -> Labels {

@@ -85,3 +85,27 @@ fn monitors_that_share_an_address_are_selected_apart() {
     let tests = crate::matcher::tests(&matcher_sets([mail])[0]).unwrap();
     assert_eq!([mail, www].map(|it| crate::matcher::all_hold(&tests, &it.labels)), [true, false]);
 }
+
+#[test]
+fn a_title_is_shown_and_selects_nothing() {
+    let mut state = crate::fixture::empty();
+    let mut declare = |name: &str, title: &str, addresses: &[&str]| {
+        let labels =
+            [("pack", "http"), ("service", name)].map(|(a, b)| (a.to_owned(), b.to_owned()));
+        let spec =
+            serde_json::json!({"title": title, "job": "j", "project": "p", "targets": addresses});
+        let (name, labels) = (name.parse().unwrap(), labels.into());
+        state.suppose(&crate::resource::Declared { kind: Kind::Target, name, labels, spec });
+    };
+    declare("a", "My Shop 商店", &["http://a/"]);
+    declare("b", "Mirrors", &["http://b/", "http://c/"]);
+    declare("gateway", "", &["http://d/"]);
+    declare("http-e", "", &["http://e/"]);
+    let all = all(&state);
+    assert_eq!(
+        all.iter().map(|it| it.title.as_str()).collect::<Vec<_>>(),
+        ["My Shop 商店", "Mirrors (http://b/)", "Mirrors (http://c/)", "gateway", "http://e/"]
+    );
+    assert_eq!(all.select(None, &["My Shop 商店".to_owned()]).len(), 0);
+    assert_eq!(all.select(None, &["http://a/".to_owned()]).len(), 1);
+}

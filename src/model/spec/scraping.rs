@@ -9,6 +9,9 @@ use serde_json::{Map, Value};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Target {
+    /// The name of its monitors, in any script.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub title: String,
     /// Name of a scrape job.
     pub job: String,
     /// Name of a project.

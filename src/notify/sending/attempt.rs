@@ -76,6 +76,7 @@ pub(crate) async fn run(
         }
     };
     link::add(&mut message, &delivery, rows, &state, node, &sending.signer);
+    sending.describer.apply(&mut message, &state).await;
     let unfit = template::apply(&mut message, &state);
     if delivery.changes.is_none() || channel.redraws() {
         illustrate(sending, &channel, &delivery, &mut message, &state).await;

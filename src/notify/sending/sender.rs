@@ -9,6 +9,7 @@ use super::{
     attempt, housekeeping, leading_sender::LeadingSender, merge, queue::Task, recent_sends,
     schedule::Tuning, term::SendingTerm,
 };
+use crate::content::describe::Describer;
 use crate::{
     cluster::{Cluster, Leadership, RowChange, encode},
     content::{graph::Graphs, link::Signer},
@@ -42,6 +43,7 @@ pub(crate) struct Sender {
     pub(crate) tuning: Tuning,
     pub(crate) signer: Signer,
     pub(crate) graphs: Arc<Graphs>,
+    pub(crate) describer: Describer,
     pub(crate) leading: Arc<LeadingSender>,
 }
 

@@ -4,6 +4,7 @@ use super::{
     daily_limit::DailyCounts, dead_host::SharedHosts, group_commit::GroupCommit, queue::Queue,
     related_deliveries::PassingOn, schedule::Tuning, sender::Sender,
 };
+use crate::content::describe::Describer;
 use crate::{
     cluster::{Cluster, after, decode},
     content::{graph::Graphs, link::Signer},
@@ -41,6 +42,7 @@ pub(crate) struct SendingTerm {
     pub(crate) tuning: Tuning,
     pub(crate) signer: Signer,
     pub(crate) graphs: Arc<Graphs>,
+    pub(crate) describer: Describer,
     pub(crate) term: u64,
     /// Holds as long as no other leader has taken over.
     pub(crate) fence: Precondition,
@@ -65,6 +67,7 @@ impl SendingTerm {
             tuning: sender.tuning.clone(),
             signer: sender.signer.clone(),
             graphs: sender.graphs.clone(),
+            describer: sender.describer.clone(),
             term,
             fence,
             together: GroupCommit::new(sender.cluster.clone()),

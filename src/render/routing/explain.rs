@@ -180,7 +180,7 @@ fn inhibitions(state: &DeclaredState, labels: &Labels) -> Result<Vec<HeldBack>, 
 
 fn held_back(resource: &Resource, inhibition: Inhibition) -> HeldBack {
     let source = matchers_in_words(&inhibition.source_matchers);
-    let mut words = format!("held back while an alert fires of which holds: {source}");
+    let mut words = format!("suppressed while an alert fires where {source}");
     let equal = equal(&inhibition);
     if !equal.is_empty() {
         words.push_str(&format!("; with the same {}", equal.join(", ")));

@@ -118,7 +118,7 @@ fn what_holds_an_alert_back_is_named() {
     let (inhibitions, silences, nobody) = ask(&warning, "2026-11-24T09:00:00Z");
     assert_eq!(
         inhibitions,
-        "held back while an alert fires of which holds: severity is critical; with the same instance, project"
+        "suppressed while an alert fires where severity is critical; with the same instance, project"
     );
     assert_eq!((silences.as_str(), nobody), ("upgrade", true));
     let ends = "2026-11-24T10:00:00Z";

@@ -68,7 +68,7 @@ fn of_target(
     checked: &Checked,
     projects: &mut Projects<'_>,
 ) -> Result<Lines, RenderError> {
-    let Target { job, project, mut targets, mut labels, shard, check } = spec(resource)?;
+    let Target { job, project, mut targets, mut labels, shard, check, .. } = spec(resource)?;
     if let Some(check) = &check {
         labels.extend(website_checks::labels(context, resource.name.as_str(), &job, check));
     } else {

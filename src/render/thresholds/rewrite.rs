@@ -29,6 +29,13 @@ impl Thresholds {
         group.rules = rules;
     }
 
+    /// A rule's expression with its thresholds. `None` if there are none.
+    #[must_use]
+    pub fn applied_to(&self, parsed: &AlertRule) -> Option<String> {
+        let layers = Some(self.layers(parsed)).filter(|it| !it.is_empty())?;
+        with_layers(parsed, promql::print(&parsed.tree).ok()?, &layers)
+    }
+
     /// Returns the copies. `None` leaves the rule as it is.
     fn rewrite(&self, parsed: &AlertRule, rule: &mut Rule) -> Option<Vec<Rule>> {
         let (layers, delays) = (self.layers(parsed), self.delayed(parsed));
@@ -36,15 +43,7 @@ impl Thresholds {
             return None;
         }
         let candidates = comparison::candidates(&parsed.tree);
-        let mut expr = link::mark(&promql::print(&parsed.tree).ok()?);
-        for (value, selectors) in layers.iter().rev() {
-            let selectors = merge(selectors);
-            expr = format!("({expr}) unless ({})", filter::print(&candidates, &selectors)?);
-            if let Some(value) = value {
-                let replaced = comparison::with_number(&parsed.tree, *value)?;
-                expr = format!("{expr} or ({})", filter::print(&replaced, &selectors)?);
-            }
-        }
+        let expr = with_layers(parsed, link::mark(&promql::print(&parsed.tree).ok()?), &layers)?;
         let (mut copies, mut rest) = (Vec::new(), expr.clone());
         for (delay, selectors) in delays {
             let sites = filter::print(&candidates, &merge(&selectors))?;
@@ -90,4 +89,21 @@ impl Thresholds {
         });
         found.collect()
     }
+}
+
+fn with_layers(
+    rule: &AlertRule,
+    mut expr: String,
+    layers: &[(Option<f64>, Vec<Selector>)],
+) -> Option<String> {
+    let candidates = comparison::candidates(&rule.tree);
+    for (value, selectors) in layers.iter().rev() {
+        let selectors = merge(selectors);
+        expr = format!("({expr}) unless ({})", filter::print(&candidates, &selectors)?);
+        if let Some(value) = value {
+            let replaced = comparison::with_number(&rule.tree, *value)?;
+            expr = format!("{expr} or ({})", filter::print(&replaced, &selectors)?);
+        }
+    }
+    Some(expr)
 }

@@ -70,6 +70,24 @@ impl AlertRule {
         comparison::find(&self.tree)
     }
 
+    /// Whether both compare the same series in the same direction, whatever their numbers are.
+    #[must_use]
+    pub fn measures_like(&self, other: &Self) -> bool {
+        let shape = |it: &Self| {
+            let tree = comparison::with_number(&it.tree, 0.0);
+            promql::print(tree.as_ref().unwrap_or(&it.tree)).ok()
+        };
+        shape(self) == shape(other)
+    }
+
+    /// The series of one monitor that its number is compared with.
+    #[must_use]
+    pub fn series_of(&self, monitor: &Monitor) -> Option<String> {
+        self.comparison()?;
+        let selector = self.of_monitor(&super::identity(monitor), &[])?;
+        filter::print(&comparison::candidates(&self.tree), &merge(&[selector]))
+    }
+
     /// Whether it is shared, or of this project. `None` stands for all projects.
     #[must_use]
     pub fn is_open_to(&self, project: Option<&str>) -> bool {

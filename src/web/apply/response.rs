@@ -1,6 +1,7 @@
 //! What became of a batch, as the answer shows it.
 
 use crate::{
+    blocked::{self, BlockedChannel},
     change::{self, action_text},
     deps::{Deps, off_runtime},
     error::Problem,
@@ -29,6 +30,9 @@ pub struct Applied {
     /// Alerts that the batch sets up and that would reach nobody.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     unrouted: Vec<UnroutedLine>,
+    /// Channels that could deliver nothing; each has a warning, too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    blocked: Vec<BlockedChannel>,
     /// What is wrong: in a dry run, and what `partial` left out.
     errors: Vec<ProblemItem>,
     /// What could not be checked.
@@ -99,6 +103,8 @@ fn told(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) ->
     let is_visible = |warning: &&String| {
         deps.seen.is_all() || outcome.narrowings.iter().any(|it| it.warning == **warning)
     };
+    let blocked = blocked::lines(deps, outcome);
+    let warnings = outcome.warnings.iter().filter(is_visible).cloned();
     Applied {
         dry_run,
         index,
@@ -107,7 +113,8 @@ fn told(deps: &Deps, dry_run: bool, index: Option<String>, outcome: &Outcome) ->
         notified: notified::lines(deps, outcome),
         errors: outcome.plan.errors.iter().map(change::item).collect(),
         unrouted: unrouted::lines(deps, outcome),
-        warnings: outcome.warnings.iter().filter(is_visible).cloned().collect(),
+        warnings: warnings.chain(blocked.iter().map(BlockedChannel::warning)).collect(),
+        blocked,
     }
 }
 

@@ -71,8 +71,7 @@ async fn one_call_declares_everything_together_and_another_takes_it_back() {
     assert!(!text(&list).contains(PASSWORD_OF_DB));
     let list = list.json();
     let mysql = list.as_array().unwrap().iter().find(|pack| pack["name"] == "mysqld").unwrap();
-    let service =
-        json!({"name": "mysqld-db-1", "objects": ["exporter/mysqld-db-1", "secret/mysqld-db-1"]});
+    let service = json!({"name": "mysqld-db-1", "title": "", "objects": ["exporter/mysqld-db-1", "secret/mysqld-db-1"]});
     assert_eq!(
         (&mysql["title"], &mysql["program"]),
         (&json!("MySQL 和 MariaDB"), &json!("mysqld_exporter"))
@@ -93,6 +92,36 @@ async fn one_call_declares_everything_together_and_another_takes_it_back() {
         let none = site.call(&olga, "DELETE", &path, Value::Null).await;
         assert_eq!(none.status, StatusCode::NOT_FOUND);
     }
+}
+
+#[tokio::test]
+async fn an_edit_keeps_the_password_until_it_brings_another_and_never_shows_it() {
+    let site = site().await;
+    add_hosts(&site).await;
+    let (olga, vera) = (site.cookie("olga").await, site.cookie("vera").await);
+    assert_eq!(site.call(&olga, "POST", SERVICES, form("db-1")).await.status, StatusCode::OK);
+    let path = format!("{SERVICES}/mysqld-db-1");
+    let password = || site.store.row(Space::Secret, b"mysqld-db-1").unwrap();
+    let first = password();
+
+    let rename = json!({"title": "订单库"});
+    let refused = site.call(&vera, "PATCH", &path, rename.clone()).await;
+    assert_eq!(refused.status, StatusCode::FORBIDDEN, "{}", text(&refused));
+    let renamed = site.call(&olga, "PATCH", &path, rename).await;
+    assert_eq!(renamed.status, StatusCode::OK, "{}", text(&renamed));
+    assert_eq!(password(), first);
+    let shown = site.call(&vera, "GET", &path, Value::Null).await;
+    assert!(!text(&shown).contains(PASSWORD_OF_DB));
+    assert_eq!(shown.json()["title"], "订单库");
+    assert_eq!(shown.json()["sealed"], json!(["password"]));
+
+    let change = json!({"secrets": {"password": "another-one"}});
+    let refused = site.call(&vera, "PATCH", &path, change.clone()).await;
+    assert_eq!(refused.status, StatusCode::FORBIDDEN, "{}", text(&refused));
+    assert_eq!(password(), first);
+    let changed = site.call(&olga, "PATCH", &path, change).await;
+    assert_eq!(changed.status, StatusCode::OK, "{}", text(&changed));
+    assert_ne!(password(), first);
 }
 
 #[tokio::test]

@@ -55,7 +55,8 @@ async fn a_developer_sets_a_threshold_of_a_shared_rule_and_sees_nothing_of_other
         {"name": null, "project": null, "n_monitors": 2, "matchers": [], "value": 8.0},
     ]);
     let expected = json!({"alert": "Full", "group": "shared", "expr": FULL, "severity": "warning", "for": "10m",
-        "op": "<", "default": 10.0, "value": 8.0, "never": false, "thresholds": thresholds});
+        "op": "<", "default": 10.0, "value": 8.0, "never": false, "thresholds": thresholds, "wording": null,
+        "current": [{"part": null, "value": 1.0}, {"part": null, "value": 1.0}]});
     assert_eq!(checks[1], expected);
     assert_eq!(tenants.get(&checks_path(&tenants, &theirs)).await.status, StatusCode::NOT_FOUND);
 }

@@ -25,6 +25,7 @@ fn sending(cluster: Arc<dyn Cluster>) -> SendingTerm {
         tuning: tuning(),
         signer: Signer::new(Secret::new(Vec::new())),
         graphs: Arc::default(),
+        describer: crate::content::describe::Describer::default(),
         leading: Arc::default(),
     };
     let fence = Precondition::Row(Space::Lease, Bytes::from_static(b"fence"), None);

@@ -1,0 +1,154 @@
+//! What happened to one monitor: its outages from Prometheus, and its other alerts from their history.
+
+use super::{availability::seconds, find, observe};
+use axum::{Json, extract::State};
+use futures_util::future::join_all;
+use http::HeaderMap;
+use serde::Serialize;
+use std::cmp::Reverse;
+use watchkeep_access::Policy;
+use watchkeep_base::clock::now;
+use watchkeep_health::{
+    daily::taken_by,
+    monitor::{Rules, State as MonitorState, history::History, uptime::Outage},
+};
+use watchkeep_model::{UnixMs, dependency, maintenance::Window, monitor::Monitor, spec::RoleName};
+use watchkeep_notify::record::handling;
+use watchkeep_observe::rules::{AlertLog, Firing};
+use watchkeep_store::{Store, StoreError};
+use watchkeep_web::{
+    AppState,
+    deps::off_runtime,
+    error::Problem,
+    extract::{Path, ScopedDeps},
+    language,
+    router::GuardedRouter,
+    routes,
+};
+
+/// As long as the history of alerts is kept.
+const PERIOD_MS: u64 = 30 * 86_400_000;
+/// Each outage takes a query for its cause.
+const MAX_EVENTS: usize = 20;
+/// An alert ends with the next evaluation after its outage.
+const SLACK_MS: u64 = 60_000;
+
+pub(super) fn routes(router: GuardedRouter) -> GuardedRouter {
+    router.add(Policy::Within(RoleName::Viewer), routes!(monitor_events))
+}
+
+/// The last 30 days of a monitor.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MonitorEvents {
+    /// The newest 20.
+    items: Vec<MonitorEvent>,
+    /// None if it was not observed.
+    availability: Option<f64>,
+    down_seconds: u64,
+}
+
+/// An outage, or another alert.
+#[derive(Debug, Serialize, utoipa::ToSchema)]
+struct MonitorEvent {
+    /// The monitor was down.
+    outage: bool,
+    /// RFC 3339.
+    from: String,
+    /// RFC 3339; none while it lasts.
+    to: Option<String>,
+    seconds: u64,
+    /// Of an outage: its reason, in the language of the request. Otherwise the name of the alert.
+    cause: String,
+    /// Of its alert; none if the outage raised none.
+    fingerprint: Option<String>,
+    /// Who acknowledged that alert.
+    handled_by: Option<String>,
+}
+
+/// The outages and alerts of a monitor, the newest first.
+#[utoipa::path(get, path = "/api/v1/monitors/{id}/events", tag = "observed",
+    params(("id" = String, Path, description = "Its `id` in the list")),
+    responses((status = 200, description = "The events", body = MonitorEvents)))]
+async fn monitor_events(
+    State(front): State<AppState>,
+    ScopedDeps(deps): ScopedDeps,
+    headers: HeaderMap,
+    Path(id): Path<String>,
+) -> Result<Json<MonitorEvents>, Problem> {
+    let (observation, now, language) =
+        (observe(&front, &deps).await?, now(), language::of_answer(&headers));
+    let status = find(&deps, observation.statuses(None, now), &id)?;
+    let (state, replicas) = (deps.whole(), deps.replicas());
+    let period = Window { start: UnixMs(now.0.saturating_sub(PERIOD_MS)), end: now };
+    let history = History { replicas: &replicas, state: &state, catalog: &observation.catalog };
+    let uptime = history.uptime(&[&status], period).await.map_err(Problem::no_replica)?.remove(0);
+    let (store, monitor) = (deps.store.clone(), status.entry.monitor.clone());
+    let firings = off_runtime(move || firings(&store, &monitor, period.start)).await??;
+    let rules = Rules::of(state.clone()).reporting_down(&status);
+    let reports_down = |name: &str| {
+        [dependency::ALERT, "JobFailed"].contains(&name)
+            || rules.iter().any(|rule| rule.alert == name)
+    };
+    let (of_outages, others): (Vec<_>, Vec<_>) =
+        firings.iter().partition(|(it, _)| reports_down(name(it)));
+
+    let of_outage = async |outage: &Outage| {
+        let lasts = outage.reaches_end && status.reason.state() == MonitorState::Down;
+        let cause = if lasts { status.clone() } else { history.cause(&status, outage).await };
+        let overlaps = |it: &Firing| {
+            it.from.0 < outage.end.0 + SLACK_MS && it.to.is_none_or(|to| to > outage.start)
+        };
+        let alert = of_outages
+            .iter()
+            .filter(|(it, _)| overlaps(it))
+            .max_by_key(|(it, by)| (by.is_some(), it.from));
+        let event = MonitorEvent {
+            outage: true,
+            from: outage.start.to_string(),
+            to: (!lasts).then(|| outage.end.to_string()),
+            seconds: seconds(outage.down_ms),
+            cause: cause.reason_text(language),
+            fingerprint: alert.map(|(it, _)| it.fingerprint.to_string()),
+            handled_by: alert.and_then(|(_, by)| by.clone()),
+        };
+        (outage.start, event)
+    };
+    let mut events = join_all(uptime.outages.iter().rev().take(MAX_EVENTS).map(of_outage)).await;
+    events.extend(others.into_iter().map(|(firing, by)| {
+        let event = MonitorEvent {
+            outage: false,
+            from: firing.from.to_string(),
+            to: firing.to.map(|at| at.to_string()),
+            seconds: seconds(firing.to.unwrap_or(now).since(firing.from)),
+            cause: name(firing).to_owned(),
+            fingerprint: Some(firing.fingerprint.to_string()),
+            handled_by: by.clone(),
+        };
+        (firing.from, event)
+    }));
+    events.sort_by_key(|(start, event)| (event.to.is_some(), Reverse(*start)));
+    Ok(Json(MonitorEvents {
+        items: events.into_iter().take(MAX_EVENTS).map(|(_, event)| event).collect(),
+        availability: uptime.availability(),
+        down_seconds: seconds(uptime.down_ms),
+    }))
+}
+
+fn name(firing: &Firing) -> &str {
+    firing.labels.get("alertname").map_or("", String::as_str)
+}
+
+/// Each with who handled it.
+fn firings(
+    store: &Store,
+    monitor: &Monitor,
+    since: UnixMs,
+) -> Result<Vec<(Firing, Option<String>)>, StoreError> {
+    let firings = AlertLog::new(store.clone()).firings(since, |labels| monitor.owns(labels))?;
+    let with_handler = |firing: Firing| {
+        let done = handling::read(store, firing.fingerprint)?.map(|(_, it)| it.done);
+        let by = taken_by(&done.unwrap_or_default(), &firing);
+        Ok((firing, by))
+    };
+    firings.into_iter().map(with_handler).collect()
+}

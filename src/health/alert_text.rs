@@ -1,0 +1,130 @@
+//! The texts of an alert for people: in their language, and with the title of its monitor in place of an address. Pure.
+
+use std::{collections::BTreeMap, sync::Arc};
+use watchkeep_admission::built_in;
+use watchkeep_model::{
+    Kind,
+    cluster::DeclaredState,
+    label::Labels,
+    language::Language,
+    monitor::{self, Monitor, Monitors},
+};
+use watchkeep_pack::{Packs, Translations};
+
+/// Cheap to make: its parts are cached with the state.
+pub struct AlertTexts {
+    monitors: Arc<Monitors>,
+    translations: Arc<Translations>,
+}
+
+impl AlertTexts {
+    #[must_use]
+    pub fn of(state: &DeclaredState) -> Self {
+        let translations = state.cached(&[Kind::PackDefinition], |_| {
+            let mut translations = Packs::of(state).translations();
+            built_in::add_translations(&mut translations);
+            translations
+        });
+        Self { monitors: monitor::all(state), translations }
+    }
+
+    #[must_use]
+    pub fn monitor(&self, labels: &Labels) -> Option<&Monitor> {
+        self.monitors.of_alert(labels).next()
+    }
+
+    /// Without a `language`, each text keeps its own. Returns whether the summary is still the one that came with its rule.
+    pub fn rewrite(
+        &self,
+        labels: &Labels,
+        annotations: &mut BTreeMap<String, String>,
+        language: Option<Language>,
+    ) -> bool {
+        let (titles, mut is_stock) = (self.titles(labels), false);
+        for (name, text) in annotations {
+            if let Some(translated) = self.translations.translate(text, labels, &titles, language) {
+                (*text, is_stock) = (translated, is_stock || name == "summary");
+            } else if let ("summary", Some((address, title))) =
+                (name.as_str(), labels.get("instance").zip(titles.get("instance")))
+                // A plain name could be a part of any word.
+                && address.contains(':')
+            {
+                *text = text.replace(address, title);
+            }
+        }
+        is_stock
+    }
+
+    /// What people call the values of some labels.
+    fn titles(&self, labels: &Labels) -> Labels {
+        let titles = match self.monitor(labels) {
+            // Its `instance` is the host that runs the exporter.
+            Some(monitor) if !monitor.label("exporter").is_empty() => {
+                let host = monitor.machine.iter().map(|name| format!("host:{name}"));
+                let host = self.monitors.select(None, &host.collect::<Vec<_>>());
+                let own = (monitor.title != monitor.name).then_some(monitor.title.as_str());
+                [("instance", host.first().map(|it| it.title.as_str())), ("exporter", own)]
+            }
+            Some(monitor) => [("instance", Some(monitor.title.as_str())), ("", None)],
+            None => [("instance", monitor::place(labels)), ("", None)],
+        };
+        titles
+            .into_iter()
+            .filter_map(|(label, title)| Some((label.to_owned(), title?.to_owned())))
+            .collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+    use watchkeep_model::fixture;
+
+    fn summary(labels: Value, text: &str, language: Language) -> String {
+        let mut state = fixture::empty();
+        fixture::put(&mut state, Kind::Project, "p", json!({}));
+        let site = json!({"title": "商店", "job": "blackbox-http", "project": "p", "targets": ["http://a/"]});
+        fixture::put(&mut state, Kind::Target, "site", site);
+        fixture::put(
+            &mut state,
+            Kind::Host,
+            "db-1",
+            json!({"agent": "a", "address": "10.0.0.1", "title": "Main"}),
+        );
+        fixture::put(
+            &mut state,
+            Kind::Exporter,
+            "cache",
+            json!({"program": "redis_exporter", "hosts": ["db-1"]}),
+        );
+        let mut annotations = BTreeMap::from([("summary".to_owned(), text.to_owned())]);
+        AlertTexts::of(&state).rewrite(
+            &serde_json::from_value(labels).unwrap(),
+            &mut annotations,
+            Some(language),
+        );
+        annotations.remove("summary").unwrap()
+    }
+
+    #[test]
+    fn monitors_and_nodes_are_called_by_their_names_in_the_readers_language() {
+        let site = |name| json!({"alertname": name, "project": "p", "job": "blackbox-http", "instance": "http://a/"});
+        assert_eq!(summary(site("WebsiteDown"), "http://a/ is down", Language::Zh), "商店 不可用");
+        assert_eq!(summary(site("Mine"), "look at http://a/", Language::Zh), "look at 商店");
+        let redis = json!({"alertname": "RedisSaveFailed", "job": "redis_exporter", "instance": "db-1", "exporter": "cache"});
+        assert_eq!(
+            summary(redis, "db-1 上的 Redis 未能将数据保存到磁盘", Language::En),
+            "Redis on Main could not save its data to disk"
+        );
+        let node = |name| json!({"alertname": name, "job": "watchkeep", "instance": "10.0.0.3:8422", "node": "vm3"});
+        assert_eq!(
+            summary(node("WatchkeepNodeDown"), "Node vm3 is down", Language::Zh),
+            "节点 vm3 不可用"
+        );
+        assert_eq!(
+            summary(node("HostCpuBusy"), "10.0.0.3:8422: CPU at 99%", Language::En),
+            "vm3: CPU at 99%"
+        );
+    }
+}

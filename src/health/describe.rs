@@ -1,0 +1,103 @@
+//! Gives the alerts of a message their monitor, its threshold, and the reason for which it is down now.
+
+use crate::{
+    Replicas,
+    alert_text::AlertTexts,
+    monitor::{Catalog, Signals, history::instance_matcher, job_output, with_detail},
+};
+use futures_util::future::BoxFuture;
+use std::{collections::BTreeSet, time::Duration};
+use watchkeep_channel::{
+    alert::Status,
+    message::{AlertMonitor, AlertView, expression},
+};
+use watchkeep_model::{cluster::DeclaredState, language::Language, promql, threshold::split};
+use watchkeep_notify::content::describe::Describe;
+use watchkeep_pack::{PROBE_SUCCESS, Packs};
+use watchkeep_store::Store;
+
+/// After this time the message goes without the reasons of probes.
+const TIMEOUT: Duration = Duration::from_secs(1);
+
+pub struct AlertDescriber {
+    pub store: Store,
+    pub replicas: Replicas,
+}
+
+impl Describe for AlertDescriber {
+    fn describe<'a>(
+        &'a self,
+        alerts: &'a mut [AlertView],
+        state: &'a DeclaredState,
+        language: Option<Language>,
+    ) -> BoxFuture<'a, ()> {
+        Box::pin(self.describe_all(alerts, state, language))
+    }
+}
+
+impl AlertDescriber {
+    async fn describe_all(
+        &self,
+        alerts: &mut [AlertView],
+        state: &DeclaredState,
+        language: Option<Language>,
+    ) {
+        let (texts, packs, mut probes) = (AlertTexts::of(state), Packs::of(state), Vec::new());
+        for alert in alerts.iter_mut().filter(|it| !it.ours.is_message) {
+            let language_of = |alert: &AlertView| {
+                let is_english = alert.annotations.get("summary").is_none_or(|it| it.is_ascii());
+                language.unwrap_or(if is_english { Language::En } else { Language::Zh })
+            };
+            let (own_language, name) =
+                (language_of(alert), alert.labels.get("alertname").cloned().unwrap_or_default());
+            let is_stock = texts.rewrite(&alert.labels, &mut alert.annotations, language);
+            let Some(monitor) = texts.monitor(&alert.labels) else { continue };
+            alert.ours.monitor =
+                Some(AlertMonitor { id: monitor.id.clone(), title: monitor.title.clone() });
+            if !is_stock || alert.status != Status::Firing || alert.ours.no_data {
+                continue;
+            }
+            alert.ours.check = check(&packs, &name, &alert.generator_url, own_language);
+            if name == "JobFailed" {
+                let output = job_output(&self.store, state, monitor);
+                let summary = alert.annotations.entry("summary".to_owned()).or_default();
+                *summary = with_detail(own_language, summary, output.as_deref());
+            } else if reports_probe(&packs, &name) {
+                probes.push((alert, monitor, own_language));
+            }
+        }
+        if probes.is_empty() {
+            return;
+        }
+        let instances: BTreeSet<&str> =
+            probes.iter().map(|(_, it, _)| it.label("instance")).collect();
+        let only = instance_matcher(&instances);
+        let signals =
+            tokio::time::timeout(TIMEOUT, Signals::of_some(&self.replicas, state, &only)).await;
+        let (signals, catalog) = (signals.unwrap_or_default(), Catalog::cached(state));
+        for (alert, monitor, language) in probes {
+            let Some(entry) = catalog.entry(&monitor.id) else { continue };
+            let Some(reason) =
+                signals.failure(entry, &packs).and_then(|it| entry.failure_text(it, language))
+            else {
+                continue;
+            };
+            alert
+                .annotations
+                .insert("summary".to_owned(), with_detail(language, &monitor.title, Some(&reason)));
+        }
+    }
+}
+
+fn reports_probe(packs: &Packs, alert: &str) -> bool {
+    let mut probing = packs.iter().filter(|it| it.monitor.up.as_deref() == Some(PROBE_SUCCESS));
+    alert == "ProbeFails" || probing.any(|pack| pack.monitor.alert == alert)
+}
+
+/// The intake has put the threshold that applies into the alert's link.
+fn check(packs: &Packs, alert: &str, link: &str, language: Language) -> Option<String> {
+    let text = packs.iter().find_map(|pack| pack.checks.get(alert))?;
+    let expression =
+        expression(link).filter(|it| text.text.en.contains("{}") && promql::find(it).is_ok())?;
+    Some(text.sentence(split(&expression).threshold?.value, language))
+}

@@ -1,0 +1,333 @@
+//! For how long monitors were observed, and when they were down.
+//!
+//! A period is cut into steps of at most a minute. A step counts as down by the share of its checks that failed, so an
+//! outage is as exact as the interval of its checks. Times without data, and times in maintenance, count neither way.
+
+use super::{
+    Reason, Signals, Status,
+    history::{History, metrics, own_windows, selector},
+    samples::{Evaluation, Parts, Samples},
+};
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::AddAssign,
+    time::Duration,
+};
+use watchkeep_model::{UnixMs, maintenance::Window};
+use watchkeep_pack::Packs;
+
+const MAX_STEP_MS: u64 = 60_000;
+/// The last hour has shorter steps, since a step counts in full also where a new monitor had only a part of it.
+const RECENT_MS: u64 = 3_600_000;
+const RECENT_STEP_MS: u64 = 5_000;
+/// A short period has at least so many steps, down to a second each.
+const MIN_STEPS: u64 = 360;
+/// Steps in one query. Prometheus refuses more than 11,000.
+const MAX_STEPS: u64 = 10_080;
+/// Steps of all monitors in one query, which Prometheus holds in memory.
+const MAX_POINTS: u64 = 2_500_000;
+const CONCURRENT_QUERIES: usize = 2;
+
+/// One monitor over a period, or the sum of several.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Uptime {
+    /// With data, and outside of maintenance.
+    pub observed_ms: u64,
+    pub down_ms: u64,
+    pub maintenance_ms: u64,
+    /// The oldest first; none in a sum.
+    pub outages: Vec<Outage>,
+}
+
+/// Outages that are less than two steps apart can be one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Outage {
+    pub start: UnixMs,
+    pub end: UnixMs,
+    /// Less than the time between them if it was up in between.
+    pub down_ms: u64,
+    /// It is down in the last step of the period.
+    pub reaches_end: bool,
+    first_step: Window,
+}
+
+impl Uptime {
+    /// `None` if it was not observed.
+    #[must_use]
+    pub fn availability(&self) -> Option<f64> {
+        let [down, observed] = [self.down_ms, self.observed_ms].map(Duration::from_millis);
+        (self.observed_ms > 0).then(|| 1.0 - down.div_duration_f64(observed))
+    }
+}
+
+impl AddAssign<&Self> for Uptime {
+    fn add_assign(&mut self, other: &Self) {
+        self.observed_ms += other.observed_ms;
+        self.down_ms += other.down_ms;
+        self.maintenance_ms += other.maintenance_ms;
+    }
+}
+
+/// What the queries found of one monitor.
+#[derive(Default)]
+struct Steps {
+    observed_ms: u64,
+    /// The time down, of each step that has any.
+    down_ms: BTreeMap<Window, u64>,
+}
+
+impl History<'_> {
+    /// Monitors with the same maintenances share their queries.
+    ///
+    /// # Errors
+    /// Prometheus does not respond.
+    pub async fn uptime(
+        &self,
+        monitors: &[&Status<'_>],
+        period: Window,
+    ) -> Result<Vec<Uptime>, String> {
+        let length = period.end.since(period.start);
+        let step_ms = (length / MIN_STEPS / 1_000 * 1_000).clamp(1_000, MAX_STEP_MS);
+        let windows = self.catalog.windows(period);
+        let mut groups: BTreeMap<Vec<Window>, Vec<usize>> = BTreeMap::new();
+        for (at, status) in monitors.iter().enumerate() {
+            groups.entry(gaps(period, own_windows(status, &windows))).or_default().push(at);
+        }
+        let (mut queries, mut outside) = (Vec::new(), vec![0; monitors.len()]);
+        for (gaps, members) in &groups {
+            let sum = gaps.iter().map(|gap| gap.end.since(gap.start)).sum();
+            members.iter().for_each(|at| outside[*at] = sum);
+            let n_steps = (MAX_POINTS / members.len() as u64).clamp(1, MAX_STEPS);
+            for (chunk, step_ms) in
+                gaps.iter().flat_map(|gap| chunks_with_steps(*gap, period.end, step_ms, n_steps))
+            {
+                queries.push(async move {
+                    let group: Vec<_> = members.iter().map(|at| monitors[*at]).collect();
+                    Ok::<_, String>((members, self.steps(&group, chunk, step_ms).await?))
+                });
+            }
+        }
+        let mut all: Vec<Steps> = monitors.iter().map(|_| Steps::default()).collect();
+        let mut results = stream::iter(queries).buffered(CONCURRENT_QUERIES);
+        while let Some((members, found)) = results.try_next().await? {
+            for (at, steps) in members.iter().zip(found) {
+                all[*at].observed_ms += steps.observed_ms;
+                all[*at].down_ms.extend(steps.down_ms);
+            }
+        }
+        let uptime = |(steps, outside): (Steps, u64)| {
+            let down_ms = steps.down_ms.values().sum();
+            Uptime {
+                observed_ms: steps.observed_ms.max(down_ms),
+                down_ms,
+                maintenance_ms: length - outside,
+                outages: outages(&steps.down_ms, period.end),
+            }
+        };
+        Ok(all.into_iter().zip(outside).map(uptime).collect())
+    }
+
+    /// The first query is cheap, and finds the few monitors for which the second is needed.
+    async fn steps(
+        &self,
+        monitors: &[&Status<'_>],
+        chunk: Window,
+        step_ms: u64,
+    ) -> Result<Vec<Steps>, String> {
+        let length = chunk.end.since(chunk.start);
+        let (only, mut parts) = (selector(monitors), BTreeSet::new());
+        for (every, further) in monitors.iter().map(|status| metrics(status)) {
+            let observed = format!("count_over_time({every}{{{only}}}[{length}ms:{step_ms}ms])");
+            parts.insert((format!("observed:{every}"), observed));
+            // The first step may take its state from a check before it.
+            parts.extend(further.into_iter().chain([every]).map(|it| {
+                (
+                    format!("down:{it}"),
+                    format!("min_over_time({it}{{{only}}}[{}ms]) == 0", length + 300_000),
+                )
+            }));
+        }
+        let totals = self.query(&parts.into_iter().collect(), Evaluation::At(chunk.end)).await?;
+        let was_down = |status: &&&Status<'_>| {
+            down_parts(status).any(|it| points(&totals, status, it).next().is_some())
+        };
+        let failed: Vec<&Status<'_>> = monitors.iter().filter(was_down).copied().collect();
+        let range =
+            Evaluation::Range { first: UnixMs(chunk.start.0 + step_ms), last: chunk.end, step_ms };
+        let shares = self.query(&share_parts(&failed, &self.catalog.packs, step_ms), range).await?;
+        let steps = |status: &&Status<'_>| {
+            let step = Duration::from_millis(step_ms);
+            let observed = points(&totals, status, format!("observed:{}", metrics(status).0));
+            let observed_ms =
+                millis(step.mul_f64(observed.map(|(_, count)| count).sum())).min(length);
+            let mut up: BTreeMap<UnixMs, f64> = BTreeMap::new();
+            for part in down_parts(status) {
+                let mut lowest: BTreeMap<UnixMs, f64> = BTreeMap::new();
+                for (at, share) in points(&shares, status, part) {
+                    lowest.entry(at).and_modify(|it| *it = it.min(share)).or_insert(share);
+                }
+                lowest.into_iter().for_each(|(at, share)| *up.entry(at).or_insert(1.0) *= share);
+            }
+            let down = up.into_iter().map(|(end, share)| {
+                (
+                    Window { start: UnixMs(end.0 - step_ms), end },
+                    millis(step.mul_f64(1.0 - share.clamp(0.0, 1.0))),
+                )
+            });
+            Steps { observed_ms, down_ms: down.collect() }
+        };
+        Ok(monitors.iter().map(steps).collect())
+    }
+
+    /// Why an outage began, as far as metrics tell: the error of a failed scrape is not kept.
+    pub async fn cause<'o>(&self, status: &Status<'o>, outage: &Outage) -> Status<'o> {
+        // Without a later time, a failed check in the last moment of the step could be missed.
+        let window =
+            Window { end: UnixMs(outage.first_step.end.0 + MAX_STEP_MS / 10), ..outage.first_step };
+        let signals =
+            Signals::during(self.replicas, self.state, &selector(&[status]), window).await;
+        let reason = match signals.of(status.entry, status.labels(), &self.catalog.packs) {
+            Some(signal) if !signal.is_up => {
+                signal.failure.map_or(Reason::ServerUnreachable, Reason::ProbeFailed)
+            }
+            _ => Reason::ScrapeFailed,
+        };
+        Status { reason, scrape: None, alerts: Vec::new(), ..status.clone() }
+    }
+}
+
+fn millis(duration: Duration) -> u64 {
+    u64::try_from((duration + Duration::from_micros(500)).as_millis()).unwrap_or(u64::MAX)
+}
+
+fn down_parts<'s>(status: &'s Status<'_>) -> impl Iterator<Item = String> + 's {
+    let (every, further) = metrics(status);
+    further.into_iter().chain([every]).map(|metric| format!("down:{metric}"))
+}
+
+fn points<'s>(
+    samples: &'s Samples,
+    status: &Status<'_>,
+    part: String,
+) -> impl Iterator<Item = (UnixMs, f64)> + use<'s> {
+    let series = samples.of(status.entry, status.labels()).into_iter();
+    let points = series.filter(move |(name, _)| *name == part).flat_map(|(_, points)| points);
+    points
+        .map(|(seconds, value)| (UnixMs(millis(Duration::from_secs_f64(seconds.max(0.0)))), *value))
+}
+
+/// For each step in which a monitor was down: the share of it that it was up.
+fn share_parts(monitors: &[&Status<'_>], packs: &Packs, step_ms: u64) -> Parts {
+    let only = selector(monitors);
+    let used = monitors
+        .iter()
+        .map(|it| metrics(it))
+        .flat_map(|(every, further)| further.into_iter().chain([every]));
+    let part = |metric: &str| {
+        let is_count = packs.iter().map(|pack| &pack.monitor).any(|it| {
+            it.up.as_deref() == Some(metric) && (it.counts || it.program_label.is_some())
+        });
+        let series = format!("{metric}{{{only}}}");
+        // A step without a check has the state of the check before it.
+        let share = match is_count {
+            true => format!("{series} > bool 0"),
+            false => format!("avg_over_time({series}[{step_ms}ms]) or {series}"),
+        };
+        (format!("down:{metric}"), format!("({share}) < 1"))
+    };
+    used.collect::<BTreeSet<_>>().into_iter().map(part).collect()
+}
+
+/// Whole steps, counted back from the end: a step that began before `gap` would see into a maintenance.
+fn chunks(gap: Window, step_ms: u64, n_steps: u64) -> Vec<Window> {
+    let first = gap.end.0 - gap.end.since(gap.start) / step_ms * step_ms;
+    let (mut chunks, mut end) = (Vec::new(), gap.end.0);
+    while end > first {
+        let start = end.saturating_sub(step_ms * n_steps).max(first);
+        chunks.push(Window { start: UnixMs(start), end: UnixMs(end) });
+        end = start;
+    }
+    chunks
+}
+
+fn chunks_with_steps(
+    gap: Window,
+    end_of_period: UnixMs,
+    step_ms: u64,
+    n_steps: u64,
+) -> Vec<(Window, u64)> {
+    let start = UnixMs(end_of_period.0.saturating_sub(RECENT_MS)).clamp(gap.start, gap.end);
+    let short_ms = step_ms.min(RECENT_STEP_MS);
+    let recent = chunks(Window { start, ..gap }, short_ms, n_steps);
+    let end = recent.last().map_or(gap.end, |it| it.start);
+    let earlier =
+        chunks(Window { end, ..gap }, step_ms, n_steps).into_iter().map(|it| (it, step_ms));
+    recent.into_iter().map(|it| (it, short_ms)).chain(earlier).collect()
+}
+
+/// An outage fills the end of its first step, and the beginning of its last.
+fn outages(down_ms: &BTreeMap<Window, u64>, end_of_period: UnixMs) -> Vec<Outage> {
+    let steps: Vec<(Window, u64)> = down_ms.iter().map(|(step, ms)| (*step, *ms)).collect();
+    let outage = |run: &[(Window, u64)]| {
+        let ((first, in_first), (last, in_last)) = (run[0], run[run.len() - 1]);
+        Outage {
+            start: UnixMs(first.end.0 - in_first),
+            end: if run.len() == 1 { last.end } else { UnixMs(last.start.0 + in_last) },
+            down_ms: run.iter().map(|(_, ms)| ms).sum(),
+            reaches_end: last.end >= end_of_period,
+            first_step: first,
+        }
+    };
+    steps.chunk_by(|a, b| b.0.start <= a.0.end).map(outage).collect()
+}
+
+/// The parts of `period` outside of all windows, which lie within it and may overlap.
+fn gaps<'w>(period: Window, windows: impl Iterator<Item = &'w Window>) -> Vec<Window> {
+    let (mut gaps, mut start) = (Vec::new(), period.start);
+    for window in windows.collect::<BTreeSet<_>>() {
+        gaps.push(Window { start, end: window.start });
+        start = start.max(window.end);
+    }
+    gaps.push(Window { start, end: period.end });
+    gaps.retain(|gap| gap.start < gap.end);
+    gaps
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn window((start, end): (u64, u64)) -> Window {
+        Window { start: UnixMs(start), end: UnixMs(end) }
+    }
+
+    #[test]
+    fn overlapping_windows_are_left_out_once() {
+        let windows = [(50, 60), (0, 10), (20, 55), (30, 40)].map(window);
+        assert_eq!(gaps(window((0, 100)), windows.iter()), [(10, 20), (60, 100)].map(window));
+    }
+
+    #[test]
+    fn the_last_hour_has_short_steps_and_no_time_is_lost_before_it() {
+        let (hour, end) = (RECENT_MS, 3 * RECENT_MS);
+        let found = chunks_with_steps(window((0, end)), UnixMs(end), MAX_STEP_MS, MAX_STEPS);
+        assert_eq!(found, [(window((2 * hour, end)), 5_000), (window((0, 2 * hour)), 60_000)]);
+    }
+
+    #[test]
+    fn chunks_are_whole_steps_within_their_gap() {
+        assert_eq!(chunks(window((5, 100)), 10, 4), [(60, 100), (20, 60), (10, 20)].map(window));
+        assert_eq!(chunks(window((95, 100)), 10, 4), []);
+    }
+
+    #[test]
+    fn neighbouring_steps_are_one_outage() {
+        let steps = [(120, 15), (180, 60), (240, 30), (600, 45)]
+            .map(|(at, ms)| (window((at - 60, at)), ms));
+        let found = outages(&steps.into(), UnixMs(600));
+        let found: Vec<_> =
+            found.iter().map(|it| (it.start.0, it.end.0, it.down_ms, it.reaches_end)).collect();
+        assert_eq!(found, [(105, 210, 105, false), (555, 600, 45, true)]);
+    }
+}
