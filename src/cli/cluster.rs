@@ -1,4 +1,4 @@
-//! `watchkeep status`, `members`, `logs`.
+//! `watchkeep members` and `logs`.
 
 use super::{
     Common,
@@ -6,27 +6,18 @@ use super::{
     exit::{Exit, Outcome, Stop},
     level::{self, LevelArgs},
     output::{self, Format},
-    remote_storages,
+    table,
 };
 use clap::{Args, Subcommand};
 use futures_util::StreamExt as _;
 use reqwest::Method;
 use serde_json::Value;
 use std::{io::Write as _, time::Duration};
-use watchkeep_bundle::build::progress_text;
 
 /// How long a removal is waited for.
 const REMOVAL: Duration = Duration::from_secs(60);
 /// Between two looks.
 const LOOK: Duration = Duration::from_millis(300);
-
-/// Flags of `status`.
-#[derive(Debug, Args)]
-#[command(after_help = "Example:
-  watchkeep status
-
-Exit code 3 when there is a fault or no quorum.")]
-pub(super) struct StatusArgs {}
 
 /// Flags of `members`.
 #[derive(Debug, Args)]
@@ -66,7 +57,7 @@ a token of `watchkeep token new --role node`.")]
   watchkeep logs prometheus
   watchkeep logs alertmanager --node mon2 -f
   watchkeep logs watchkeep -f
-      what the node itself says")]
+      the node's own log")]
 pub(super) struct LogsArgs {
     /// prometheus, alertmanager, …, or watchkeep for the node itself
     component: String,
@@ -81,7 +72,7 @@ pub(super) struct LogsArgs {
     follow: bool,
 }
 
-fn text(value: &Value, field: &str) -> String {
+pub(super) fn text(value: &Value, field: &str) -> String {
     match &value[field] {
         Value::String(text) => text.clone(),
         Value::Null => String::new(),
@@ -89,75 +80,13 @@ fn text(value: &Value, field: &str) -> String {
     }
 }
 
-fn rows(list: &Value, fields: &[&str]) -> Vec<Vec<String>> {
+pub(super) fn rows(list: &Value, fields: &[&str]) -> Vec<Vec<String>> {
     let row = |item: &Value| fields.iter().map(|field| text(item, field)).collect();
     list.as_array().into_iter().flatten().map(row).collect()
 }
 
-pub(super) fn status(common: &Common) -> Outcome {
-    let client = Client::new(common)?;
-    let mut status = client::run(client.get("/api/v1/status", &[]))?;
-    let storages = remote_storages::read(&client);
-    let quorum = status["cluster"]["quorum"] == Value::Bool(true);
-    let faults = status["faults"].as_array().is_some_and(|faults| !faults.is_empty());
-    let exit = if quorum && !faults { Exit::Done } else { Exit::Problems };
-    if common.output == Format::Json {
-        status["remote_storages"] = storages;
-        output::json(&status)?;
-        return Ok(exit);
-    }
-    let cluster = &status["cluster"];
-    output::line(&format!(
-        "cluster {} ({}), {}, term {}, index {}\n",
-        text(cluster, "name"),
-        text(cluster, "id"),
-        if quorum { "quorum" } else { "NO QUORUM" },
-        text(cluster, "term"),
-        text(cluster, "index"),
-    ))?;
-    say_head(cluster)?;
-    say_level(&client)?;
-    let fields = ["name", "id", "address", "role", "state", "version", "commit", "last_seen"];
-    output::line(&output::table(&fields, &rows(&status["nodes"], &fields)))?;
-    let fields = ["node", "name", "version", "state", "pid", "restarts", "since", "error"];
-    output::line(&output::table(&fields, &named(&status, &fields)))?;
-    say_downloads(&status)?;
-    if let Some(table) = remote_storages::table(&storages) {
-        output::line(&table)?;
-    }
-    if faults {
-        let fields = ["code", "object", "message", "since"];
-        output::line(&output::table(&fields, &rows(&status["faults"], &fields)))?;
-    }
-    Ok(exit)
-}
-
-/// Programs on their way from upstream, and those that are offered.
-fn say_downloads(status: &Value) -> Result<(), Stop> {
-    let list = |field: &str| status[field].as_array().into_iter().flatten();
-    for download in list("downloads") {
-        let node =
-            list("nodes").find(|node| node["id"] == download["node"]).unwrap_or(&Value::Null);
-        let progress = progress_text(
-            download["bytes"].as_u64().unwrap_or(0),
-            download["total_bytes"].as_u64(),
-        );
-        let [name, version] = ["name", "version"].map(|field| text(download, field));
-        output::line(&format!("{} downloads {name} {version}: {progress}", text(node, "name")))?;
-    }
-    let offered: Vec<&str> = list("offered").filter_map(Value::as_str).collect();
-    if !offered.is_empty() {
-        output::line(&format!(
-            "the cluster can also download and run {}: `watchkeep settings set bundles.download={}`",
-            offered.join(" and "),
-            offered.join(",")
-        ))?;
-    }
-    Ok(())
-}
-
 /// The newest audit record, where there is one.
-fn say_head(answer: &Value) -> Result<(), Stop> {
+pub(super) fn print_audit_head(answer: &Value) -> Result<(), Stop> {
     match text(answer, "audit_head") {
         head if head.is_empty() => Ok(()),
         head => Ok(output::line(&format!("audit head {head}\n"))?),
@@ -165,26 +94,11 @@ fn say_head(answer: &Value) -> Result<(), Stop> {
 }
 
 /// That an upgrade is not finished, where it is not.
-fn say_level(client: &Client) -> Result<(), Stop> {
+pub(super) fn print_level(client: &Client) -> Result<(), Stop> {
     match client::run(async { Ok::<_, Stop>(level::hint(client).await) })? {
         Some(hint) => Ok(output::line(&format!("{hint}\n"))?),
         None => Ok(()),
     }
-}
-
-/// Components, with the node's name in place of its id, and errors cut to one line.
-fn named(status: &Value, fields: &[&str]) -> Vec<Vec<String>> {
-    let mut rows = rows(&status["components"], fields);
-    let nodes = status["nodes"].as_array().cloned().unwrap_or_default();
-    for row in &mut rows {
-        if let Some(node) = nodes.iter().find(|node| text(node, "id") == row[0]) {
-            row[0] = text(node, "name");
-        }
-        if let Some(error) = row.last_mut() {
-            *error = error.lines().next().unwrap_or_default().chars().take(80).collect();
-        }
-    }
-    rows
 }
 
 pub(super) fn members(common: &Common, args: &MembersArgs) -> Outcome {
@@ -204,21 +118,26 @@ pub(super) fn members(common: &Common, args: &MembersArgs) -> Outcome {
         output::json(&members)?;
         return Ok(exit);
     }
-    let fields = [
-        "name",
-        "id",
-        "address",
-        "role",
-        "state",
-        "last_contact_ms",
-        "lag",
-        "state_hash_index",
-        "state_hash",
-        "text",
-    ];
-    output::line(&output::table(&fields, &rows(&members["items"], &fields)))?;
-    say_head(&members)?;
-    say_level(&client)?;
+    let fields: &[&str] = match table::is_wide() {
+        true => &[
+            "name",
+            "id",
+            "address",
+            "role",
+            "state",
+            "last_contact_ms",
+            "lag",
+            "state_hash_index",
+            "state_hash",
+            "text",
+        ],
+        false => &["name", "address", "role", "state", "lag", "text"],
+    };
+    output::line(&output::table(fields, &rows(&members["items"], fields)))?;
+    if table::is_wide() {
+        print_audit_head(&members)?;
+    }
+    print_level(&client)?;
     for member in apart {
         output::line(&format!("{}: {}", text(member, "name"), text(member, "fault")))?;
     }

@@ -114,7 +114,7 @@ pub(super) fn run(common: &Common, args: &DeployArgs) -> Outcome {
     match common.output {
         Format::Table => {
             let rows: Vec<Vec<String>> = hosts().map(row).collect();
-            output::line(&output::table(&["host", "system", "wave", "in the way"], &rows))?;
+            output::line(&output::table(&["host", "system", "wave", "blocked by"], &rows))?;
         }
         Format::Json => output::json(&plan)?,
     }

@@ -51,7 +51,7 @@ pub(super) fn install(common: &Common, args: &InstallArgs) -> Outcome {
         let layout = Layout::of(file).ok_or_else(|| {
             let shown = file.display();
             Stop::Usage(format!(
-                "`{shown}` says no kind of package: end it in .deb, .rpm or .tar.gz"
+                "`{shown}` is no package name: it must end in .deb, .rpm or .tar.gz"
             ))
         })?;
         let parts = package::parts(&command, Path::new(OWN), layout);

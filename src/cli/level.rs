@@ -106,7 +106,7 @@ fn text(level: &Value) -> String {
         let name = node["name"].as_str().unwrap_or_default();
         match node["level"].as_u64() {
             Some(level) => format!("{name} (its binary knows level {level})"),
-            None => format!("{name} (does not answer)"),
+            None => format!("{name} (not responding)"),
         }
     });
     let behind: Vec<String> = behind.collect();

@@ -38,8 +38,10 @@ mod session;
 mod settings;
 pub mod snapshot;
 mod source;
+mod status;
 mod storage;
 mod support;
+mod table;
 pub mod terminal;
 mod token;
 mod topology;
@@ -61,13 +63,16 @@ use watchkeep_supervise::{launcher, lease, successor};
 #[command(name = "watchkeep", version = version(), max_term_width = 80, propagate_version = true)]
 #[command(after_help = "Example:
   watchkeep up --online   run a node on this machine
-  watchkeep status        look at the cluster
+  watchkeep status        show the state of the cluster
   watchkeep manual        how to do what, by topic
 
 Exit codes: 0 done, 1 failed, 2 usage, 3 a check found problems.")]
 struct Cli {
     #[command(flatten)]
     common: Common,
+    /// Tables with all columns, exact times and one line for each row
+    #[arg(long, global = true)]
+    wide: bool,
     #[command(subcommand)]
     command: Command,
 }
@@ -116,13 +121,13 @@ enum Command {
     Run(job::RunArgs),
     /// Write, check, install and update packs
     Pack(pack::PackArgs),
-    /// Put an exporter on many hosts, wave by wave
+    /// Roll an exporter out to many hosts, in waves
     Deploy(Box<deploy::DeployArgs>),
     /// Create, list and revoke tokens
     Token(token::TokenArgs),
     /// Sign in to a cluster from another machine
     Login(account::LoginArgs),
-    /// Sign out again
+    /// Sign out
     Logout(account::LogoutArgs),
     /// Manage accounts and their passwords
     User(account::UserArgs),
@@ -130,7 +135,7 @@ enum Command {
     Apply(apply::ApplyArgs),
     /// Show where targets come from, such as a CMDB; check one now
     Source(source::SourceArgs),
-    /// Import what you have: lists of hosts, rules, configurations
+    /// Import lists of hosts, rules and configurations
     Import(import::ImportArgs),
     /// Show what `apply` would change
     Diff(apply::DiffArgs),
@@ -153,12 +158,12 @@ enum Command {
     /// Check files or this machine, without a cluster
     Check(check::CheckArgs),
     /// Show the cluster: nodes, components, faults
-    Status(cluster::StatusArgs),
+    Status(status::StatusArgs),
     /// Show the cluster's members and the addresses of their portals
     Members(cluster::MembersArgs),
     /// Watch other clusters from this one
     Region(region::RegionArgs),
-    /// Show where series are kept for years, and try such a place
+    /// Show and test long-term storage
     Storage(storage::StorageArgs),
     /// Show the cluster's CA, and replace it and the data key
     Keys(keys::KeysArgs),
@@ -168,7 +173,7 @@ enum Command {
     Snapshot(snapshot::SnapshotArgs),
     /// Start a new cluster from this node when most others are lost
     Recover(RecoverArgs),
-    /// Write an archive for outside help, without secrets
+    /// Write a support archive, without secrets
     Support(support::SupportArgs),
     /// Show a component's log
     Logs(cluster::LogsArgs),
@@ -266,6 +271,7 @@ pub fn main(programs: Programs) -> ExitCode {
     };
     drop(matches);
     cli.common.token = std::env::var("WATCHKEEP_TOKEN").ok().filter(|token| !token.is_empty());
+    table::set_wide(cli.wide);
     finish(run(&cli.common, cli.command, programs)).into()
 }
 
@@ -317,7 +323,7 @@ fn run(common: &Common, command: Command, programs: Programs) -> Outcome {
         Command::Check(args) => check::run(common, &args, &programs),
         Command::Support(args) => support::run(common, &args, &programs),
         Command::Source(args) => source::run(common, &args),
-        Command::Status(_) => cluster::status(common),
+        Command::Status(_) => status::run(common),
         Command::Members(args) => cluster::members(common, &args),
         Command::Region(args) => region::run(common, &args),
         Command::Storage(args) => storage::run(common, &args),

@@ -59,7 +59,7 @@ The portal has the same pages, with search, on Help.")]
 pub(super) struct ManualArgs {
     /// Topic, pack, or code of an error or fault
     topic: Option<String>,
-    /// en or zh [default: as the terminal's locale says]
+    /// en or zh [default: the terminal's locale]
     #[arg(long, value_name = "LANGUAGE", value_parser = ["en", "zh"], hide_possible_values = true)]
     language: Option<String>,
 }

@@ -1,6 +1,7 @@
 //! `watchkeep monitor`: fills in the form of a pack. Passwords are asked for or come from files, never from
 //! arguments, which every process list shows.
 
+mod edit;
 mod list;
 
 use super::{
@@ -16,6 +17,7 @@ use reqwest::Method;
 use serde_json::{Map, Value, json};
 use std::{collections::BTreeMap, path::Path};
 use watchkeep_base::{redact::Secret, text_file};
+use watchkeep_model::Name;
 
 const PACKS: &str = "/api/v1/packs";
 
@@ -29,7 +31,9 @@ const PACKS: &str = "/api/v1/packs";
       what can be monitored, and what is
   watchkeep monitor mysqld --host db-1
       its exporter, alerts and dashboard; asks for the password
-  watchkeep monitor http https://www.shop.example/ --project shop
+  watchkeep monitor http https://www.shop.example/ --name 'My shop'
+  watchkeep monitor http --edit 'My shop' --set contains=Welcome
+      changes that field; without --set, it shows the form
   watchkeep monitor mysqld --remove mysqld-db-1
 
 `watchkeep manual mysqld` says what to prepare.")]
@@ -44,7 +48,7 @@ pub(super) struct MonitorArgs {
     /// Hosts that it runs on
     #[arg(long, value_name = "HOSTS", value_delimiter = ',', requires = "pack")]
     host: Vec<String>,
-    /// Project that it belongs to
+    /// Project that it belongs to [default: the only one, or `default`]
     #[arg(long, requires = "pack")]
     project: Option<String>,
     /// Another field of its form, except passwords
@@ -53,19 +57,22 @@ pub(super) struct MonitorArgs {
     /// File with a password, instead of being asked for it
     #[arg(long, value_name = "FIELD=FILE", requires = "pack")]
     secret_file: Vec<String>,
-    /// Its name [default: made from the pack and the address]
+    /// Its name, in any script [default: its address]
     #[arg(long, requires = "pack")]
     name: Option<String>,
     /// Show what would change
     #[arg(long, requires = "pack")]
     dry_run: bool,
-    /// Stop monitoring the service with this name
+    /// Change the service with this name or id; an empty value clears a field
     #[arg(long, value_name = "NAME", requires = "pack")]
-    #[arg(conflicts_with_all = ["addresses", "host", "project", "set", "secret_file", "name"])]
+    edit: Option<String>,
+    /// Stop monitoring the service with this name or id
+    #[arg(long, value_name = "NAME", requires = "pack")]
+    #[arg(conflicts_with_all = ["addresses", "host", "project", "set", "secret_file", "name", "edit"])]
     remove: Option<String>,
     /// Add the missing alerts for what is monitored already
     #[arg(long, requires = "pack")]
-    #[arg(conflicts_with_all = ["addresses", "host", "project", "set", "secret_file", "name", "remove"])]
+    #[arg(conflicts_with_all = ["addresses", "host", "project", "set", "secret_file", "name", "edit", "remove"])]
     add_alerts: bool,
 }
 
@@ -94,7 +101,12 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     let pack = find(&packs, name)?;
     let services = format!("{PACKS}/{}/services", part(name));
     if let Some(service) = &args.remove {
-        return stop(common, args, &client, &format!("{services}/{}", part(service)));
+        return stop(
+            common,
+            args,
+            &client,
+            &format!("{services}/{}", part(service_id(pack, service)?)),
+        );
     }
     if args.add_alerts {
         return add_alerts(common, args, &client, &format!("{PACKS}/{}/alerts", part(name)));
@@ -102,6 +114,13 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     let lists = [&args.addresses, &args.host, &args.set, &args.secret_file];
     let is_bare =
         lists.iter().all(|it| it.is_empty()) && args.project.is_none() && args.name.is_none();
+    if let Some(service) = &args.edit {
+        let path = format!("{services}/{}", part(service_id(pack, service)?));
+        return match is_bare {
+            true => edit::show(common, &client, &path),
+            false => edit::change(common, args, &client, pack, &path),
+        };
+    }
     if name == "windows" && is_bare {
         return windows_line(common, &client);
     }
@@ -113,7 +132,11 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     let secrets = secrets(pack, args)?;
     let secrets: BTreeMap<&str, &str> =
         secrets.iter().map(|(field, value)| (*field, value.expose().as_str())).collect();
-    let body = json!({ "name": args.name, "values": values, "secrets": secrets });
+    let mut body = json!({ "values": values, "secrets": secrets });
+    if let Some(name) = &args.name {
+        // Scripts rely on a name that is a valid id being the id.
+        body[if name.parse::<Name>().is_ok() { "name" } else { "title" }] = json!(name);
+    }
     let fill = |request: reqwest::RequestBuilder| {
         get(request).query(&[("dry_run", args.dry_run)]).json(&body)
     };
@@ -133,7 +156,7 @@ pub(super) fn run(common: &Common, args: &MonitorArgs) -> Outcome {
     }
     let service = answer["service"].as_str().unwrap_or_default();
     default_address(pack, &values).iter().for_each(|line| output::talk(line));
-    output::talk(&format!("{service} is monitored"));
+    output::talk(&format!("now monitoring {}", args.name.as_deref().unwrap_or(service)));
     if name == "job" {
         output::talk(&format!("`watchkeep job {service}` shows the address that it has to call"));
     } else if name == "push" {
@@ -189,7 +212,14 @@ fn stop(common: &Common, args: &MonitorArgs, client: &Client, path: &str) -> Out
 fn list(packs: &Value) -> String {
     let row = |pack: &Value| {
         let services = pack["services"].as_array().into_iter().flatten();
-        let services: Vec<&str> = services.filter_map(|it| it["name"].as_str()).collect();
+        let title = |it: &'_ Value| {
+            it["title"]
+                .as_str()
+                .filter(|it| !it.is_empty())
+                .or(it["name"].as_str())
+                .map(str::to_owned)
+        };
+        let services: Vec<String> = services.filter_map(title).collect();
         let [name, title] =
             ["name", "title"].map(|field| pack[field].as_str().unwrap_or_default().to_owned());
         vec![name, title, services.join(", ")]
@@ -204,6 +234,21 @@ fn find<'p>(packs: &'p Value, name: &str) -> Result<&'p Value, Stop> {
         let names: Vec<&str> = all().filter_map(|pack| pack["name"].as_str()).collect();
         Stop::Usage(format!("`{name}` is not one of {}", names.join(", ")))
     })
+}
+
+/// An id that the list does not have goes to the server as it is.
+fn service_id<'a>(pack: &'a Value, name: &'a str) -> Result<&'a str, Stop> {
+    let services = || pack["services"].as_array().into_iter().flatten();
+    let titled = services().filter(|it| it["title"] == name).filter_map(|it| it["name"].as_str());
+    match titled.collect::<Vec<_>>()[..] {
+        _ if services().any(|it| it["name"] == name) => Ok(name),
+        [] => Ok(name),
+        [id] => Ok(id),
+        ref ids => Err(Stop::Usage(format!(
+            "several are called `{name}`; use one of their ids: {}",
+            ids.join(", ")
+        ))),
+    }
 }
 
 /// Names of the fields that take something of a type.
@@ -255,10 +300,9 @@ fn require(pack: &Value, values: &Map<String, Value>) -> Result<(), Stop> {
             continue;
         }
         let flag = match field["type"].as_str() {
-            Some("secret") => continue,
+            Some("secret" | "project") => continue,
             Some("hosts") => "--host".to_owned(),
             Some("list") => "an address".to_owned(),
-            Some("project") => "--project".to_owned(),
             _ => format!("--set {name}=VALUE"),
         };
         let pack = pack["name"].as_str().unwrap_or_default();
@@ -287,7 +331,7 @@ fn secrets<'p>(
     let mut secrets = Vec::new();
     for field in fields(pack, "secret") {
         let secret = match files.remove(field) {
-            None if !is_asked_for(pack, field, args) => continue,
+            None if args.edit.is_some() || !is_asked_for(pack, field, args) => continue,
             _ if args.dry_run => Secret::new("any".to_owned()),
             Some(file) => {
                 let text = text_file::read(Path::new(file));

@@ -35,7 +35,7 @@ pub(super) struct StorageArgs {
 
 #[derive(Debug, Subcommand)]
 enum StorageCommand {
-    /// Write, read, list and delete a small object, and say what does not work
+    /// Test it by writing, reading, listing and deleting a small object
     #[command(after_help = "Examples:
   watchkeep storage try
   watchkeep storage try -f settings.yaml

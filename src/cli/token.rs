@@ -174,7 +174,7 @@ fn new_join_token(common: &Common, role: &str, args: &NewArgs) -> Outcome {
         [] => String::new(),
         addresses => format!(" at {}", addresses.join(", ")),
     };
-    output::talk(&format!("{role} token {id}, good for {uses} machine(s){only} until {ends}"));
+    output::talk(&format!("{role} token {id}, valid for {uses} machine(s){only} until {ends}"));
     show(common, token)
 }
 

@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 pub(super) struct AckArgs {
     /// Fingerprint of the alert
     fingerprint: String,
-    /// Also when somebody else is handling it
+    /// Even if another person is handling it
     #[arg(long)]
     take_over: bool,
     /// Comment on it

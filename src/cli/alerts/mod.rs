@@ -13,6 +13,7 @@ use super::{
     client::{self, Client, part},
     exit::{Exit, Outcome},
     output::{self, Format},
+    table,
 };
 use clap::{Args, Subcommand};
 use serde_json::Value;
@@ -32,7 +33,7 @@ enum AlertCommand {
     Show(ShowArgs),
     /// Acknowledge an alert: nobody is notified again while you handle it
     Ack(handling::AckArgs),
-    /// Assign an alert to somebody
+    /// Assign an alert to a person
     Assign(handling::AssignArgs),
     /// Comment on an alert
     Comment(handling::CommentArgs),
@@ -40,7 +41,7 @@ enum AlertCommand {
     Release(handling::ReleaseArgs),
     /// Show who would be notified of an alert, and why
     Who(who::WhoArgs),
-    /// Show why somebody was notified of an alert, or nobody
+    /// Show why an alert was notified, or why not
     Why(why::WhyArgs),
     /// Silence alerts for a time
     Silence(silence::SilenceArgs),
@@ -111,19 +112,26 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
         output::json(&alerts)?;
         return Ok(Exit::Done);
     }
-    let fields = ["severity", "state", "name", "project", "starts_at", "fingerprint"];
-    let heads = [&fields[..], &["acknowledged", "monitor", "summary"]].concat();
-    let mut lines = rows(&alerts["items"], &fields);
-    for (line, alert) in lines.iter_mut().zip(alerts["items"].as_array().into_iter().flatten()) {
-        if alert["no_data"] == true {
-            line[1].push_str(" (no data)");
-        }
-        let name = |field: &str| alert[field]["name"].as_str().unwrap_or_default().to_owned();
-        line.extend(["acknowledged", "monitor"].map(name));
-        let summary = alert["annotations"]["summary"].as_str().unwrap_or_default();
-        line.push(summary.lines().next().unwrap_or_default().to_owned());
+    let items = alerts["items"].as_array().into_iter().flatten();
+    if table::is_wide() {
+        let headings = [
+            "severity",
+            "state",
+            "name",
+            "project",
+            "starts_at",
+            "fingerprint",
+            "acknowledged",
+            "monitor",
+            "summary",
+        ];
+        output::line(&output::table(&headings, &items.map(wide_row).collect::<Vec<_>>()))?;
+    } else if alerts["items"][0].is_null() {
+        output::talk(if query.is_empty() { "no alert is firing" } else { "no alert matches" });
+    } else {
+        let headings = ["severity", "state", "since", "fingerprint", "alert"];
+        output::line(&output::table(&headings, &items.map(row).collect::<Vec<_>>()))?;
     }
-    output::line(&output::table(&heads, &lines))?;
     for id in alerts["missing"].as_array().into_iter().flatten() {
         let status = client::run(client.get("/api/v1/status", &[]))?;
         let mut nodes = status["nodes"].as_array().into_iter().flatten();
@@ -134,6 +142,35 @@ fn list(common: &Common, args: &ListArgs) -> Outcome {
         ));
     }
     Ok(Exit::Done)
+}
+
+fn first_line(value: &Value) -> String {
+    value.as_str().and_then(|it| it.lines().next()).unwrap_or_default().to_owned()
+}
+
+fn state(alert: &Value) -> String {
+    first_line(&alert["state"]) + if alert["no_data"] == true { " (no data)" } else { "" }
+}
+
+fn wide_row(alert: &Value) -> Vec<String> {
+    let mut row = vec![first_line(&alert["severity"]), state(alert)];
+    row.extend(["name", "project", "starts_at", "fingerprint"].map(|it| first_line(&alert[it])));
+    row.extend(["acknowledged", "monitor"].map(|it| first_line(&alert[it]["name"])));
+    row.push(first_line(&alert["annotations"]["summary"]));
+    row
+}
+
+fn row(alert: &Value) -> Vec<String> {
+    let [severity, since, fingerprint, name] =
+        ["severity", "starts_at", "fingerprint", "name"].map(|it| first_line(&alert[it]));
+    let mut text = match first_line(&alert["annotations"]["summary"]) {
+        summary if summary.is_empty() => {
+            format!("{name} {}", first_line(&alert["labels"]["instance"]))
+        }
+        summary => format!("{summary} ({name})"),
+    };
+    text.extend(alert["acknowledged"]["name"].as_str().map(|it| format!(", acknowledged by {it}")));
+    vec![severity, state(alert), since, fingerprint, text]
 }
 
 fn rows(list: &Value, fields: &[&str]) -> Vec<Vec<String>> {

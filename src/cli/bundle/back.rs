@@ -40,7 +40,7 @@ pub(super) fn back(common: &Common, args: &BackArgs) -> Outcome {
     let body = json!({"component": component, "version": args.to, "undo": args.undo});
     let went: Value = client::run(async {
         let answer = client.send(Method::POST, PATH, |request| request.json(&body)).await?;
-        Ok(answer.json().await.context("the node's answer cannot be read")?)
+        Ok(answer.json().await.context("the node's response cannot be read")?)
     })?;
     let text = |field: &str| went[field].as_str().unwrap_or_default().to_owned();
     let (from, to) = (text("from"), text("to"));

@@ -137,7 +137,7 @@ fn request(args: BuildArgs) -> Result<Request, Stop> {
     let versions = versions(&args.component_version)?;
     let arch = args.arch.unwrap_or_else(Arch::current);
     if arch == Arch::Any {
-        return Err(Stop::Usage("say which architecture: --arch amd64 or arm64".into()));
+        return Err(Stop::Usage("specify the architecture: --arch amd64 or arm64".into()));
     }
     let mirror = args.mirror.clone().filter(|_| args.from == From::Upstream);
     let origin = match args.from {

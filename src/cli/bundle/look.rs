@@ -33,7 +33,7 @@ pub(super) struct VerifyArgs {
 #[command(after_help = "Example:
   watchkeep bundle inspect components.wkb")]
 pub(super) struct InspectArgs {
-    /// Bundle to look at
+    /// Bundle to inspect
     bundle: PathBuf,
 }
 

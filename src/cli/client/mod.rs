@@ -141,7 +141,8 @@ impl Client {
                         Some(anyhow!("{advice} ({})", anyhow!(error.without_url()).root_cause()));
                 }
                 Err(error) if error.is_connect() => {
-                    last = Some(anyhow!(error.without_url()).context(format!("{base}: no answer")));
+                    last =
+                        Some(anyhow!(error.without_url()).context(format!("{base}: no response")));
                 }
                 Err(error) => {
                     return Err(Stop::Failed(anyhow!(error.without_url()).context(base.clone())));
@@ -258,7 +259,7 @@ async fn problem(answer: Response) -> Stop {
     // Below `/prometheus/api` it is the word `error`.
     fields.insert("status".to_owned(), status.as_u16().into());
     let Ok(problem) = serde_json::from_value::<ProblemBody>(fields.into()) else {
-        return Stop::Failed(anyhow!("the server answered {status}"));
+        return Stop::Failed(anyhow!("the server responded with {status}"));
     };
     let mut text = match problem.errors.len() {
         // Its detail repeats the one error.

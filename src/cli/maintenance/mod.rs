@@ -53,7 +53,7 @@ struct Scope {
     /// Length of the window: 30m, 1h30m, 1d
     #[arg(long = "for", value_name = "DURATION")]
     duration: String,
-    /// What is done, for people
+    /// Reason for the maintenance
     #[arg(long, value_name = "TEXT")]
     title: Option<String>,
     /// Only monitors of this project [default: that of the monitors]
@@ -188,8 +188,16 @@ async fn start(client: &Client, scope: &Scope) -> Result<String, Stop> {
 
 /// Returns its name. A script must not go on after a typing error, so unknown monitors are refused here.
 async fn create(client: &Client, scope: &Scope, mut spec: Maintenance) -> Result<String, Stop> {
-    let draft = json!({ "spec": spec });
-    let preview = client.change(Method::POST, "/api/v1/maintenances/preview", &draft).await?;
+    let mut preview = self::preview(client, &spec).await?;
+    if !preview["unmatched"][0].is_null() {
+        for title in preview["unmatched"].as_array().into_iter().flatten().filter_map(Value::as_str)
+        {
+            let ids = ids_by_title(client, title, spec.project.as_deref()).await?;
+            spec.monitors.retain(|it| it != title || ids.is_empty());
+            spec.monitors.extend(ids);
+        }
+        preview = self::preview(client, &spec).await?;
+    }
     if let Some(unknown) = preview["unmatched"][0].as_str() {
         return Err(Stop::Failed(anyhow!(
             "no monitor is called `{unknown}`; `watchkeep monitor list` has the names"
@@ -209,6 +217,23 @@ async fn create(client: &Client, scope: &Scope, mut spec: Maintenance) -> Result
     client.send(Method::PUT, &format!("/api/v1/maintenances/{}", part(&name)), fill).await?;
     output::talk(&format!("from {from} until {until}; {}", coverage(&preview)));
     Ok(name)
+}
+
+async fn preview(client: &Client, spec: &Maintenance) -> Result<Value, Stop> {
+    client.change(Method::POST, "/api/v1/maintenances/preview", &json!({ "spec": spec })).await
+}
+
+/// A maintenance stores ids, since titles can change.
+async fn ids_by_title(
+    client: &Client,
+    title: &str,
+    project: Option<&str>,
+) -> Result<Vec<String>, Stop> {
+    let query: Vec<_> =
+        [("q", title)].into_iter().chain(project.map(|it| ("project", it))).collect();
+    let list = client.all("/api/v1/monitors", &query).await?;
+    let titled = list["items"].as_array().into_iter().flatten().filter(|it| it["title"] == title);
+    Ok(titled.filter_map(|it| it["id"].as_str()).map(str::to_owned).collect())
 }
 
 fn coverage(preview: &Value) -> String {
@@ -235,17 +260,22 @@ fn row(item: &Value) -> Vec<String> {
     const SHOWN: usize = 3;
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let monitors = item["monitors"].as_array().map_or(&[][..], Vec::as_slice);
-    let mut names: Vec<String> = monitors.iter().take(SHOWN).map(|it| text(&it["name"])).collect();
+    let mut names: Vec<String> = monitors
+        .iter()
+        .take(SHOWN)
+        .map(|it| text(it.get("title").unwrap_or(&it["name"])))
+        .collect();
     if monitors.len() > SHOWN {
         names.push(format!("+{}", monitors.len() - SHOWN));
     }
-    names.extend(item["behind"].as_u64().filter(|it| *it > 0).map(|it| format!("({it} behind)")));
+    let mut names = names.join(", ");
+    names.extend(item["behind"].as_u64().filter(|it| *it > 0).map(|it| format!(" ({it} behind)")));
     let is_outside = item["outside_scope"] == true;
     let title =
         if is_outside { "(outside of your scope)".to_owned() } else { text(&item["title"]) };
     let window = &item["window"];
     let mut row =
         [&item["name"], &item["state"], &window["from"], &window["until"]].map(text).to_vec();
-    row.extend([names.join(" "), title]);
+    row.extend([names, title]);
     row
 }

@@ -5,6 +5,7 @@ use crate::{
     client::{self, Client},
     exit::{Exit, Outcome},
     output::{self, Format},
+    table::is_wide,
 };
 use clap::Args;
 use serde_json::Value;
@@ -63,18 +64,23 @@ fn table(list: &Value) -> String {
             _ => receivers.join(", "),
         };
         let availability = monitor["availability"].as_f64().map(percent).unwrap_or_default();
-        vec![
+        let name = monitor["title"].as_str().map_or_else(|| text("name"), str::to_owned);
+        let mut row = vec![
             text("state"),
-            text("name"),
+            name,
             text("type"),
             text("project"),
             availability,
             notifies,
             reason(monitor),
-        ]
+        ];
+        row.extend(is_wide().then(|| ["address", "id"].map(text)).into_iter().flatten());
+        row
     };
     let rows: Vec<_> = list["items"].as_array().into_iter().flatten().map(row).collect();
-    output::table(&["state", "name", "type", "project", "last day", "notifies", "reason"], &rows)
+    let mut headings = vec!["state", "name", "type", "project", "last day", "notifies", "reason"];
+    headings.extend(is_wide().then_some(["address", "id"]).into_iter().flatten());
+    output::table(&headings, &rows)
 }
 
 fn reason(monitor: &Value) -> String {
@@ -82,7 +88,7 @@ fn reason(monitor: &Value) -> String {
     let kinds = monitor["held_back"].as_array().into_iter().flatten();
     match kinds.filter_map(Value::as_str).collect::<Vec<_>>().join(", ") {
         kinds if kinds.is_empty() => reason.to_owned(),
-        kinds => format!("{reason} (held back by: {kinds})"),
+        kinds => format!("{reason} (suppressed by: {kinds})"),
     }
 }
 

@@ -1,0 +1,251 @@
+//! `watchkeep status`: one sentence, the faults, and a line for each node. `--wide` has every process.
+
+use super::{
+    Common,
+    client::{self, Client},
+    cluster::{print_audit_head, print_level, rows, text},
+    exit::{Exit, Outcome, Stop},
+    output::{self, Format},
+    remote_storages, table,
+};
+use clap::Args;
+use serde_json::Value;
+use watchkeep_base::{clock::now, time::UnixMs};
+use watchkeep_bundle::build::progress_text;
+
+/// Flags of `status`.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:
+  watchkeep status
+  watchkeep status --wide
+      with ids, versions and every process
+
+Exit code 3 when there is a fault or no quorum.")]
+pub(super) struct StatusArgs {}
+
+pub(super) fn run(common: &Common) -> Outcome {
+    let client = Client::new(common)?;
+    let mut status = client::run(client.get("/api/v1/status", &[]))?;
+    let storages = remote_storages::read(&client);
+    let is_healthy = status["cluster"]["quorum"] == true && status["faults"][0].is_null();
+    let exit = if is_healthy { Exit::Done } else { Exit::Problems };
+    if common.output == Format::Json {
+        status["remote_storages"] = storages;
+        output::json(&status)?;
+        return Ok(exit);
+    }
+    if table::is_wide() {
+        print_details(&client, &status)?;
+    } else {
+        output::line(&summary(&status, now()))?;
+        print_level(&client)?;
+    }
+    print_downloads(&status)?;
+    if let Some(table) = remote_storages::table(&storages) {
+        output::line(&table)?;
+    }
+    if table::is_wide() && !status["faults"][0].is_null() {
+        let fields = ["code", "object", "message", "since"];
+        output::line(&output::table(&fields, &rows(&status["faults"], &fields)))?;
+    }
+    Ok(exit)
+}
+
+fn list<'s>(status: &'s Value, field: &str) -> impl Iterator<Item = &'s Value> + use<'s> {
+    status[field].as_array().into_iter().flatten()
+}
+
+fn node_name(status: &Value, id: &str) -> Option<String> {
+    list(status, "nodes").find(|node| node["id"] == id).map(|node| text(node, "name"))
+}
+
+fn summary(status: &Value, now: UnixMs) -> String {
+    let faults = distinct_faults(status);
+    let mut parts = vec![sentence(status, faults.len())];
+    parts.extend(faults.iter().map(|fault| fault.paragraph(now)));
+    let row = |node: &Value| {
+        let mut row =
+            ["name", "address", "role", "state", "version"].map(|it| text(node, it)).to_vec();
+        if node["state"] == "silent" {
+            let seen = table::relative_time(&text(node, "last_seen"), now);
+            row[3].extend(seen.map(|it| format!(", seen {it}")));
+        }
+        row.push(components(status, node));
+        row
+    };
+    let rows: Vec<Vec<String>> = list(status, "nodes").map(row).collect();
+    parts
+        .push(output::table(&["node", "address", "role", "state", "version", "components"], &rows));
+    parts.join("\n\n")
+}
+
+fn sentence(status: &Value, n_faults: usize) -> String {
+    let name = text(&status["cluster"], "name");
+    let (all, ready) = (
+        list(status, "nodes").count(),
+        list(status, "nodes").filter(|it| it["state"] == "ready").count(),
+    );
+    let nodes =
+        format!("{ready} of {all} {} ready", if all == 1 { "node is" } else { "nodes are" });
+    match n_faults {
+        _ if status["cluster"]["quorum"] != true => {
+            format!("Cluster {name} has NO QUORUM and accepts no changes: {nodes}.")
+        }
+        0 if ready == all => format!("Cluster {name} is healthy: {nodes}."),
+        0 => format!("Cluster {name} has no faults: {nodes}."),
+        1 => format!("Cluster {name} has 1 fault: {nodes}."),
+        _ => format!("Cluster {name} has {n_faults} faults: {nodes}."),
+    }
+}
+
+/// "5 ready, prometheus starting"
+fn components(status: &Value, node: &Value) -> String {
+    let (ready, others): (Vec<&Value>, Vec<&Value>) = list(status, "components")
+        .filter(|it| it["node"] == node["id"])
+        .partition(|it| it["state"] == "ready");
+    let count = (!ready.is_empty()).then(|| format!("{} ready", ready.len()));
+    let others = others.iter().map(|it| format!("{} {}", text(it, "name"), text(it, "state")));
+    count.into_iter().chain(others).collect::<Vec<_>>().join(", ")
+}
+
+/// A fault, with all nodes that report it.
+#[derive(Debug, PartialEq)]
+struct Fault {
+    code: String,
+    /// Empty if it is the node itself.
+    object: String,
+    message: String,
+    nodes: Vec<String>,
+    since: String,
+}
+
+fn distinct_faults(status: &Value) -> Vec<Fault> {
+    let mut faults: Vec<Fault> = Vec::new();
+    for line in list(status, "faults") {
+        let [code, object, message, since] =
+            ["code", "object", "message", "since"].map(|it| text(line, it));
+        let about = object.strip_prefix("node/").and_then(|id| node_name(status, id));
+        let object = if about.is_some() { String::new() } else { object };
+        let node = about.or_else(|| line["node"].as_str().map(str::to_owned));
+        match faults
+            .iter_mut()
+            .find(|it| (&it.code, &it.object, &it.message) == (&code, &object, &message))
+        {
+            Some(same) => {
+                same.nodes.extend(node.filter(|it| !same.nodes.contains(it)));
+                same.since = since.min(std::mem::take(&mut same.since));
+            }
+            None => faults.push(Fault {
+                code,
+                object,
+                message,
+                nodes: node.into_iter().collect(),
+                since,
+            }),
+        }
+    }
+    faults
+}
+
+impl Fault {
+    fn paragraph(&self, now: UnixMs) -> String {
+        let nodes = self.nodes.join(", ");
+        let place = [self.object.as_str(), &nodes].into_iter().filter(|it| !it.is_empty());
+        let place = place.collect::<Vec<_>>().join(" on ");
+        let since = table::relative_time(&self.since, now).unwrap_or_default();
+        let lines = self.message.lines().flat_map(|it| table::wrap(it, table::MAX_WIDTH - 2));
+        let heading = format!("{} {place} ({since})", self.code);
+        table::wrap(&heading, table::MAX_WIDTH)
+            .into_iter()
+            .chain(lines.map(|it| format!("  {it}")))
+            .collect::<Vec<_>>()
+            .join("\n")
+    }
+}
+
+fn print_details(client: &Client, status: &Value) -> Result<(), Stop> {
+    let cluster = &status["cluster"];
+    let [name, id, term, index] = ["name", "id", "term", "index"].map(|it| text(cluster, it));
+    let quorum = if cluster["quorum"] == true { "quorum" } else { "NO QUORUM" };
+    output::line(&format!("cluster {name} ({id}), {quorum}, term {term}, index {index}\n"))?;
+    print_audit_head(cluster)?;
+    print_level(client)?;
+    let fields = ["name", "id", "address", "role", "state", "version", "commit", "last_seen"];
+    output::line(&output::table(&fields, &rows(&status["nodes"], &fields)))?;
+    let fields = ["node", "name", "version", "state", "pid", "restarts", "since", "error"];
+    let mut components = rows(&status["components"], &fields);
+    for row in &mut components {
+        if let Some(name) = node_name(status, &row[0]) {
+            row[0] = name;
+        }
+        row[7] = row[7].lines().next().unwrap_or_default().chars().take(80).collect();
+    }
+    Ok(output::line(&output::table(&fields, &components))?)
+}
+
+/// Programs that are being downloaded, and those that could be.
+fn print_downloads(status: &Value) -> Result<(), Stop> {
+    for download in list(status, "downloads") {
+        let node = node_name(status, &text(download, "node")).unwrap_or_default();
+        let progress = progress_text(
+            download["bytes"].as_u64().unwrap_or(0),
+            download["total_bytes"].as_u64(),
+        );
+        let [name, version] = ["name", "version"].map(|field| text(download, field));
+        output::line(&format!("{node} downloads {name} {version}: {progress}"))?;
+    }
+    let offered: Vec<&str> = list(status, "offered").filter_map(Value::as_str).collect();
+    if !offered.is_empty() {
+        output::line(&format!(
+            "the cluster can also download and run {}:\n  watchkeep settings set bundles.download={}",
+            offered.join(" and "),
+            offered.join(",")
+        ))?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    fn cluster(faults: &Value) -> String {
+        let node = |n: u8| {
+            json!({"id": format!("10{n}"), "name": format!("mon{n}"), "address": format!("10.0.0.{n}"),
+                "role": "voter", "state": "ready", "version": "0.4.0"})
+        };
+        let component =
+            |name: &str, state: &str| json!({"node": "101", "name": name, "state": state});
+        let status = json!({"cluster": {"name": "main", "quorum": true}, "nodes": [node(1), node(2), node(3)],
+            "components": [component("alertmanager", "ready"), component("prometheus", "starting")], "faults": faults});
+        summary(&status, UnixMs::parse("2026-11-21T12:00:00Z").unwrap())
+    }
+
+    #[test]
+    fn a_healthy_cluster_is_a_sentence_and_its_nodes() {
+        let text = cluster(&json!([]));
+        assert!(text.starts_with("Cluster main is healthy: 3 of 3 nodes are ready.\n"), "{text}");
+        assert!(
+            text.contains("1 ready, prometheus starting") && text.lines().count() == 6,
+            "{text}"
+        );
+    }
+
+    #[test]
+    fn faults_come_first_and_each_once_with_its_nodes() {
+        let fault = |node: &str, object: &str, minute: u8| {
+            json!({"node": node, "code": "WK-3014", "object": object, "message": "it is missing",
+                "since": format!("2026-11-21T11:{minute}:00Z")})
+        };
+        let text = cluster(&json!([
+            fault("mon1", "component/grafana", 57),
+            fault("mon2", "component/grafana", 50),
+            fault("mon1", "node/103", 59),
+        ]));
+        let expected = "Cluster main has 2 faults: 3 of 3 nodes are ready.\n\n\
+            WK-3014 component/grafana on mon1, mon2 (10 min ago)\n  it is missing\n\n\
+            WK-3014 mon3 (1 min ago)\n  it is missing\n\nNODE";
+        assert!(text.starts_with(expected), "{text}");
+    }
+}
