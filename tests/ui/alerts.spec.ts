@@ -53,7 +53,7 @@ test("an alert that is over has its page, and stands in the list of past ones", 
   // What happened last night is one tap from the overview, and the second opens an alert.
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto("/");
-  await page.getByRole("link", { name: "Last 24 hours" }).click();
+  await page.getByRole("link", { name: "Past alerts" }).click();
   await expect(page.getByRole("heading", { name: "Past alerts", level: 1 })).toBeVisible();
   await expect(page.getByRole("row", { name }).getByText(/^[\d.]+ ?m?s · \S+/)).toBeVisible();
   await expectAccessible(page);
@@ -62,7 +62,7 @@ test("an alert that is over has its page, and stands in the list of past ones", 
   const drawer = page.getByRole("dialog", { name });
   await expect(drawer.getByText("Rule or threshold changed").first()).toBeVisible();
   await expect(drawer.getByText("Started firing")).toBeVisible();
-  await expect(drawer.getByRole("link", { name: "Silence" })).toHaveCount(0);
+  await expect(drawer.getByRole("button", { name: "Silence" })).toHaveCount(0);
   await expectAccessible(page);
   await picture(page, "alert-over");
 });
@@ -90,7 +90,8 @@ test("a silence begun from an alert hides this alert and no other", LONG, async 
   });
   const { fingerprint, labels } = await firing(api, `${name}&severity=critical`);
   await page.goto(`/alerts/${fingerprint}`);
-  await page.getByRole("dialog").getByRole("link", { name: "Silence" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Silence" }).click();
+  await page.getByRole("menuitem", { name: "Other time or scope…" }).click();
   const form = page.getByRole("dialog", { name: "New silence" });
   await expect(form.getByText(`disk="${labels.disk}"`)).toBeVisible();
   await expect(form.getByText(/1 alert\b/).first()).toBeVisible();

@@ -29,8 +29,8 @@ test("a WeCom robot is added, and what WeCom answers is told in plain words", LO
   await page.getByRole("link", { name: "Add channel" }).click();
   const form = page.getByRole("dialog", { name: "Add channel" });
   await form.getByRole("button", { name: "WeCom robot", exact: true }).click();
-  await expect(form.getByLabel("Title")).toBeFocused();
-  await form.getByLabel("Title").fill(name);
+  await expect(form.getByRole("textbox", { name: "Name", exact: true })).toBeFocused();
+  await form.getByRole("textbox", { name: "Name", exact: true }).fill(name);
   const address = page.getByLabel(/^Webhook address/);
   await address.fill(robot(place.inbox, name, 93_000, "invalid webhook url"));
   await form.getByRole("button", { name: "Set: Webhook address" }).click();
@@ -72,7 +72,7 @@ test("an interface of one's own starts from an example, and says whether it take
   const name = fresh("ui-push");
   await page.goto("/channels/new?type=webhook");
   const form = page.getByRole("dialog", { name: "Add channel" });
-  await form.getByLabel("Title").fill(name);
+  await form.getByRole("textbox", { name: "Name", exact: true }).fill(name);
   await form.getByLabel("Address").fill(robot(place.inbox, name, 40_001, "no such group"));
   await form.getByRole("button", { name: "A body of your own" }).click();
   await form.getByRole("button", { name: "Start from an example" }).click();

@@ -82,8 +82,7 @@ test("a copy is changed by keys and saved, beside what somebody else saved meanw
   await page.goto("/dashboards/built-in/probes");
   await page.getByRole("link", { name: "Make a copy" }).click();
   const form = page.getByRole("dialog", { name: "Make a copy" });
-  await form.getByRole("textbox", { name: "Title" }).fill(title);
-  await expect(form.getByRole("textbox", { name: "Name" })).toHaveValue(nameOf(title));
+  await form.getByRole("textbox", { name: "Name", exact: true }).fill(title);
   await expectAccessible(page);
   await form.getByRole("button", { name: "Create" }).click();
   await expect(page.getByRole("heading", { name: `Edit ${title}`, level: 1 })).toBeVisible();

@@ -77,7 +77,8 @@ test("a disk that fills up is told to me after three clicks, and that is one cha
   await expect(review.getByText(`Will be notified: ${ADDRESS}.`)).toBeVisible();
   await expectAccessible(page);
   await picture(page, "first-wish-review");
-  await review.getByRole("button", { name: "Apply" }).click();
+  // Its mail server has a loopback address, which is blocked.
+  await review.getByRole("button", { name: "Save anyway" }).click();
   await expect(page.getByText(`A disk fills up: ${ADDRESS} will be notified.`)).toBeVisible();
   const { pointer } = await counts();
   console.log(`clicks: notify me when a disk fills ${pointer}`);
@@ -128,7 +129,7 @@ test("what is left of the first steps takes a click each, and the list goes with
   const isDone = (name: string) => expect(step(name).getByRole("img", { name: "Done" })).toBeVisible();
   await page.goto("/");
   await expect(firstSteps(page)).toBeVisible();
-  await isDone("Add the first machines");
+  await isDone("Add the first monitor");
   await isDone("Choose who is notified");
   await expectAccessible(page);
   await picture(page, "first-steps");
@@ -184,22 +185,17 @@ test("hidden first steps are hidden in every browser, until that is undone", LON
 
 test("managers are sent a summary every morning, where somebody says so", LONG, async ({ page, api }) => {
   await keepSettings(api);
-  await api.put("/api/v1/session/home", { data: { home: "manager" } });
-  try {
-    await page.goto("/");
-    await page.getByRole("button", { name: "Daily summary…" }).click();
-    const form = page.getByRole("dialog", { name: "Daily summary" });
-    await form.getByRole("combobox", { name: "Send to" }).click();
-    await page.getByRole("option", { name: "Team Retail" }).click();
-    await expectAccessible(page);
-    await picture(page, "first-daily-summary");
-    await form.getByRole("button", { name: "Save", exact: true }).click();
-    await expect(page.getByText("The daily summary was changed.")).toBeVisible();
-    const { spec } = await (await api.get("/api/v1/settings/default")).json();
-    expect(spec.daily_summary).toMatchObject({ receiver: "team-retail", time: "08:00", location: "UTC" });
-  } finally {
-    await api.put("/api/v1/session/home", { data: { home: null } });
-  }
+  await page.goto("/report");
+  await page.getByRole("button", { name: "Daily summary…" }).click();
+  const form = page.getByRole("dialog", { name: "Daily summary" });
+  await form.getByRole("combobox", { name: "Send to" }).click();
+  await page.getByRole("option", { name: "Team Retail" }).click();
+  await expectAccessible(page);
+  await picture(page, "first-daily-summary");
+  await form.getByRole("button", { name: "Save", exact: true }).click();
+  await expect(page.getByText("The daily summary was changed.")).toBeVisible();
+  const { spec } = await (await api.get("/api/v1/settings/default")).json();
+  expect(spec.daily_summary).toMatchObject({ receiver: "team-retail", time: "08:00", location: "UTC" });
 });
 
 test("a monthly report is scheduled on the report's page, and one is sent at once", async ({ page, api }) => {

@@ -6,6 +6,8 @@ export interface Hand {
   visit(screen: string, letter: string): Promise<void>;
   /** A button, link or tab. */
   press(what: Locator): Promise<void>;
+  /** An item of the menu that a button opens. */
+  pick(button: Locator, item: string): Promise<void>;
   /** Types into a field, in place of what is in it. */
   fill(field: Locator, text: string): Promise<void>;
   /** Takes the choice of a field by typing a part of it. */
@@ -41,6 +43,10 @@ export function pointer(page: Page): Hand {
   return {
     visit: async (screen) => page.getByRole("navigation").getByRole("link", { name: screen }).last().click(),
     press: (what) => what.click(),
+    pick: async (button, item) => {
+      await button.click();
+      await page.getByRole("menuitem", { name: item }).click();
+    },
     fill: async (field, text) => {
       await aim(field);
       await page.keyboard.press("ControlOrMeta+a");
@@ -74,6 +80,14 @@ export function keyboard(page: Page): Hand {
     press: async (what) => {
       await expect(what).toBeEnabled();
       await reach(what);
+      await page.keyboard.press("Enter");
+    },
+    pick: async (button, name) => {
+      await reach(button);
+      await page.keyboard.press("Enter");
+      const item = page.getByRole("menuitem", { name });
+      await expect(item).toBeVisible();
+      for (let step = 0; step < FAR && !(await hasFocus(item)); step += 1) await page.keyboard.press("ArrowDown");
       await page.keyboard.press("Enter");
     },
     fill: async (field, text) => {

@@ -27,10 +27,10 @@ lookAt([
 
 test("an account's first page is its choice, and stays it in another browser", LONG, async ({ page, browser, signedIn, place }) => {
   await page.goto("/");
-  const choice = page.getByRole("group", { name: "Choose a view" });
-  await expect(choice.getByRole("button", { name: "Operations" })).toHaveAttribute("aria-pressed", "true");
+  const choice = page.getByRole("radiogroup", { name: "Choose a view" });
+  await expect(choice.getByRole("radio", { name: "Operations" })).toBeChecked();
   const kept = page.waitForResponse((answer) => answer.url().endsWith("/api/v1/session/home"));
-  await choice.getByRole("button", { name: "Departments" }).click();
+  await choice.getByText("Departments").click();
   await expect(page.getByRole("heading", { name: "Departments", level: 2 })).toBeVisible();
   expect((await kept).status()).toBe(204);
 
@@ -46,8 +46,8 @@ test("a report takes any period, groups by owner, and shows the load of machines
   await page.getByRole("link", { name: "Report", exact: true }).click();
   const availability = page.getByRole("region", { name: "Availability" });
   const shop = availability.getByRole("row", { name: /Web shop/ }).getByRole("cell").nth(2);
-  await expect(shop).toHaveText(/^\d+(\.\d)?%$/);
-  const machine = page.getByRole("row", { name: /sample-1/ }).getByRole("cell");
+  await expect(shop).toHaveText(/^\d+(\.\d+)?%$/);
+  const machine = page.getByRole("region", { name: "Machine load" }).getByRole("row", { name: /sample-1/ }).getByRole("cell");
   await expect(machine.nth(5)).toHaveText(/^[1-9]\d*%$/);
   await page.getByText("By owner").click();
   await expect(availability.getByRole("row", { name: /Li Na/ })).toBeVisible();
@@ -57,7 +57,7 @@ test("a report takes any period, groups by owner, and shows the load of machines
   await expect(shop).toHaveText("–");
 });
 
-test("a manager unfolds a department with the keyboard and takes the report along", async ({ page, api }) => {
+test("a manager unfolds a department with the keyboard and saves the projects as CSV", async ({ page, api }) => {
   await page.goto(await home("manager")(api));
   const retail = page.getByRole("button", { name: "Retail", exact: true });
   const shop = page.getByRole("table").getByRole("link", { name: "Web shop" });
@@ -70,16 +70,12 @@ test("a manager unfolds a department with the keyboard and takes the report alon
   // Paper cannot be unfolded.
   await page.emulateMedia({ media: "print" });
   await expect(shop).toBeVisible();
-  await expect(page.getByRole("button", { name: "Print" })).toBeHidden();
-  await expect(page.getByRole("group", { name: "Choose a view" })).toBeHidden();
+  await expect(page.getByRole("radiogroup", { name: "Choose a view" })).toBeHidden();
   await expect(page.getByText(/Printed .*\d\d:\d\d/)).toBeVisible();
-  // What a meeting asks: how much answered, what was critical, who took care.
-  await expect(page.getByRole("columnheader", { name: "Availability, 7 days" })).toBeVisible();
-  await expect(page.getByRole("row", { name: /Web shop/ }).getByRole("cell").nth(3)).toHaveText(/^\d+(\.\d)?%$/);
-  await expect(page.getByRole("heading", { name: "Critical in the last 7 days" })).toBeVisible();
   await picture(page, "home-manager-print");
   await page.emulateMedia({ media: "screen" });
 
+  await page.getByRole("link", { name: "Projects", exact: true }).click();
   const saved = page.waitForEvent("download");
   await page.getByRole("button", { name: "Save as CSV" }).click();
   const file = await saved;

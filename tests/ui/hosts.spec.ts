@@ -25,7 +25,7 @@ const fleet = Array.from({ length: 100 }, (_, at) => ({
 
 test.skip(!program, "WATCHKEEP_TEST_BIN names no program");
 
-/** Enrols the real agent as the portal says, and runs it until `use` is done with its open panel. */
+/** Enrols the real agent as the portal says, and runs it until `use` is done with its page. */
 async function withHost(page: Page, api: APIRequestContext, use: (panel: Locator) => Promise<void>) {
   await page.goto("/hosts");
   await page.getByRole("button", { name: "Add hosts" }).click();
@@ -58,7 +58,8 @@ async function withHost(page: Page, api: APIRequestContext, use: (panel: Locator
     await expectNoSidewaysScroll(page);
     await picture(page, "hosts");
     await row.getByRole("link", { name }).click();
-    const panel = page.getByRole("dialog", { name });
+    await expect(page.getByRole("heading", { name, level: 1 })).toBeVisible();
+    const panel = page.getByRole("main");
     await use(panel);
   } finally {
     // It would request the host that is deleted below.
@@ -141,7 +142,7 @@ async function monitored(page: Page, api: APIRequestContext) {
   await expectAccessible(page);
   await picture(page, "pack-found");
   await save(page);
-  await expect(page.getByRole("dialog", { name }).getByRole("link", { name: service })).toBeVisible();
+  await expect(page.getByRole("main").getByRole("link", { name: service })).toBeVisible();
 
   await page.goto("/packs/redis");
   await page.getByRole("button", { name: `Stop monitoring ${service}` }).click();

@@ -6,7 +6,7 @@ cleanUp(async (api) => void (await api.delete(`/api/v1/packs/job/services/${NAME
 
 test("a job's page has its address, its last output, and why it is down", async ({ page, request, api }) => {
   await page.goto("/monitors/add");
-  await page.getByRole("link", { name: "Scheduled jobs" }).click();
+  await page.getByRole("link", { name: /^Scheduled job/ }).click();
   const form = page.getByRole("dialog", { name: "Scheduled jobs" });
   await form.getByRole("textbox", { name: "Name" }).fill(NAME);
   await form.getByRole("textbox", { name: "Schedule" }).fill("30 2 * * *");
@@ -34,6 +34,7 @@ test("a job's page has its address, its last output, and why it is down", async 
   await expect.poll(alerts).toBe(0);
 
   await page.getByRole("button", { name: "Edit", exact: true }).click();
+  await page.getByRole("button", { name: "Give it a new address…" }).click();
   await page.getByRole("checkbox", { name: /new address/ }).check();
   await expectAccessible(page);
   await picture(page, "job-edit");

@@ -38,13 +38,14 @@ test("a website is watched, and every page says that it is down once it is stopp
     await page.goto("/");
     await page.getByRole("link", { name: "Add monitor" }).click();
     const website = page.getByRole("link", { name: /^Website/ });
-    await expect(website).toBeFocused();
+    await expect(website).toBeVisible();
     await expectAccessible(page);
     await website.click();
     const form = page.getByRole("dialog", { name: "Websites" });
     await expect(form.getByRole("combobox", { name: "Addresses" })).toBeFocused();
     await expectAccessible(page);
     await page.keyboard.type(url);
+    await page.keyboard.press("Tab");
     await page.keyboard.press("Tab");
     await page.keyboard.type("Web");
     await page.getByRole("option", { name: "Web shop" }).click();
@@ -96,13 +97,15 @@ test("a website is watched, and every page says that it is down once it is stopp
 
   await test.step("an edit is saved at once, and a removal is reviewed in sentences", async () => {
     await page.getByRole("button", { name: "Edit", exact: true }).click();
+    await page.getByRole("button", { name: "Edit labels and the raw object" }).click();
     await page.getByRole("combobox", { name: "Labels" }).fill("tier=front");
     await page.keyboard.press("Enter");
     await page.getByRole("button", { name: "Save", exact: true }).click();
     await expect(page.getByRole("dialog")).toHaveCount(0);
     await expect(page.getByRole("main").getByText("tier=front")).toBeVisible();
 
-    await page.getByRole("button", { name: "Remove", exact: true }).click();
+    await page.getByRole("button", { name: "More", exact: true }).click();
+    await page.getByRole("menuitem", { name: "Remove" }).click();
     const review = page.getByRole("dialog", { name: `Stop monitoring ${url}?` });
     await expect(review.getByText(`${url} will no longer be checked.`)).toBeVisible();
     await expect(review).not.toContainText("spec:");

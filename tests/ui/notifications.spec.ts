@@ -48,8 +48,7 @@ test("a policy says who would be told before it is saved, and can be undone", as
   const [project] = (await (await api.get("/api/v1/projects?limit=1")).json()).items;
   await page.goto("/routes");
   await page.getByRole("link", { name: "Add policy" }).click();
-  await page.getByLabel("Title").fill(name);
-  await expect(page.getByLabel("Name")).toHaveValue(name);
+  await page.getByRole("textbox", { name: "Name", exact: true }).fill(name);
   await page.getByRole("combobox", { name: "Projects" }).click();
   await page.getByRole("option", { name: project.spec.title || project.name }).click();
   await page.keyboard.press("Escape");
@@ -76,7 +75,7 @@ test("the review of a policy says from whom it takes alerts, and who gets them",
   expect(made.ok(), await made.text()).toBe(true);
   const [project] = (await (await api.get("/api/v1/projects?limit=1")).json()).items;
   await page.goto("/routes/policy");
-  await page.getByLabel("Title").fill(`${receiver}-policy`);
+  await page.getByRole("textbox", { name: "Name", exact: true }).fill(`${receiver}-policy`);
   await page.getByRole("combobox", { name: "Projects" }).click();
   await page.getByRole("option", { name: project.spec.title || project.name }).click();
   await page.keyboard.press("Escape");
@@ -119,7 +118,7 @@ test("a receiver's own text is tried on an alert while it is written", LONG, asy
 test("hours drawn in a week become a time interval in its zone", LONG, async ({ page, api }) => {
   const name = fresh("time-intervals", "ui-hours");
   await page.goto("/routes/time-interval");
-  await page.getByLabel("Title").fill(name);
+  await page.getByRole("textbox", { name: "Name", exact: true }).fill(name);
   await page.getByRole("combobox", { name: "Time zone" }).fill("Asia/Shanghai");
   await page.getByRole("combobox", { name: "Time zone" }).blur();
   const nine = page.getByRole("button", { name: "Monday, 9 to 10 o'clock" });
@@ -139,7 +138,7 @@ test("hours drawn in a week become a time interval in its zone", LONG, async ({ 
 test("a channel that cannot deliver says so when it is tried, and the test is on record", LONG, async ({ page, place }) => {
   const name = fresh("channels", "ui-hook");
   await page.goto("/channels/new?type=webhook");
-  await page.getByLabel("Title").fill(name);
+  await page.getByRole("textbox", { name: "Name", exact: true }).fill(name);
   await page.getByLabel("Address").fill(`${place.inbox}/no-such-hook`);
   await page.getByLabel("Timeout (seconds)").fill("1");
   await save(page);
@@ -171,7 +170,7 @@ test("a mail channel trusts a private CA, speaks a language, and keeps both", LO
   const name = fresh("channels", "ui-mail");
   await page.goto("/channels/new?type=mail");
   const form = page.getByRole("dialog", { name: "Add channel" });
-  await form.getByLabel("Title").fill(name);
+  await form.getByRole("textbox", { name: "Name", exact: true }).fill(name);
   await form.getByLabel("Mail server").fill("127.0.0.25");
   await form.getByLabel("Sender").fill("alerts@example.org");
   await form.getByRole("combobox", { name: "Other addresses" }).fill("li@example.org");

@@ -126,7 +126,7 @@ async function hurry(api: APIRequestContext, origin: string) {
   expect(answer.ok(), await answer.text()).toBe(true);
 }
 
-function watch(page: Page, origin: string, report: (problem: string) => void) {
+export function watch(page: Page, origin: string, report: (problem: string) => void) {
   page.on("console", (message) => {
     if (message.type() === "error") report(`console: ${message.text()} (${message.location().url})`);
   });

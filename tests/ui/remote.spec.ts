@@ -18,7 +18,7 @@ test("the form says in words what trying an address came to", async ({ page }) =
     const form = page.getByRole("dialog", { name: "Add remote storage" });
     await form.getByRole("button", { name: "Try it" }).click();
     await expect(form.getByText("This field is required.").first()).toBeVisible();
-    await form.getByRole("textbox", { name: "Title" }).fill("Partner");
+    await form.getByRole("textbox", { name: "Name", exact: true }).fill("Partner");
     await form.getByRole("textbox", { name: "Address", exact: true }).fill(`http://127.0.0.1:${port}/api/v1/write`);
     await form.getByRole("button", { name: "Try it" }).click();
     await expect(form.getByText("Nodes do not test addresses of their own machines.")).toBeVisible();

@@ -65,7 +65,6 @@ test("a role is made, given to somebody, counts at once, and cannot go while it 
   await page.getByRole("link", { name: "Add a role" }).click();
   const drawer = page.getByRole("dialog", { name: "New role" });
   const name = drawer.getByRole("textbox", { name: "Name", exact: true });
-  await drawer.getByRole("textbox", { name: "Title" }).fill(stem);
   await name.fill("admin");
   await drawer.getByRole("button", { name: "Save", exact: true }).click();
   await expect(drawer.getByText("This is the name of a built-in role.")).toBeVisible();

@@ -79,13 +79,13 @@ test.describe("somebody with a scope", () => {
     await page.goto("/");
     await expect(page.getByRole("main")).toContainText(OWN);
     // A developer begins with their own projects; the other two first pages tell no more.
-    const choice = page.getByRole("group", { name: "Choose a view" });
-    await expect(choice.getByRole("button", { name: "My projects" })).toHaveAttribute("aria-pressed", "true");
+    const choice = page.getByRole("radiogroup", { name: "Choose a view" });
+    await expect(choice.getByRole("radio", { name: "My projects" })).toBeChecked();
     for (const [view, head] of [
       ["Departments", "Departments"],
       ["Operations", "Projects"],
     ] as const) {
-      await choice.getByRole("button", { name: view }).click();
+      await choice.getByText(view).click();
       await expect(page.getByRole("heading", { name: head, level: 2 })).toBeVisible();
       await expect(page.getByRole("main")).toContainText(OWN);
       await expect(page.getByRole("main")).not.toContainText(OTHERS);
@@ -115,7 +115,7 @@ test.describe("somebody with a scope", () => {
     const owner = page.getByRole("combobox", { name: "Belongs to project" });
     await expect(owner).toHaveValue(OWN);
     await expect(owner).toHaveAttribute("readonly", "");
-    await page.getByRole("textbox", { name: "Title" }).fill(`Chat ${user}`);
+    await page.getByRole("textbox", { name: "Name", exact: true }).fill(`Chat ${user}`);
     await page.getByRole("textbox", { name: "Address" }).fill("https://127.0.0.25/hook");
     await expectAccessible(page);
     await picture(page, "scope-channel-new");

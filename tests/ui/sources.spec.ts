@@ -19,7 +19,7 @@ test("a source that cannot be asked says why", async ({ page, api }) => {
     const form = page.getByRole("dialog", { name: "Add source" });
     await form.getByRole("button", { name: "Save", exact: true }).click();
     await expect(form.getByText("This field is required.").first()).toBeVisible();
-    await form.getByRole("textbox", { name: "Title" }).fill(name);
+    await form.getByRole("textbox", { name: "Name", exact: true }).fill(name);
     await form.getByRole("textbox", { name: "Address", exact: true }).fill(`http://127.0.0.1:${port}/hosts.csv`);
     await save(page);
 

@@ -18,12 +18,12 @@ test("one host gets another disk threshold in four clicks", async ({ page, api }
   await page.goto("/");
   await entry(page, "Monitors").click();
   await page.getByRole("link", { name: "sample-2" }).click();
-  await page.getByRole("button", { name: "DiskAlmostFull", exact: true }).click();
-  await expect(page.getByRole("textbox", { name: "Alert below" })).toBeFocused();
+  await page.getByRole("button", { name: /^DiskAlmostFull </ }).click();
+  await expect(page.getByRole("textbox", { name: "DiskAlmostFull < …" })).toBeFocused();
   await page.keyboard.type("0.02");
   await picture(page, "threshold");
   await page.getByRole("button", { name: "Save", exact: true }).click();
-  await expect(page.getByRole("row", { name: /DiskAlmostFull/ })).toContainText("< 0.02");
+  await expect(page.getByRole("button", { name: "DiskAlmostFull < 0.02" })).toBeVisible();
   expect((await counts()).pointer).toBe(4);
   await expectAccessible(page);
   await picture(page, "monitor-machine");
@@ -55,7 +55,7 @@ test("five hosts get a weekly maintenance in nine clicks, and a parent; both are
   await expect(page.getByText("5 monitors now depend on sample-2.")).toBeVisible();
 
   await page.getByRole("link", { name: "Maintenance and dependencies" }).click();
-  await expect(page.getByText(/, and repeats$/)).toBeVisible();
+  await expect(page.getByText(/^Weekly; next: .* \(UTC\)$/)).toBeVisible();
   await expect(page.getByText("Behind sample-2")).toBeVisible();
   await picture(page, "maintenance-list");
 

@@ -104,6 +104,8 @@ async function addTarget(walk: Walk) {
   await leg("target", async () => {
     await hand.visit("Monitors", "m");
     await hand.press(page.getByRole("link", { name: "Add monitor" }));
+    await expect(page.getByRole("link", { name: /^Website/ })).toBeVisible();
+    await hand.fill(page.getByRole("searchbox", { name: "Search what can be monitored" }), "endpoint");
     await hand.press(page.getByRole("link", { name: /^Metrics endpoint/ }));
     const form = page.getByRole("dialog", { name: "Add target" });
     await expect(form.getByRole("combobox", { name: "Addresses" })).toBeFocused();
@@ -122,7 +124,7 @@ async function writeRule(walk: Walk) {
   const { page, hand, stem, leg } = walk;
   await leg("rule", async () => {
     await hand.press(page.getByRole("link", { name: walk.address }));
-    await hand.press(page.getByRole("link", { name: "New rule" }));
+    await hand.pick(page.getByRole("button", { name: "More", exact: true }), "New rule");
     await expect(page.getByRole("heading", { name: "New rule", level: 1 })).toBeFocused();
     const metric = page.getByRole("combobox", { name: "Metric" });
     await hand.choose(metric, "node_load1", page.getByRole("option", { name: /^node_load1 / }));
@@ -146,17 +148,17 @@ async function chooseWhoIsTold(walk: Walk) {
   await leg("route, receiver and channel", async () => {
     await hand.press(page.getByRole("link", { name: "Add policy" }));
     const policy = named("Add policy");
-    await expect(policy.getByLabel("Title").first()).toBeFocused();
+    await expect(policy.getByRole("textbox", { name: "Name", exact: true }).first()).toBeFocused();
     await page.keyboard.type(stem);
     await hand.press(policy.getByRole("button", { name: "Add receiver" }));
     const receiver = named("Add receiver");
-    await expect(receiver.getByLabel("Title")).toBeFocused();
+    await expect(receiver.getByRole("textbox", { name: "Name", exact: true })).toBeFocused();
     await page.keyboard.type(stem);
     await hand.press(receiver.getByRole("button", { name: "Add channel" }));
     const channel = named("Add channel");
     await hand.press(channel.getByRole("button", { name: "Webhook", exact: true }));
-    await expect(channel.getByLabel("Title")).toBeFocused();
-    await hand.fill(channel.getByLabel("Title"), stem);
+    await expect(channel.getByRole("textbox", { name: "Name", exact: true })).toBeFocused();
+    await hand.fill(channel.getByRole("textbox", { name: "Name", exact: true }), stem);
     await hand.fill(channel.getByLabel("Address"), hook);
     await stop(walk, "channel");
     await submit(walk, channel);
@@ -187,7 +189,7 @@ async function seeReceipt(walk: Walk) {
 async function silence(walk: Walk) {
   const { page, api, hand, stem, leg } = walk;
   await leg("silence", async () => {
-    await hand.press(page.getByRole("dialog").getByRole("link", { name: "Silence" }));
+    await hand.pick(page.getByRole("dialog").getByRole("button", { name: "Silence" }), "Other time or scope…");
     const form = page.getByRole("dialog", { name: "New silence" });
     await expect(form.getByLabel("Reason")).toBeFocused();
     await page.keyboard.type("the walk");

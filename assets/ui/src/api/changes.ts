@@ -1,6 +1,6 @@
 /** What the portal changes. Every function throws `Problem` and changes nothing when refused. */
 import { call, type Params } from "./http";
-import type { Labels, Plan, TestResult } from "./types";
+import type { Labels, Plan, Schemas, TestResult } from "./types";
 
 /** What a client wants gone. */
 export interface Removed {
@@ -59,6 +59,23 @@ export function remove(plural: string, object: { name: string; revision: string 
   return write("DELETE", `/api/v1/${plural}/${encodeURIComponent(object.name)}`, {
     headers: { "If-Match": `"${object.revision}"` },
   });
+}
+
+/** Adds addresses to those that channels may connect to. */
+export async function allowOutgoing(addresses: readonly string[]): Promise<Done> {
+  const { items } = await call<{ items: Schemas["SettingsResource"][] }>("GET", "/api/v1/settings");
+  const [stored] = items;
+  const outgoing = stored?.spec.outgoing;
+  const allow = [...new Set([...(outgoing?.allow ?? []), ...addresses])];
+  const guard = stored ? { labels: stored.labels, if_match: stored.revision } : {};
+  return apply([
+    {
+      kind: "settings",
+      name: "default",
+      ...guard,
+      spec: { ...stored?.spec, outgoing: { ...outgoing, allow } },
+    },
+  ]);
 }
 
 /** What of a revision is undone: all of it, or what it did to one object. */

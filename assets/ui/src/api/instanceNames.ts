@@ -1,6 +1,9 @@
-/** The names of machines by the `instance` of their series, which most queries keep while they drop `host`. */
+/** The names of monitors and machines by the `instance` of their series, which most queries keep while they drop `host`. */
 import { useQuery } from "@tanstack/react-query";
+import { useMemo } from "react";
 import type { InstanceNames } from "../parts/chart/names";
+import { get } from "./http";
+import type { Schemas } from "./types";
 import { type Sample, valuesAt } from "./values";
 
 /** The `host` of a probe is the machine that it is sent from. The cluster's own programs go by their node. */
@@ -22,5 +25,15 @@ function namesOf({ samples }: { samples: readonly Sample[] }): InstanceNames {
 export function useInstanceNames(enabled = true): InstanceNames {
   const seldom = { staleTime: MINUTE_MS, refetchInterval: 5 * MINUTE_MS };
   const { data } = useQuery({ ...valuesAt(NAMED, {}), ...seldom, enabled, select: namesOf });
-  return enabled && data ? data : NONE;
+  const { data: titled } = useQuery({
+    queryKey: ["targets", "titles"],
+    queryFn: ({ signal }) => get<Schemas["MonitorTitles"]>("/api/v1/monitor-titles", {}, signal),
+    ...seldom,
+    enabled,
+  });
+  const names = useMemo(
+    () => new Map([...(data ?? []), ...Object.entries(titled?.titles ?? {})]),
+    [data, titled],
+  );
+  return enabled && names.size > 0 ? names : NONE;
 }

@@ -56,10 +56,14 @@ export class LiveStream {
   /** Opens the stream and follows the tab's visibility; returns how to stop. */
   start(): () => void {
     const follow = () => (document.hidden ? this.close() : this.resume());
+    // An open stream may take long to notice that the browser has lost its network.
+    const lose = () => this.lose();
     document.addEventListener("visibilitychange", follow);
+    window.addEventListener("offline", lose);
     follow();
     return () => {
       document.removeEventListener("visibilitychange", follow);
+      window.removeEventListener("offline", lose);
       this.close();
     };
   }
@@ -114,10 +118,12 @@ export class LiveStream {
   private hear(): void {
     this.set("live");
     if (!this.speaks) return;
-    this.awaitLife(() => {
-      this.failures = PATIENCE;
-      this.fail();
-    });
+    this.awaitLife(() => this.lose());
+  }
+
+  private lose(): void {
+    this.failures = PATIENCE;
+    this.fail();
   }
 
   private take(event: MessageEvent<string>): void {

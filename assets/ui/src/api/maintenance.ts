@@ -7,7 +7,7 @@ import type { Schemas } from "./types";
 /** What the dialogs need of a selected monitor. */
 export interface SelectedMonitor {
   id: string;
-  name: string;
+  title: string;
   project: string;
 }
 

@@ -34,6 +34,12 @@ export type CheckResult = Of<"MonitorCheckResult">;
 
 export interface MonitorFilter extends Pick<ListFilter, "q" | "state" | "sort" | "limit" | "offset"> {
   type?: string | undefined;
+  /** Leaves out the monitors behind a parent that is down. */
+  fold?: boolean | undefined;
+  /** Only those behind the monitor with this id. */
+  behind?: string | undefined;
+  /** Only those of this object: `target/shop`. */
+  source?: string;
 }
 
 /** Scrapes send no event. */
@@ -53,6 +59,18 @@ export const monitor = (id: string) =>
     queryKey: ["monitors", "one", id],
     queryFn: ({ signal }) => get<Monitor>(pathOf(id), {}, signal),
     refetchInterval: REFRESH_MS / 2,
+  });
+
+export type MonitorEventList = Of<"MonitorEvents">;
+export type MonitorEvent = Of<"MonitorEvent">;
+
+/** It reads a month of samples, so it is repeated seldom, and when the state changes. */
+export const monitorEvents = (id: string, state: MonitorState) =>
+  queryOptions({
+    queryKey: ["monitor-events", id, state],
+    queryFn: ({ signal }) => get<MonitorEventList>(`${pathOf(id)}/events`, {}, signal),
+    refetchInterval: state === "up" ? 6 * REFRESH_MS : REFRESH_MS,
+    placeholderData: keepPreviousData,
   });
 
 /** Words that find a target's monitors, which do not carry its name. With several addresses they find similar ones, too. */

@@ -23,6 +23,7 @@ export interface Objects {
   silence: Schemas["SilenceResource"];
   maintenance: Schemas["MaintenanceResource"];
   dependency: Schemas["DependencyResource"];
+  threshold: Schemas["ThresholdResource"];
   secret: Schemas["SecretResource"];
   project: Schemas["ProjectResource"];
   department: Schemas["DepartmentResource"];
@@ -49,6 +50,7 @@ export const plurals: Record<ObjectKind, string> = {
   silence: "silences",
   maintenance: "maintenances",
   dependency: "dependencies",
+  threshold: "thresholds",
   secret: "secrets",
   project: "projects",
   department: "departments",

@@ -23,22 +23,17 @@ export const overview = (scope: Scope, filter: OverviewFilter) =>
 /** Whoever looks at all projects at once looks at no more than these. */
 export const ALL_PROJECTS = 1000;
 
-/** The query reads a week of samples, and its result changes slowly. */
-export const weekAvailability = (scope: Scope) =>
-  queryOptions({
-    queryKey: ["availability", "week", scope],
-    queryFn: ({ signal }) => get<Schemas["Availability"]>("/api/v1/availability", { ...scope }, signal),
-    refetchInterval: 1_800_000,
-    staleTime: 600_000,
-  });
-
 /** Availability and the load of machines between two instants. */
 export const periodReport = (scope: Scope, period: { from: string; to: string }) =>
   queryOptions({
     queryKey: ["availability", "report", scope, period],
     queryFn: ({ signal }) =>
-      get<Schemas["Availability"]>("/api/v1/availability", { ...scope, ...period, machines: "true" }, signal),
-    staleTime: 600_000,
+      get<Schemas["Availability"]>(
+        "/api/v1/availability",
+        { ...scope, ...period, machines: true, monitors: true },
+        signal,
+      ),
+    staleTime: 10_000,
   });
 
 /** The last day of a project in half hours, without those that have no data. */
@@ -48,8 +43,11 @@ export const dayAvailability = (project: string) =>
     queryFn: async ({ signal }) => {
       const params = { project, day: "true", from: new Date(Date.now() - 86_400_000).toISOString() };
       const { items } = await get<Schemas["Availability"]>("/api/v1/availability", params, signal);
-      const points = items[0]?.day ?? [];
-      return points.map(({ at, availability }) => ({ at: Date.parse(at) / 1000, value: availability }));
+      const points = (items[0]?.day ?? []).map(({ at, availability }) => ({
+        at: Date.parse(at) / 1000,
+        value: availability,
+      }));
+      return { points, availability: items[0]?.availability };
     },
     staleTime: 60_000,
     refetchInterval: 60_000,

@@ -2,7 +2,8 @@
 import { queryOptions } from "@tanstack/react-query";
 import { type Done, reason, write } from "./changes";
 import { call, get } from "./http";
-import type { Plan } from "./types";
+import type { MonitorType } from "./monitors";
+import type { Of, Plan, Schemas } from "./types";
 
 export interface PackField {
   name: string;
@@ -20,6 +21,8 @@ export interface PackField {
 /** What was declared together for one thing. */
 export interface PackService {
   name: string;
+  /** Empty if it was given no name. */
+  title: string;
   /** `exporter/mysqld-db-1` */
   objects: string[];
 }
@@ -31,6 +34,7 @@ export interface Pack {
   /** A newer version that a bundle has brought. */
   update?: string | null;
   title: string;
+  type: MonitorType;
   about: string;
   fields: PackField[];
   /** What hosts run for it; none where what is monitored answers by itself. */
@@ -50,7 +54,7 @@ export interface Pack {
 
 /** A form that is filled in. */
 export interface Filled {
-  name?: string;
+  title?: string;
   values: Record<string, string | string[]>;
   /** Passwords. */
   secrets: Record<string, string>;
@@ -72,6 +76,37 @@ export function foreseeService(pack: string, body: Filled, language: string): Pr
 
 export function monitor(pack: string, body: Filled, language: string, why: string): Promise<Done> {
   return write("POST", pathOf(pack), { params: { language }, body, headers: reason(why) });
+}
+
+export type ServiceForm = Of<"ServiceForm", { values: Filled["values"] }>;
+
+export const serviceForm = (pack: string, service: string) =>
+  queryOptions({
+    queryKey: ["packs", "form", pack, service],
+    queryFn: ({ signal }) => get<ServiceForm>(pathTo(pack, service), {}, signal),
+  });
+
+/** Fields that `body` leaves out stay as they are. */
+export function foreseeEdit(pack: string, service: string, body: Filled, language: string): Promise<Plan> {
+  return call<Plan>("PATCH", pathTo(pack, service), { params: { language, dry_run: true }, body });
+}
+
+export function editService(
+  pack: string,
+  service: string,
+  body: Filled,
+  language: string,
+  why: string,
+): Promise<Done> {
+  return write("PATCH", pathTo(pack, service), { params: { language }, body, headers: reason(why) });
+}
+
+type Finding = "up" | "redirect" | "status" | "encoding" | "missing" | "excluded" | "unreachable" | "blocked";
+
+export function tryWebsite(
+  body: { [Field in keyof Schemas["WebsiteTrial"]]: Schemas["WebsiteTrial"][Field] | undefined },
+) {
+  return call<Of<"WebsiteTrialResult", { finding: Finding }>>("POST", "/api/v1/websites/trial", { body });
 }
 
 /** What would go with it. */

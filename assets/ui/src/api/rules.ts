@@ -86,6 +86,9 @@ export interface Tried {
   for: string;
   keep_firing_for: string;
   range: PreviewRange;
+  /** The thresholds of this alert apply. */
+  alert?: string;
+  severity?: string;
   /** Only the series that it selects, with its value. */
   threshold?: { monitors: string[]; matchers: string[]; value: number | null };
 }

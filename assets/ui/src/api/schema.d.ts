@@ -1332,6 +1332,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/monitor-titles": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The titles of monitors, by the label `instance`. */
+        get: operations["monitor_titles"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/monitors": {
         parameters: {
             query?: never;
@@ -1392,6 +1409,23 @@ export interface paths {
         };
         /** The alerting rules that watch a monitor: those of its pack, and those that read metrics which it has. */
         get: operations["monitor_checks"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/monitors/{id}/events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The outages and alerts of a monitor, the newest first. */
+        get: operations["monitor_events"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1721,7 +1755,8 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get?: never;
+        /** The form of a service, filled in. */
+        get: operations["service_form"];
         put?: never;
         post?: never;
         /**
@@ -1731,7 +1766,8 @@ export interface paths {
         delete: operations["stop_monitoring"];
         options?: never;
         head?: never;
-        patch?: never;
+        /** Change a service through its form. Its id, its history and its open alerts stay. */
+        patch: operations["edit_service"];
         trace?: never;
     };
     "/api/v1/packs/{pack}/update": {
@@ -3415,6 +3451,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/websites/trial": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Try a website's check once. */
+        post: operations["try_website"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/alertmanager/api/v2/status": {
         parameters: {
             query?: never;
@@ -4476,8 +4529,10 @@ export interface components {
         AlertMonitor: {
             /** @description As in `/api/v1/monitors`. */
             id: string;
-            /** @description What people call it. */
+            /** @description Objects may select it by this. */
             name: string;
+            /** @description What people call it. */
+            title?: string;
         };
         /** @description A page of alerts. */
         Alerts: components["schemas"]["Page_Alert"] & {
@@ -4493,6 +4548,8 @@ export interface components {
              *     by path alone.
              */
             affected: components["schemas"]["AffectedLine"][];
+            /** @description Channels that could deliver nothing; each has a warning, too. */
+            blocked?: components["schemas"]["BlockedChannel"][];
             /** @description Every object of the batch that is good. */
             changes: components["schemas"]["ChangeLine"][];
             /** @description It was a dry run: nothing was written. */
@@ -4619,6 +4676,12 @@ export interface components {
             items: components["schemas"]["ProjectAvailability"][];
             /** @description With `machines`: each of them, by project and name. */
             machines: components["schemas"]["MachineLoad"][];
+            /** @description With `monitors`: by project and title, with those that were removed during the period. */
+            monitors: components["schemas"]["MonitorAvailability"][];
+            /** @description How many outages there were. */
+            n_outages: number;
+            /** @description With `monitors`: the newest 10,000. */
+            outages: components["schemas"]["MonitorOutage"][];
             /** @description RFC 3339. */
             to: string;
         };
@@ -4669,6 +4732,12 @@ export interface components {
             };
             /** @description The project of series that no target or rule accounts for. */
             project?: string | null;
+        };
+        /** @description A channel whose address is loopback, link-local or a node's own. */
+        BlockedChannel: {
+            /** @description The entry of `outgoing.allow` in the settings that would allow it. */
+            address: string;
+            channel: string;
         };
         /** @description A dashboard that comes with the product. */
         BuiltInDashboard: {
@@ -4745,6 +4814,28 @@ export interface components {
             Output?: string | null;
             /** @description How the service is. */
             Status: components["schemas"]["CheckStatus"];
+        };
+        /** @description One series of a check. */
+        CheckValue: {
+            /** @description The value of the label `part`. */
+            part?: string | null;
+            /**
+             * Format: double
+             * @description In the terms of the rule's number.
+             */
+            value: number;
+        };
+        /** @description A check in the terms of people. They see `offset + scale * number`, followed by `suffix`. */
+        CheckWording: {
+            /** Format: double */
+            offset: number;
+            /** @description The label that names a part of the monitor. */
+            part?: string | null;
+            /** Format: double */
+            scale: number;
+            suffix: string;
+            /** @description `{}` stands for the number; without it, the number is not for people. */
+            text: string;
         };
         /** @description The Raft group. */
         ClusterLine: {
@@ -5026,6 +5117,8 @@ export interface components {
             code: string;
             /** @description What is wrong and what to do. */
             message: string;
+            /** @description Name of the node that reports it about itself; none if it is about the cluster. */
+            node?: string | null;
             /** @description What it is about. */
             object: string;
             /** @description Since when. */
@@ -5471,6 +5564,7 @@ export interface components {
             memory_peak?: number | null;
             name: string;
             project: string;
+            title: string;
         };
         /** @description A join token that was made. It is not shown again. */
         MadeJoinToken: {
@@ -5544,6 +5638,8 @@ export interface components {
             project: string;
             /** @description It has a `repeat`. */
             repeats: boolean;
+            /** @description `weekly` or `monthly`, if it repeats. */
+            repetition?: string | null;
             /** @description `active`, `scheduled` or `finished`. */
             state: string;
             /** @description Its title, or else its name. */
@@ -5551,6 +5647,8 @@ export interface components {
             /** @description Names that match no monitor. */
             unmatched: string[];
             window?: components["schemas"]["TimeWindow"] | null;
+            /** @description The time zone of its schedule. */
+            zone: string;
         };
         /** @description Maintenances and where they stand. */
         MaintenanceStates: {
@@ -5659,6 +5757,7 @@ export interface components {
              * @description Share of the last day's checks that found it up, without those in maintenance; none without checks.
              */
             availability?: number | null;
+            behind?: components["schemas"]["MonitorParent"] | null;
             /** @description The last day in half hours, the oldest first; empty if Prometheus does not respond. */
             day: components["schemas"]["MonitorBucket"][];
             /** @description Names of the alerts that report it down; empty = no alert is set up. */
@@ -5678,7 +5777,9 @@ export interface components {
             maintenance?: components["schemas"]["MonitorMaintenance"] | null;
             /** @description Matchers that select its series. */
             matchers: string[];
-            /** @description What people call it; not unique. */
+            /** @description How many monitors are behind it in that way. */
+            n_behind: number;
+            /** @description Thresholds, maintenances and dependencies may select it by this; not unique. */
             name: string;
             /** @description Who gets those alerts; empty = nobody. */
             notifies: components["schemas"]["MonitorReceiver"][];
@@ -5695,6 +5796,8 @@ export interface components {
             source: components["schemas"]["MonitorSource"];
             /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`. */
             state: string;
+            /** @description What people call it; not unique, and free to change. */
+            title: string;
             /** @description `machine`, `website`, `port`, `database`, `service`, `device`, `job` or `application`. */
             type: string;
             usage?: components["schemas"]["MonitorUsage"] | null;
@@ -5711,6 +5814,29 @@ export interface components {
             /** @description May be empty. */
             summary: string;
         };
+        /** @description One monitor over the period. */
+        MonitorAvailability: {
+            /**
+             * Format: double
+             * @description None if it was not observed.
+             */
+            availability?: number | null;
+            /** Format: int64 */
+            down_seconds: number;
+            id: string;
+            /** Format: int64 */
+            maintenance_seconds: number;
+            n_outages: number;
+            /**
+             * Format: int64
+             * @description With data, and outside of maintenance.
+             */
+            observed_seconds: number;
+            project: string;
+            /** @description It was deleted, or has another address or project now. */
+            removed: boolean;
+            title: string;
+        };
         /** @description Half an hour. */
         MonitorBucket: {
             /**
@@ -5725,6 +5851,8 @@ export interface components {
         MonitorCheck: {
             /** @description Name of the alert. */
             alert: string;
+            /** @description What its number is compared with now, the nearest to firing first; at most 200. */
+            current: components["schemas"]["CheckValue"][];
             /**
              * Format: double
              * @description The rule's own number.
@@ -5749,6 +5877,7 @@ export interface components {
              * @description The number for this monitor, apart from the parts that have their own; none with `never`.
              */
             value?: number | null;
+            wording?: components["schemas"]["CheckWording"] | null;
         };
         /** @description The result of a check. */
         MonitorCheckResult: {
@@ -5763,6 +5892,35 @@ export interface components {
             reason: string;
             up: boolean;
         };
+        /** @description An outage, or another alert. */
+        MonitorEvent: {
+            /** @description Of an outage: its reason, in the language of the request. Otherwise the name of the alert. */
+            cause: string;
+            /** @description Of its alert; none if the outage raised none. */
+            fingerprint?: string | null;
+            /** @description RFC 3339. */
+            from: string;
+            /** @description Who acknowledged that alert. */
+            handled_by?: string | null;
+            /** @description The monitor was down. */
+            outage: boolean;
+            /** Format: int64 */
+            seconds: number;
+            /** @description RFC 3339; none while it lasts. */
+            to?: string | null;
+        };
+        /** @description The last 30 days of a monitor. */
+        MonitorEvents: {
+            /**
+             * Format: double
+             * @description None if it was not observed.
+             */
+            availability?: number | null;
+            /** Format: int64 */
+            down_seconds: number;
+            /** @description The newest 20. */
+            items: components["schemas"]["MonitorEvent"][];
+        };
         /** @description The maintenance that a monitor is in. */
         MonitorMaintenance: {
             /** @description Empty if it is outside of your scope. */
@@ -5770,10 +5928,30 @@ export interface components {
             /** @description RFC 3339. */
             until: string;
         };
+        /** @description A time in which a monitor was down. */
+        MonitorOutage: {
+            /** Format: int64 */
+            down_seconds: number;
+            /** @description RFC 3339. */
+            from: string;
+            /** @description Of the monitor; none if that was removed. */
+            id?: string | null;
+            /** @description Title of a monitor in front of it that was down at the same time. */
+            parent?: string | null;
+            project: string;
+            title: string;
+            /** @description RFC 3339; none if it was still down at the end of the period. */
+            to?: string | null;
+        };
         /** @description What monitoring something does, or would do. */
         MonitorOutcome: components["schemas"]["Applied"] & {
-            /** @description What it is called. */
+            /** @description Its id. */
             service: string;
+        };
+        /** @description A monitor that others depend on. */
+        MonitorParent: {
+            id: string;
+            title: string;
         };
         /** @description A receiver of a monitor's alerts. */
         MonitorReceiver: {
@@ -5785,6 +5963,13 @@ export interface components {
             /** @description `host`, `target` or `exporter`. */
             kind: string;
             name: string;
+        };
+        /** @description What people call the sources of series. */
+        MonitorTitles: {
+            /** @description By the label `instance`. Those that are called by their address, or have several titles, are left out. */
+            titles: {
+                [key: string]: string;
+            };
         };
         /** @description What is in use, from 0 to 1. */
         MonitorUsage: {
@@ -5800,12 +5985,14 @@ export interface components {
         };
         /** @description A form that is filled in. Never printed. */
         Monitored: {
-            /** @description What it is to be called; else it is named after the pack and the place. */
+            /** @description Its id; else that is derived from the title, or from the pack and the place. */
             name?: string | null;
             /** @description Passwords, by field. They become values of secrets and are never shown again. */
             secrets?: {
                 [key: string]: string;
             };
+            /** @description What people call it, in any script. */
+            title?: string;
             /** @description What was filled in, by field: a text, or a list of texts. */
             values?: Record<string, never>;
         };
@@ -5824,6 +6011,8 @@ export interface components {
         NamedMonitor: {
             id: string;
             name: string;
+            /** @description What people call it. */
+            title: string;
         };
         /** @description A secret for an authenticator app. It is not shown again. */
         NewFactor: {
@@ -6159,6 +6348,8 @@ export interface components {
             single: boolean;
             /** @description What is monitored. */
             title: string;
+            /** @description The type of its monitors: `machine`, `website`, … */
+            type: string;
             /** @description A newer version that a bundle has brought. */
             update?: string | null;
             /** @description None for a built-in one. */
@@ -6170,6 +6361,8 @@ export interface components {
             name: string;
             /** @description What was declared for it alone: `exporter/mysqld-db-1`. */
             objects: string[];
+            /** @description What people call it; empty if it was given no name. */
+            title: string;
         };
         /** @description One page of a list. */
         Page_Alert: {
@@ -6281,6 +6474,7 @@ export interface components {
                  * @description Share of the last day's checks that found it up, without those in maintenance; none without checks.
                  */
                 availability?: number | null;
+                behind?: components["schemas"]["MonitorParent"] | null;
                 /** @description The last day in half hours, the oldest first; empty if Prometheus does not respond. */
                 day: components["schemas"]["MonitorBucket"][];
                 /** @description Names of the alerts that report it down; empty = no alert is set up. */
@@ -6300,7 +6494,9 @@ export interface components {
                 maintenance?: components["schemas"]["MonitorMaintenance"] | null;
                 /** @description Matchers that select its series. */
                 matchers: string[];
-                /** @description What people call it; not unique. */
+                /** @description How many monitors are behind it in that way. */
+                n_behind: number;
+                /** @description Thresholds, maintenances and dependencies may select it by this; not unique. */
                 name: string;
                 /** @description Who gets those alerts; empty = nobody. */
                 notifies: components["schemas"]["MonitorReceiver"][];
@@ -6317,6 +6513,8 @@ export interface components {
                 source: components["schemas"]["MonitorSource"];
                 /** @description `up`, `degraded` (up, with an alert, silenced or not), `down`, `maintenance` or `unknown`. */
                 state: string;
+                /** @description What people call it; not unique, and free to change. */
+                title: string;
                 /** @description `machine`, `website`, `port`, `database`, `service`, `device`, `job` or `application`. */
                 type: string;
                 usage?: components["schemas"]["MonitorUsage"] | null;
@@ -6572,6 +6770,8 @@ export interface components {
         PreviewRange: "6h" | "24h" | "7d";
         /** @description A rule as far as it decides when it fires. */
         PreviewRequest: {
+            /** @description Name of the alert, whose thresholds then apply. */
+            alert?: string | null;
             /** @description `PromQL`. */
             expr: string;
             /** @description Prometheus duration. */
@@ -6582,6 +6782,8 @@ export interface components {
             project?: string | null;
             /** @description How far to look back. */
             range?: components["schemas"]["PreviewRange"];
+            /** @description Its severity, which thresholds may select by. */
+            severity?: string | null;
             threshold?: components["schemas"]["PreviewOverride"] | null;
         };
         /** @description A series of the part left of the comparison. */
@@ -6656,15 +6858,20 @@ export interface components {
             /** @description As its origin spells it. */
             version: string;
         };
-        /** @description The monitors that a project has today, over the period. */
+        /** @description The monitors that a project had during the period. */
         ProjectAvailability: {
             /**
              * Format: double
-             * @description The average of their shares of checks that found them up; none if there are none.
+             * @description The share of `observed_seconds` in which they were up; none if there are none.
              */
             availability?: number | null;
             /** @description With `day`: the half hours of the last day that have checks outside of maintenance, the oldest first. */
             day: components["schemas"]["AvailabilityPoint"][];
+            /**
+             * Format: int64
+             * @description Summed over its monitors.
+             */
+            down_seconds: number;
             /**
              * Format: int64
              * @description Time in maintenance, summed over all of its monitors.
@@ -6675,6 +6882,11 @@ export interface components {
              * @description Monitors that were checked in the period, outside of maintenance.
              */
             monitors: number;
+            /**
+             * Format: int64
+             * @description With data and outside of maintenance, summed over its monitors.
+             */
+            observed_seconds: number;
             /** @description Empty for monitors without a project. */
             project: string;
         };
@@ -7235,6 +7447,25 @@ export interface components {
         SecretValue: {
             /** @description 1 byte to 16 KiB. */
             value: string;
+        };
+        /** @description Fields that are left out stay as they are; empty ones are cleared. Never printed. */
+        ServiceChange: {
+            /** @description Passwords, by field. */
+            secrets?: {
+                [key: string]: string;
+            };
+            /** @description What people call it. */
+            title?: string | null;
+            values?: Record<string, never>;
+        };
+        /** @description The form of a service, read back from its objects. */
+        ServiceForm: {
+            /** @description Fields that are stored in a secret, and cannot be shown. */
+            sealed: string[];
+            /** @description Empty if its monitors are called by their addresses. */
+            title: string;
+            /** @description By field: a text, or a list of texts. */
+            values: Record<string, never>;
         };
         /** @description Who is signed in. */
         Session: {
@@ -8051,6 +8282,42 @@ export interface components {
         WaysBack: {
             /** @description By name. */
             items: components["schemas"]["WentBack"][];
+        };
+        /** @description A plain GET, without a login. */
+        WebsiteTrial: {
+            /** @default  */
+            address: string;
+            /**
+             * @description PEM.
+             * @default
+             */
+            ca: string;
+            /** @default  */
+            contains: string;
+            /** @default  */
+            excludes: string;
+            /** @default false */
+            insecure: boolean;
+            /**
+             * @description The monitor's; it decides which addresses the client may try.
+             * @default
+             */
+            project: string;
+            /**
+             * @description Accepted status codes and ranges; none = 200 to 299.
+             * @default []
+             */
+            status: string[];
+        };
+        /** @description What the check would find. */
+        WebsiteTrialResult: {
+            /** @description The address of a redirect, the status code, the page's encoding, or the error. */
+            detail: string;
+            /**
+             * @description `up`, `redirect`, `status`, `encoding`, `missing`, `excluded`, `unreachable`, or `blocked` for an address that
+             *     nodes may not request themselves.
+             */
+            finding: string;
         };
         /**
          * @description How it went.
@@ -9284,6 +9551,8 @@ export interface components {
         };
         /** @description Spec of a `target`: one `file_sd` entry plus its job and project. */
         Target: {
+            /** @description The name of its monitors, in any script. */
+            title?: string;
             /** @description Name of a scrape job. */
             job: string;
             /** @description Name of a project. */
@@ -12478,7 +12747,7 @@ export interface operations {
                 state?: string;
                 /** @description Comma-separated: `critical,warning`. */
                 severity?: string;
-                /** @description `true`: only acknowledged ones; `false`: only the others that are not pending. */
+                /** @description `true`: only acknowledged ones; `false`: only the others that are firing. */
                 acknowledged?: string;
                 /** @description Only this department. */
                 department?: string;
@@ -13039,6 +13308,8 @@ export interface operations {
                 day?: boolean;
                 /** @description Also the load of machines. */
                 machines?: boolean;
+                /** @description Also a row for each monitor, and the outages. */
+                monitors?: boolean;
                 /** @description Only this department. */
                 department?: string;
                 /** @description Only this project. */
@@ -17157,6 +17428,44 @@ export interface operations {
             };
         };
     };
+    monitor_titles: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Of the monitors that the client may see */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MonitorTitles"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     list_monitors: {
         parameters: {
             query?: {
@@ -17166,7 +17475,7 @@ export interface operations {
                 offset?: string;
                 /** @description `next` of the page before. */
                 cursor?: string;
-                /** @description Words that must all occur in the name, the address or the labels. */
+                /** @description Words that must all occur in the title, the name, the address or the labels. */
                 q?: string;
                 /** @description `state` (worst first, the default), `name`, `type` or `project`; `-` reverses it. */
                 sort?: string;
@@ -17174,6 +17483,12 @@ export interface operations {
                 state?: string;
                 /** @description Comma-separated: `machine,website`. */
                 type?: string;
+                /** @description Leaves out the monitors behind a parent that is down; the facets still count them. */
+                fold?: boolean;
+                /** @description Only the monitors that are behind the one with this id. */
+                behind?: string;
+                /** @description Only the monitors that this object declares: `target/shop`. */
+                source?: string;
                 /** @description Only this department. */
                 department?: string;
                 /** @description Only this project. */
@@ -17321,6 +17636,47 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["MonitorCheck"][];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    monitor_events: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Its `id` in the list */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The events */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MonitorEvents"];
                 };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
@@ -18314,6 +18670,49 @@ export interface operations {
             };
         };
     };
+    service_form: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Name of the pack */
+                pack: string;
+                /** @description Its id */
+                service: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Without its secrets */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ServiceForm"];
+                };
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     stop_monitoring: {
         parameters: {
             query?: {
@@ -18346,6 +18745,67 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    edit_service: {
+        parameters: {
+            query?: {
+                /** @description `true`: says what would happen, writes nothing. */
+                dry_run?: string;
+                /** @description `en` or `zh`, for texts of alerts and graphs; else the account's, else the browser's. */
+                language?: string;
+            };
+            header?: never;
+            path: {
+                /** @description Name of the pack */
+                pack: string;
+                /** @description Its id */
+                service: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ServiceChange"];
+            };
+        };
+        responses: {
+            /** @description Done, or what would be done */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MonitorOutcome"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
             503: {
@@ -25425,6 +25885,57 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description A problem: not now; repeat it after `Retry-After` */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description A problem: the request cannot be done */
+            "4XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    try_website: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["WebsiteTrial"];
+            };
+        };
+        responses: {
+            /** @description The result */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WebsiteTrialResult"];
+                };
+            };
+            /** @description The body did not come in time (WK-2013) */
+            408: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
             };
             /** @description A problem: not now; repeat it after `Retry-After` */
             503: {

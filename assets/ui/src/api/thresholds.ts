@@ -8,7 +8,7 @@ export type CheckThreshold = Schemas["CheckThreshold"];
 
 export interface MonitorRef {
   id: string;
-  name: string;
+  title: string;
   /** Empty if it belongs to none. */
   project: string;
 }

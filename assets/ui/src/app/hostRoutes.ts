@@ -1,5 +1,5 @@
 /** Addresses of monitored machines, of what runs there, of what can be monitored, and of where it is kept. */
-import { createRoute } from "@tanstack/react-router";
+import { createRoute, redirect } from "@tanstack/react-router";
 import type { GraphSearch } from "../parts/graphs/AddressGraphs";
 import type { Given } from "../screens/packs/draft";
 import { root } from "./root";
@@ -16,7 +16,10 @@ const host = createRoute({
   getParentRoute: () => hosts,
   path: "$name",
   validateSearch: (raw: search.Raw): GraphSearch => ({ ...timeSearch(raw), metric: search.text(raw.metric) }),
-  component: screen(() => import("../screens/hosts/HostOne"), "HostOne", "hosts", "exporters"),
+  // A machine has one page: that of its monitor.
+  beforeLoad: ({ params, search }) => {
+    throw redirect({ to: "/monitors/$id", params: { id: `host:${params.name}` }, search, replace: true });
+  },
 });
 
 const exporters = createRoute({

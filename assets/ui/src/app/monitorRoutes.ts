@@ -11,6 +11,8 @@ interface MonitorsSearch {
   q?: string | undefined;
   state?: string | undefined;
   type?: string | undefined;
+  /** Id of a parent. */
+  behind?: string | undefined;
 }
 
 const list = createRoute({
@@ -20,6 +22,7 @@ const list = createRoute({
     q: search.text(raw.q),
     state: search.someOf(monitorStates, raw.state),
     type: search.someOf(monitorTypes, raw.type),
+    behind: search.text(raw.behind),
   }),
   component: screen(() => import("../screens/monitors/Monitors"), "Monitors", "monitors"),
 });

@@ -4,8 +4,9 @@ import { IconCheck } from "@tabler/icons-react";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { apply, plan } from "../api/changes";
+import { allowOutgoing, apply, plan } from "../api/changes";
 import { Problem } from "../api/http";
+import { useMayEverywhere } from "../app/session";
 import style from "./ApplyBody.module.css";
 import type { ApplyDialogProps } from "./ApplyDialog";
 import { Dialog } from "./Dialog";
@@ -23,6 +24,8 @@ export default function ApplyBody(props: ApplyDialogProps) {
   const change = reviewing ? props : submitted;
   const { query, busy, error, save } = useSave(change, () => setReviewing(true));
   const [why, setWhy] = useState("");
+  const isAdmin = useMayEverywhere("admin");
+  const blocked = query.data?.blocked?.map(({ address }) => address) ?? [];
 
   const decided = useRef(reviewing);
   useEffect(() => {
@@ -68,7 +71,26 @@ export default function ApplyBody(props: ApplyDialogProps) {
           <Button variant="default" onClick={props.close}>
             {t("action.cancel")}
           </Button>
-          <ApplyButton ready={ready} busy={busy} act={() => void save(why.trim())} />
+          {blocked.length > 0 && isAdmin ? (
+            <>
+              <Button variant="default" disabled={!ready || busy} onClick={() => void save(why.trim())}>
+                {t("plan.blocked.anyway")}
+              </Button>
+              <ApplyButton
+                text={t("plan.blocked.allow")}
+                ready={ready}
+                busy={busy}
+                act={() => void save(why.trim(), () => allowOutgoing(blocked))}
+              />
+            </>
+          ) : (
+            <ApplyButton
+              text={t("review.apply")}
+              ready={ready}
+              busy={busy}
+              act={() => void save(why.trim())}
+            />
+          )}
         </Group>
         {busy ? (
           <Text size="sm" c="dimmed" role="status">
@@ -95,11 +117,12 @@ function useSave({ documents, said, foresee, write, done }: ApplyDialogProps, on
     gcTime: 0,
     staleTime: Number.POSITIVE_INFINITY,
   });
-  const save = async (why: string) => {
+  const save = async (why: string, afterwards?: () => Promise<unknown>) => {
     setBusy(true);
     setError(null);
     try {
       const written = await (write ? write(why) : apply(documents, why));
+      await afterwards?.();
       undo(said, written);
       done({ ...written, changes: query.data?.changes ?? [] });
     } catch (problem) {
@@ -114,8 +137,17 @@ function useSave({ documents, said, foresee, write, done }: ApplyDialogProps, on
 }
 
 /** Takes the focus as soon as it can be pressed: Enter applies. */
-function ApplyButton({ ready, busy, act }: { ready: boolean; busy: boolean; act: () => void }) {
-  const { t } = useTranslation();
+function ApplyButton({
+  text,
+  ready,
+  busy,
+  act,
+}: {
+  text: string;
+  ready: boolean;
+  busy: boolean;
+  act: () => void;
+}) {
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => {
     if (ready) button.current?.focus();
@@ -129,7 +161,7 @@ function ApplyButton({ ready, busy, act }: { ready: boolean; busy: boolean; act:
       disabled={!ready}
       onClick={act}
     >
-      {t("review.apply")}
+      {text}
     </Button>
   );
 }

@@ -118,6 +118,8 @@ const monitorStates: Record<MonitorState, [Tone, TablerIcon]> = {
   maintenance: ["info", IconTool],
 };
 
+export const monitorStateIcon = (state: MonitorState) => monitorStates[state][1];
+
 export function MonitorChip({ state }: { state: MonitorState }) {
   const { t } = useTranslation();
   const [tone, icon] = monitorStates[state];

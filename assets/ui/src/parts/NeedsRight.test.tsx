@@ -68,7 +68,7 @@ describe("the form of something new", () => {
 
   it("is there for those who may", async () => {
     const shown = await open("/dashboards/add/new", "New dashboard", false);
-    expect(await shown.findByRole("textbox", { name: "Title" })).toBeInTheDocument();
+    expect(await shown.findByRole("textbox", { name: "Name" })).toBeInTheDocument();
     expect(shown.queryByText(refused)).toBeNull();
   });
 });

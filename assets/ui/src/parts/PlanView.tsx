@@ -5,6 +5,7 @@
 import { Alert, List, Stack, Text } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import type { Plan } from "../api/types";
+import { BlockedChannels } from "./BlockedChannels";
 import { Diff } from "./Diff";
 import { FieldErrors } from "./FieldErrors";
 import { Fold } from "./Fold";
@@ -32,6 +33,7 @@ export function PlanView({ plan, words }: { plan: Plan; words?: readonly string[
     <Stack gap="sm">
       <Refused plan={plan} />
       <Unrouted plan={plan} />
+      {plan.blocked?.length ? <BlockedChannels blocked={plan.blocked} /> : null}
       {changes.length + plan.errors.length === 0 ? <Text c="dimmed">{t("plan.nothing")}</Text> : null}
       {named.length > 0 && changes.length > 0 ? (
         <List size="sm">
@@ -54,7 +56,6 @@ export function PlanView({ plan, words }: { plan: Plan; words?: readonly string[
           ))}
         </Fold>
       ) : null}
-      <Files plan={plan} />
     </Stack>
   );
 }
@@ -92,48 +93,27 @@ function Notified({ plan }: { plan: Plan }) {
   );
 }
 
-/** How the running programs take it, and what could not be checked. */
+/** Which programs are interrupted, and what could not be checked. */
 function Effects({ plan }: { plan: Plan }) {
   const { t } = useTranslation();
-  if (plan.affected.length + plan.warnings.length === 0) return null;
+  const effects = byEffect(plan.affected);
+  const isBlocked = (warning: string) =>
+    plan.blocked?.some(({ channel }) => warning.startsWith(`channel/${channel} cannot deliver`));
+  const warnings = plan.warnings.filter((warning) => !isBlocked(warning));
+  if (effects.length + warnings.length === 0) return null;
   return (
     <List size="sm" c="dimmed">
-      {byEffect(plan.affected).map(({ component, effect, nodes }) => (
+      {effects.map(({ component, effect, nodes }) => (
         <List.Item key={`${component} ${effect}`}>
           {t(`plan.effect.${effect}`, { component })}{" "}
           {nodes.length > 0 ? t("plan.on_nodes", { nodes: nodes.join(", ") }) : null}
         </List.Item>
       ))}
-      {plan.warnings.map((warning) => (
+      {warnings.map((warning) => (
         <List.Item key={warning} c="var(--wk-warning)">
           {warning}
         </List.Item>
       ))}
     </List>
-  );
-}
-
-/** The rendered files, for experts. */
-function Files({ plan }: { plan: Plan }) {
-  const { t } = useTranslation();
-  const files = plan.affected.flatMap(({ node, node_name, component, files }) =>
-    files.map((file) => ({
-      key: `${node} ${component} ${file.path}`,
-      title: t("plan.file", { node: node_name, component, path: file.path }),
-      diff: file.diff,
-    })),
-  );
-  if (files.length === 0) return null;
-  return (
-    <Fold title={t("plan.files", { count: files.length })}>
-      {files.map(({ key, title, diff }) => (
-        <div key={key}>
-          <Text size="xs" c="dimmed" mb={4}>
-            {title}
-          </Text>
-          {diff === "" ? null : <Diff text={diff} label={title} />}
-        </div>
-      ))}
-    </Fold>
   );
 }

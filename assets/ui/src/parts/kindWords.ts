@@ -31,6 +31,7 @@ export const kinds = [
   "source",
   "target",
   "team",
+  "threshold",
   "time-interval",
   "token",
   "user",

@@ -1,11 +1,11 @@
-/** Effects of a plan, told once for all nodes that share them. */
+/** The starts and stops of a plan, each once for all nodes. Reloads interrupt nothing, and are left out. */
 import type { Plan } from "../api/types";
 
 type Affected = Plan["affected"][number];
 
 export interface EffectLine {
   component: string;
-  effect: Affected["effect"];
+  effect: Exclude<Affected["effect"], "targets" | "reload">;
   /** Names of nodes, in the order of the plan; unique. */
   nodes: string[];
 }
@@ -13,6 +13,7 @@ export interface EffectLine {
 export function byEffect(affected: readonly Affected[]): EffectLine[] {
   const lines = new Map<string, EffectLine>();
   for (const { component, effect, node_name } of affected) {
+    if (effect === "targets" || effect === "reload") continue;
     const key = `${component} ${effect}`;
     const line = lines.get(key) ?? { component, effect, nodes: [] };
     if (node_name !== "" && !line.nodes.includes(node_name)) line.nodes.push(node_name);

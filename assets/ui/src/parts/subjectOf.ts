@@ -2,7 +2,8 @@
 import type { Labels } from "../api/types";
 
 interface About {
-  monitor?: { name: string } | null;
+  /** A region that runs an older release sends no title. */
+  monitor?: { name: string; title?: string } | null;
   labels: Labels;
 }
 
@@ -11,7 +12,7 @@ export function subjectOf({ monitor, labels }: About) {
   // The cluster's own programs go by their node.
   if (!monitor && labels.component && labels.node) return labels.node;
   // The `host` of a probe is the machine that it is sent from.
-  return monitor?.name ?? (labels.via ? undefined : labels.host) ?? labels.instance;
+  return (monitor?.title || monitor?.name) ?? (labels.via ? undefined : labels.host) ?? labels.instance;
 }
 
 /** A summary with that name where its rule has filled in `host:port`. Other instances are names already. */

@@ -1,5 +1,5 @@
 /** Finds any monitor, page or action by a part of its name. */
-import { Modal, TextInput } from "@mantine/core";
+import { Modal, TextInput, useMantineColorScheme } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { IconSearch } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -17,7 +17,8 @@ interface Result {
   text: string;
   note: string;
   chip?: ReactNode;
-  link: NavigateOptions;
+  /** Where it leads, or what it does. */
+  link: NavigateOptions | (() => void);
 }
 
 const MONITORS = 8;
@@ -27,6 +28,8 @@ const actions = [
   ["website", "target", { to: "/monitors/add/service/$pack", params: { pack: "http" } }],
   ["targets", "target", { to: "/targets/add" }],
   ["silence", "silence", { to: "/silences/new" }],
+  ["threshold", "threshold", { to: "/help", search: { page: "thresholds" } }],
+  ["project", "project", { to: "/projects" }],
   ["rule", "rule-group", { to: "/rules/new" }],
   ["import", "rule-group", { to: "/rules/import" }],
   ["dashboard", "dashboard", { to: "/dashboards/add/new" }],
@@ -38,6 +41,7 @@ function useResults(text: string) {
   const { t } = useTranslation();
   const { sections } = useSections();
   const changes = useSession().session?.changes ?? [];
+  const { setColorScheme } = useMantineColorScheme();
   const [q] = useDebouncedValue(text, 120);
   const query = useQuery({ ...monitors({}, { q, limit: MONITORS }), enabled: q !== "" });
   const fixed: Result[] = [
@@ -48,14 +52,19 @@ function useResults(text: string) {
     ...actions
       .filter(([, kind]) => changes.includes(kind))
       .map(([name, , link]) => ({ text: t(`palette.actions.${name}`), note: t("palette.action"), link })),
+    ...(["dark", "light", "auto"] as const).map((scheme) => ({
+      text: t(`shell.theme.${scheme}`),
+      note: t("palette.action"),
+      link: () => setColorScheme(scheme),
+    })),
   ];
   const words = text.toLowerCase().split(/\s+/);
   const matches = (haystack: string) => words.every((word) => haystack.toLowerCase().includes(word));
   // Enter must not open a monitor that was found for an earlier text.
   const isCurrent = text !== "" && q === text && !query.isPlaceholderData;
   const found = (isCurrent ? (query.data?.items ?? []) : []).map(
-    ({ id, name, type, project, state }): Result => ({
-      text: name,
+    ({ id, title, type, project, state }): Result => ({
+      text: title,
       note: [t(`monitor.type.${type}`), project].filter(Boolean).join(" · "),
       chip: <MonitorChip state={state} />,
       link: { to: "/monitors/$id", params: { id } },
@@ -82,7 +91,8 @@ export default function CommandPalette({ close }: { close: () => void }) {
   const open = (result: Result | undefined) => {
     if (result === undefined) return;
     close();
-    void navigate(result.link);
+    if (typeof result.link === "function") result.link();
+    else void navigate(result.link);
   };
   const onKeyDown = (event: KeyboardEvent) => {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
@@ -124,7 +134,7 @@ export default function CommandPalette({ close }: { close: () => void }) {
           {results.map((result, index) => (
             // biome-ignore lint/a11y/useKeyWithClickEvents: the field above has the focus and the keys
             <div
-              key={JSON.stringify(result.link)}
+              key={`${result.text} ${JSON.stringify(result.link)}`}
               id={`${id}-${index}`}
               role="option"
               tabIndex={-1}

@@ -24,7 +24,7 @@ export function SectionTabs() {
           ref={each === page ? reveal : undefined}
           aria-current={each === page ? "page" : undefined}
         >
-          {t(each.title)}
+          {t(each.tab ?? each.title)}
         </Link>
       ))}
     </nav>

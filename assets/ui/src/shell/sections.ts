@@ -19,6 +19,8 @@ type Title = `nav.${Exclude<keyof typeof core.nav, `${string}_one` | `${string}_
 export interface SectionPage {
   to: NonNullable<LinkProps["to"]>;
   title: Title;
+  /** On its tab, where the title would only repeat the section. */
+  tab?: Title;
   /** `g` and this letter lead there. */
   key?: string;
   /** A role in all projects that it takes. */
@@ -41,7 +43,7 @@ const all: Section[] = [
     title: "nav.home",
     icon: IconLayoutDashboard,
     pages: [
-      { to: "/", title: "nav.home", key: "h" },
+      { to: "/", title: "nav.home", tab: "nav.tab_home", key: "h" },
       { to: "/projects", title: "nav.projects", key: "j" },
       { to: "/report", title: "nav.report" },
     ],
@@ -50,7 +52,7 @@ const all: Section[] = [
     title: "nav.alerts",
     icon: IconBell,
     pages: [
-      { to: "/alerts", title: "nav.alerts", key: "a" },
+      { to: "/alerts", title: "nav.alerts", tab: "nav.tab_alerts", key: "a" },
       { to: "/alerts/past", title: "nav.past_alerts" },
       { to: "/silences", title: "nav.silences", key: "s" },
     ],
@@ -59,7 +61,7 @@ const all: Section[] = [
     title: "nav.monitors",
     icon: IconActivityHeartbeat,
     pages: [
-      { to: "/monitors", title: "nav.monitors", key: "m" },
+      { to: "/monitors", title: "nav.monitors", tab: "nav.tab_monitors", key: "m" },
       { to: "/maintenance", title: "nav.maintenance" },
       { to: "/packs", title: "nav.packs", role: "viewer", orChanges: "target", secondary: true },
       { to: "/hosts", title: "nav.hosts", role: "viewer", secondary: true },
@@ -79,7 +81,7 @@ const all: Section[] = [
     title: "nav.notifying",
     icon: IconSend,
     pages: [
-      { to: "/notifications", title: "nav.notifications", key: "n" },
+      { to: "/notifications", title: "nav.notifications", tab: "nav.tab_notifications", key: "n" },
       { to: "/routes", title: "nav.routes", key: "w", role: "viewer", orChanges: "route" },
       { to: "/people", title: "nav.people", key: "p" },
       { to: "/channels", title: "nav.channels", key: "c", role: "viewer", orChanges: "channel" },

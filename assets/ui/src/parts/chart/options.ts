@@ -72,7 +72,8 @@ export function chartOptions(now: () => Drawn, { width, height, element, sync, z
     stroke: colour("--wk-muted"),
     grid: { stroke: colour("--wk-line"), width: 1 },
     ticks: { show: false },
-    font: `11.5px ${css.fontFamily}`,
+    // uPlot scales only whole pixels for dense screens.
+    font: `12px ${css.fontFamily}`,
   };
   const { unit, lines, colours } = now();
   const valueAxes = (): readonly ValueAxis[] => now().look?.axes ?? [{ scale: "y", unit }];

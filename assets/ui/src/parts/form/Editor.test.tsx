@@ -25,18 +25,18 @@ async function fixedFields(changes: string[]) {
       <InhibitionForm existing={saved} close={() => {}} />
     </SessionProvider>
   ));
-  await screen.findByLabelText(/^Title/);
+  await screen.findByLabelText(/^Name/);
   const fields = [...document.querySelectorAll<HTMLInputElement>("form input:not([type=hidden])")];
   return { all: fields.length, fixed: fields.filter((field) => field.readOnly).length };
 }
 
 it("fields are read-only for those who may not save them", async () => {
   const { all, fixed } = await fixedFields([]);
-  expect(all).toBeGreaterThan(3);
+  expect(all).toBeGreaterThan(2);
   expect(fixed).toBe(all);
   expect(screen.queryByRole("button", { name: "Review the change" })).toBeNull();
 });
 
-it("only the name stays for those who may", async () => {
-  expect((await fixedFields(["inhibition"])).fixed).toBe(1);
+it("no field is read-only for those who may", async () => {
+  expect((await fixedFields(["inhibition"])).fixed).toBe(0);
 });

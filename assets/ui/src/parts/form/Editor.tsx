@@ -1,17 +1,18 @@
 /**
- * The form of one declared object: title and name, its own fields, and the buttons that save and delete it.
+ * The form of one declared object: its name, its own fields, and the buttons that save and delete it.
  */
 import { Button, Group, Stack, Text, TextInput } from "@mantine/core";
 import { IconTrash } from "@tabler/icons-react";
+import { useQuery } from "@tanstack/react-query";
 import { type FormEvent, type ReactNode, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { apply, create, type Declared, remove, replace } from "../../api/changes";
-import { type ObjectKind, type Objects, plurals, titleOf } from "../../api/objects";
+import { type ObjectKind, type Objects, objects, plurals, titleOf } from "../../api/objects";
 import { useMayChange, useMayChangeThis } from "../../app/session";
 import { ApplyDialog } from "../ApplyDialog";
 import { useKindWords } from "../kindWords";
 import { ReadOnly } from "./ReadOnly";
-import { slug } from "./rules";
+import { idOf } from "./rules";
 import { useEditConflict } from "./useEditConflict";
 import type { Fields } from "./useFields";
 
@@ -48,11 +49,14 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
   const title = existing ? titleOf(existing) : fields.draft.title || fields.draft.name;
   const others = existing ? [] : (props.along?.(document) ?? []);
   const [called, within] = [words.called(kind, title), words.within(kind, title)];
+  const all = useQuery({ ...objects(kind), enabled: existing === undefined }).data?.items ?? [];
+  const isTaken =
+    !existing && asked === null && all.some((it) => titleOf(it).toLowerCase() === title.trim().toLowerCase());
   const submit = (event: FormEvent) => {
     event.preventDefault();
     // A form opened over another form is its own.
     event.stopPropagation();
-    if (decided() && fields.settle()) setAsked("save");
+    if (decided() && fields.settle() && !isTaken) setAsked("save");
   };
   return (
     <form onSubmit={submit} noValidate>
@@ -64,7 +68,20 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
           </Text>
         ) : null}
         <ReadOnly fixed={existing !== undefined && !may}>
-          <Names fields={fields} fixed={existing !== undefined} />
+          <NameField
+            fields={fields}
+            idOf={
+              existing
+                ? undefined
+                : (text) =>
+                    idOf(
+                      text,
+                      kind,
+                      all.map(({ name }) => name),
+                    )
+            }
+            isTaken={isTaken}
+          />
           {children}
         </ReadOnly>
         {preview}
@@ -115,34 +132,36 @@ export function Editor<Kind extends ObjectKind, Draft extends Named>(props: Edit
   );
 }
 
-/** The name follows the title until somebody writes it. */
-function Names<Draft extends Named>({ fields, fixed }: { fields: Fields<Draft>; fixed: boolean }) {
+interface NameFieldProps<Draft> {
+  fields: Fields<Draft>;
+  /** None for an existing object, whose id stays. */
+  idOf: ((title: string) => string) | undefined;
+  isTaken: boolean;
+}
+
+/** People name an object once. Its id, for files and the command line, is derived from that. */
+function NameField<Draft extends Named>({
+  fields: { draft, set, field },
+  idOf,
+  isTaken,
+}: NameFieldProps<Draft>) {
   const { t } = useTranslation();
-  const [named, setNamed] = useState(fixed);
-  const { draft, set, field } = fields;
-  const put = (change: Partial<Named>) => set(change as Partial<Draft>);
+  const props = field(
+    "name",
+    idOf || draft.title === draft.name ? undefined : t("form.id", { id: draft.name }),
+  );
   return (
-    <>
-      <TextInput
-        {...field("title", t("form.title_help"))}
-        label={t("form.title")}
-        value={draft.title}
-        data-autofocus={!fixed || undefined}
-        onChange={({ currentTarget: { value } }) =>
-          put(named ? { title: value } : { title: value, name: slug(value) })
-        }
-      />
-      <TextInput
-        {...field("name", t("form.name_help"))}
-        label={t("form.name")}
-        value={draft.name}
-        readOnly={fixed}
-        withAsterisk
-        onChange={({ currentTarget: { value } }) => {
-          setNamed(true);
-          put({ name: value });
-        }}
-      />
-    </>
+    <TextInput
+      {...props}
+      {...(isTaken ? { error: t("form.name_taken") } : {})}
+      label={t("form.name")}
+      value={draft.title}
+      placeholder={draft.name}
+      withAsterisk={idOf !== undefined}
+      data-autofocus={idOf !== undefined || undefined}
+      onChange={({ currentTarget: { value } }) =>
+        set({ title: value, ...(idOf ? { name: idOf(value) } : {}) } as Partial<Draft>)
+      }
+    />
   );
 }

@@ -1,5 +1,7 @@
 /** Which project an object belongs to. Who may not change what is shared chooses one of theirs. */
+import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
+import { objects } from "../../api/objects";
 import { useMayChangeShared, useSession } from "../../app/session";
 import { ObjectSelect } from "./inputs";
 import type { FieldProps } from "./useFields";
@@ -25,6 +27,8 @@ export function OwnerField({ kind, value, change, field, help }: OwnerFieldProps
   const { t } = useTranslation();
   const shared = useMayChangeShared(kind);
   const only = useOwner(kind);
+  const hasProjects = useQuery(objects("project")).data?.total !== 0;
+  if (shared && !hasProjects && value === "") return null;
   return (
     <ObjectSelect
       kind="project"

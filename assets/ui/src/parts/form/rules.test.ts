@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { first, isBetween, isDuration, isMail, isName, isSender, isUrl, slug } from "./rules";
+import { first, idOf, isBetween, isDuration, isMail, isName, isSender, isUrl, slug } from "./rules";
 
 describe("what a field may hold", () => {
   it("durations are Prometheus'", () => {
@@ -22,6 +22,8 @@ describe("what a field may hold", () => {
     expect(slug("Night shift (Zürich)")).toBe("night-shift-zurich");
     expect(isName(slug("Web shop: on call!"))).toBe(true);
     expect(slug("夜班")).toBe("");
+    const ids = ["夜班", "Ops", "ops_2", " "].map((title) => idOf(title, "team", ["ops", "team", "team-2"]));
+    expect(ids).toEqual(["team-3", "ops-2", "ops_2", ""]);
   });
 
   it("the first thing wrong is said", () => {

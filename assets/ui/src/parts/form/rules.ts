@@ -50,6 +50,16 @@ export function slug(title: string): string {
     .replace(/-+$/, "");
 }
 
+/** An unused id for what people call `title`. One without Latin letters is named after its kind. */
+export function idOf(title: string, kind: string, taken: readonly string[]): string {
+  const text = title.trim();
+  if (text === "") return "";
+  const base = isName(text) && text.length <= 60 ? text : slug(text) || kind;
+  let id = base;
+  for (let number = 2; taken.includes(id); number += 1) id = `${base}-${number}`;
+  return id;
+}
+
 /** Who may not change what is shared says whose it is. */
 export const ownerFault = ({ project }: { project: string }, shared: boolean) =>
   first([shared || project !== "", "required"]);

@@ -3,7 +3,7 @@
  * what would give some. The time they show stands in the address of the page.
  */
 
-import { Select } from "@mantine/core";
+import { Button, Select } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -36,6 +36,8 @@ interface AddressGraphsProps {
   change: (search: GraphSearch) => void;
 }
 
+/** So many graphs are shown at first, so that what follows them stays near. */
+const FIRST = 3;
 /** What tells the series of one address from all others. */
 const identity = ["instance", "job", "project"];
 
@@ -64,6 +66,7 @@ export function AddressGraphs({ labels, matchers: given, search, change }: Addre
   );
   const scraped = interval.data ?? (interval.error ? 15 : undefined);
   const ready = names.data !== undefined && scraped !== undefined && !earlier.isPending;
+  const [showsAll, setShowsAll] = useState(false);
   const dashboard = matchingDashboard(names.data ?? []);
   const pickedOf = (label: string) => (labels[label] ? [labels[label]] : undefined);
   const graph = {
@@ -117,10 +120,15 @@ export function AddressGraphs({ labels, matchers: given, search, change }: Addre
         <>
           <div className={style.grid}>
             {own ? <Graph key={metric} offer={own} {...graph} /> : null}
-            {offers.map((offer) => (
+            {offers.slice(0, showsAll ? undefined : FIRST).map((offer) => (
               <Graph key={JSON.stringify(offer.title)} offer={offer} {...graph} />
             ))}
           </div>
+          {showsAll || offers.length <= FIRST ? null : (
+            <Button variant="subtle" size="compact-sm" mt={6} onClick={() => setShowsAll(true)}>
+              {t("graphs.more", { count: offers.length - FIRST })}
+            </Button>
+          )}
           {machine || (names.data?.length && given) || names.data?.includes("probe_success") ? null : (
             <p className={style.hint}>{t(names.data?.length ? "graphs.no_machine" : "graphs.no_data")}</p>
           )}

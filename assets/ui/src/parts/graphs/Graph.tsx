@@ -63,7 +63,7 @@ export function Graph({ offer, matchers, time, interval, step, zoom }: GraphProp
           from={first.from}
           to={first.to}
           unit={offer.unit}
-          height={190}
+          height={230}
           sync="graphs"
           zoom={zoom}
           inGrafana={inGrafana}

@@ -37,6 +37,8 @@ export type OfferName =
   | "answers"
   | "answer_time"
   | "certificate"
+  | "run_time"
+  | "since_success"
   | "process_cpu"
   | "process_memory"
   | "files"

@@ -22,8 +22,8 @@ describe("what is drawn of an address", () => {
 
   it("is the best of what another exporter has", () => {
     expect(titles(["probe_success", "probe_duration_seconds", "probe_ssl_earliest_cert_expiry"])).toEqual([
-      "answers",
       "answer_time",
+      "answers",
       "certificate",
     ]);
     const shop = [

@@ -21,8 +21,8 @@ export function offersOf(names: readonly string[]): Offers {
   if (machine.length > 0) return { offers: machine, machine: true };
   const described = programs.filter(has);
   const own = process.filter(has);
-  // The other metrics of a probe are details of the prober, not of what it checks.
-  if (described.length >= ENOUGH || known.has("probe_success"))
+  // The other metrics of a probe or a job are details of how it is checked.
+  if (described.length >= ENOUGH || known.has("probe_success") || known.has("watchkeep_job_late"))
     return { offers: [...described, ...own].slice(0, MOST), machine: false };
   const guessed = mostTelling(names, MOST - described.length - Math.min(own.length, 2))
     .map((name) => offerOfMetric(name, names))

@@ -4,16 +4,16 @@ import type { Offer } from "./offer";
 /** blackbox_exporter. */
 const probes: Offer[] = [
   {
-    title: { known: "answers" },
-    unit: "ratio",
-    needs: ["probe_success"],
-    curves: ({ of }) => [{ name: "answered", expr: of("probe_success") }],
-  },
-  {
     title: { known: "answer_time" },
     unit: "seconds",
     needs: ["probe_duration_seconds"],
     curves: ({ of }) => [{ name: "took", expr: of("probe_duration_seconds") }],
+  },
+  {
+    title: { known: "answers" },
+    unit: "ratio",
+    needs: ["probe_success"],
+    curves: ({ of }) => [{ name: "answered", expr: of("probe_success") }],
   },
   {
     title: { known: "certificate" },
@@ -121,4 +121,25 @@ export const process: readonly Offer[] = [
   },
 ];
 
-export const programs: readonly Offer[] = [...probes, ...databases];
+const jobs: Offer[] = [
+  {
+    title: { known: "answers" },
+    unit: "ratio",
+    needs: ["watchkeep_job_up"],
+    curves: ({ of }) => [{ name: "answered", expr: of("watchkeep_job_up") }],
+  },
+  {
+    title: { known: "run_time" },
+    unit: "seconds",
+    needs: ["watchkeep_job_duration_seconds"],
+    curves: ({ of }) => [{ expr: of("watchkeep_job_duration_seconds") }],
+  },
+  {
+    title: { known: "since_success" },
+    unit: "seconds",
+    needs: ["watchkeep_job_last_success_timestamp_seconds"],
+    curves: ({ of }) => [{ expr: `time() - ${of("watchkeep_job_last_success_timestamp_seconds")}` }],
+  },
+];
+
+export const programs: readonly Offer[] = [...probes, ...jobs, ...databases];

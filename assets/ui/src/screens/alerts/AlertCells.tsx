@@ -17,10 +17,13 @@ import { AlertStateChip, SeverityChip } from "../../parts/Chip";
 import { handlerWords } from "../../parts/handlerWords";
 import type { Column } from "../../parts/LongTable";
 import { ProjectTitle } from "../../parts/ProjectTitle";
+import { severityOf } from "../../parts/severity";
 import { subjectOf, withSubject } from "../../parts/subjectOf";
 import cells from "../../parts/Table.module.css";
+import { useReceiverNames } from "../../parts/useReceiverNames";
 import style from "./Alerts.module.css";
 import { type Notified, notifiedOf } from "./notified";
+import { QuickActions } from "./QuickActions";
 
 export interface Selection {
   has: (fingerprint: string) => boolean;
@@ -105,6 +108,11 @@ export function AlertCells({ alert, selection, receipts, narrow }: AlertCellsPro
             <Holder alert={alert} />
           </span>
         ) : null}
+        {narrow && !quiet && severityOf(alert.severity) !== "info" ? (
+          <div className={style.actions}>
+            <QuickActions alert={alert} />
+          </div>
+        ) : null}
       </td>
       {narrow ? null : (
         <>
@@ -151,11 +159,12 @@ const marks: Record<Notified, TablerIcon> = {
 function ToldMark({ alert, receipts }: Pick<AlertCellsProps, "alert" | "receipts">) {
   const { t } = useTranslation();
   const { told, receivers } = notifiedOf(alert, receipts);
+  const namesOf = useReceiverNames();
   const Icon = marks[told];
   return (
     <span className={style.told} data-told={told}>
       <Icon size={16} aria-hidden />
-      {t(`alerts.told.${told}`, { receivers: receivers.join(", ") })}
+      {t(`alerts.told.${told}`, { receivers: namesOf(receivers) })}
     </span>
   );
 }

@@ -5,6 +5,7 @@ import { useCallback, useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { observedRules, ruleGroup } from "../../api/rules";
 import type { Alert, Labels } from "../../api/types";
+import { Fold } from "../../parts/Fold";
 import ExprGraph from "../../parts/graphs/ExprGraph";
 import { useGrafanaLink } from "../../parts/graphs/useGrafanaLink";
 import { TextLink } from "../../parts/links";
@@ -57,7 +58,9 @@ export default function AlertGraph({ alert, over }: AlertGraphProps) {
         height={200}
         inGrafana={inGrafana}
       />
-      <pre className={style.expr}>{whole}</pre>
+      <Fold title={t("graphs.query")}>
+        <pre className={style.expr}>{whole}</pre>
+      </Fold>
       <Group gap="md">
         {rule ? (
           <TextLink size="sm" to="/rules/$group/$rule" params={{ group: rule.group, rule: rule.rule }}>

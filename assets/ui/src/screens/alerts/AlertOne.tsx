@@ -1,7 +1,6 @@
 /** The drawer of one alert: what it says, who handles it, its graph, and who was notified. */
 
 import { Anchor, Text, Tooltip, UnstyledButton } from "@mantine/core";
-import { IconBellOff } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { lazy, Suspense } from "react";
@@ -16,16 +15,17 @@ import { CopyButton } from "../../parts/Copy";
 import { Facts } from "../../parts/Facts";
 import { LabelChip } from "../../parts/Labels";
 import { Loading } from "../../parts/Loading";
-import { ButtonLink, TextLink } from "../../parts/links";
-import { matchersOf } from "../../parts/matchers";
+import { TextLink } from "../../parts/links";
 import { Panel } from "../../parts/Panel";
 import panel from "../../parts/Panel.module.css";
 import { Stale } from "../../parts/Stale";
 import { safeLink } from "../../parts/safeLink";
-import { withSubject } from "../../parts/subjectOf";
+import { subjectOf, withSubject } from "../../parts/subjectOf";
+import { useReceiverNames } from "../../parts/useReceiverNames";
 import { AlertHandling } from "./AlertHandling";
 import style from "./Alerts.module.css";
 import { Comment } from "./Comment";
+import { SilenceMenu } from "./QuickActions";
 import { Receipts } from "./Receipts";
 import { SilencedBy } from "./SilencedBy";
 
@@ -58,6 +58,7 @@ export function AlertOne() {
 function Details({ alert: one }: { alert: Alert }) {
   const { t } = useTranslation();
   const may = useMayChange("silence");
+  const namesOf = useReceiverNames();
   const mayTune = useMayChange("threshold");
   const { summary, description, runbook_url: book = "", ...others } = one.annotations;
   const runbook = safeLink(book);
@@ -81,7 +82,7 @@ function Details({ alert: one }: { alert: Alert }) {
       {one.monitor ? (
         <p className={style.more}>
           <TextLink to="/monitors/$id" params={{ id: one.monitor.id }} search={{}} fw={650}>
-            {one.monitor.name}
+            {subjectOf(one)}
           </TextLink>
         </p>
       ) : null}
@@ -100,23 +101,13 @@ function Details({ alert: one }: { alert: Alert }) {
       ) : null}
       {over ? null : (
         <AlertHandling alert={one}>
-          {may ? (
-            <ButtonLink
-              to="/silences/new"
-              search={{ m: matchersOf([one]).join("\n") }}
-              size="sm"
-              variant="default"
-              leftSection={<IconBellOff size={16} aria-hidden />}
-            >
-              {t("alerts.silence")}
-            </ButtonLink>
-          ) : null}
+          {may ? <SilenceMenu alert={one} /> : null}
           {mayTune && one.monitor ? (
             <Suspense>
               <AlertThreshold
                 alert={one.name}
                 labels={one.labels}
-                monitor={{ ...one.monitor, project: one.project }}
+                monitor={{ id: one.monitor.id, title: subjectOf(one) ?? "", project: one.project }}
               />
             </Suspense>
           ) : null}
@@ -153,7 +144,7 @@ function Details({ alert: one }: { alert: Alert }) {
               <CopyButton value={one.fingerprint} />
             </span>,
           ],
-          [t("alerts.receivers"), one.receivers.join(", ") || t("alerts.no_receiver")],
+          [t("alerts.receivers"), namesOf(one.receivers) || t("alerts.no_receiver")],
           [t("alerts.silenced_by"), <SilencedBy key="silenced" alert={one} />],
         ]}
       />

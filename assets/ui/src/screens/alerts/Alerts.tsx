@@ -1,5 +1,6 @@
 /** What is wrong now, and who has been told. */
 import { Button, Group, Alert as Notice, SegmentedControl } from "@mantine/core";
+import { useMediaQuery } from "@mantine/hooks";
 import { IconBellOff, IconFilterOff, IconUserCheck, IconX } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Outlet } from "@tanstack/react-router";
@@ -31,7 +32,11 @@ const states: readonly AlertState[] = ["firing", "pending", "silenced", "inhibit
 export function Alerts() {
   const { t } = useTranslation();
   const scope = useScope();
-  const { q, state, severity, acknowledged, group = "project" } = route.useSearch();
+  // On a phone only a few rows are in sight, and groups would push critical alerts out of it.
+  const usual = useMediaQuery("(max-width: 48em)", undefined, { getInitialValueInEffect: false })
+    ? "none"
+    : "project";
+  const { q, state, severity, acknowledged, group = usual } = route.useSearch();
   const navigate = route.useNavigate();
   const query = useQuery(firstAlerts(scope, { q, state, severity, acknowledged }));
   const selection = useSelection();
@@ -97,7 +102,7 @@ export function Alerts() {
               to: ".",
               search: (before) => ({
                 ...before,
-                group: value === "project" ? undefined : (value as Grouping),
+                group: value === usual ? undefined : (value as Grouping),
               }),
             })
           }

@@ -152,7 +152,9 @@ function Row({ over, apart }: { over: Transition; apart: readonly string[] }) {
         {end_reason && end_reason !== "recovered" ? (
           <AlertStateChip alert={{ state: "resolved", end_reason }} />
         ) : null}
-        <span className={cells.sub}>{subjectOf(over)}</span>
+        <span className={cells.sub} data-wrap>
+          {subjectOf(over)}
+        </span>
       </td>
       <td data-wide>
         <ProjectTitle name={over.project} />{" "}

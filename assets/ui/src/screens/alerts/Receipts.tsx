@@ -23,7 +23,8 @@ import type { Alert, TimelineEntry, TimelineEvent } from "../../api/types";
 import { Ago } from "../../parts/Ago";
 import { otherEnd } from "../../parts/Chip";
 import { humanNumber } from "../../parts/number";
-import { answerWords, receiverWords } from "../../parts/receipt";
+import { answerWords } from "../../parts/receipt";
+import { useReceiverNames } from "../../parts/useReceiverNames";
 import style from "./Alerts.module.css";
 import { NotNotified } from "./NotNotified";
 import { withoutPassedSteps } from "./timeline";
@@ -68,6 +69,7 @@ export function Receipts({ alert }: { alert: Alert }) {
 
 function One({ entry }: { entry: TimelineEntry }) {
   const { t } = useTranslation();
+  const namesOf = useReceiverNames();
   const end = otherEnd(entry.end);
   if (end) return <Step icon={IconTag} head={t(`alerts.end.${end}`)} at={entry.at} />;
   const [icon, tone] = looks[entry.what] ?? [IconClock, undefined];
@@ -77,7 +79,7 @@ function One({ entry }: { entry: TimelineEntry }) {
       icon={icon}
       tone={tone}
       head={t(`timeline.${entry.what}`, {
-        receiver: receiverWords(t, entry.receiver ?? "") || t("timeline.nobody"),
+        receiver: namesOf([entry.receiver ?? ""]) || t("timeline.nobody"),
         by: entry.by ?? "",
         to: entry.to ?? "",
       })}

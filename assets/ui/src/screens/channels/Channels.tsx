@@ -14,6 +14,7 @@ import { TestButton } from "../../parts/TestButton";
 import { recipients } from "../../parts/useReach";
 import style from "./Channels.module.css";
 import { Kind } from "./Kind";
+import { NoFallbackChannel } from "./NoFallbackChannel";
 
 /** So many of the newest receipts are looked through. */
 const NEWEST = 500;
@@ -37,7 +38,7 @@ export function Channels() {
         empty={{ title: t("channels.none"), text: t("channels.none_text") }}
         head={
           <tr>
-            <th>{t("form.title")}</th>
+            <th>{t("form.name")}</th>
             <th>{t("channels.type")}</th>
             <th>{t("channels.to")}</th>
             <th data-wide>{t("channels.used_by")}</th>
@@ -70,6 +71,7 @@ export function Channels() {
           </tr>
         )}
       />
+      {receivers.length > 0 ? <NoFallbackChannel /> : null}
       <Outlet />
     </Page>
   );

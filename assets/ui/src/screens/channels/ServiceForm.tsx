@@ -5,6 +5,7 @@ import type { Declared } from "../../api/changes";
 import type { Objects } from "../../api/objects";
 import { known } from "../../app/i18n";
 import { useMayChangeShared } from "../../app/session";
+import { Fold } from "../../parts/Fold";
 import { Editor } from "../../parts/form/Editor";
 import { OwnerField, useOwner } from "../../parts/form/OwnerField";
 import { Row } from "../../parts/form/Row";
@@ -50,9 +51,18 @@ export function ServiceForm({ kind, existing, along, close }: ServiceFormProps) 
       <OwnerField kind="channel" value={draft.project} change={(project) => set({ project })} field={field} />
       <p className={style.find}>{t(`channels.find.${kind}`)}</p>
       {services[kind].fields.map((part) =>
-        "name" in part ? one(part) : <Row key={part.map(({ name }) => name).join()}>{part.map(one)}</Row>,
+        "name" in part ? (
+          part.isRare ? null : (
+            one(part)
+          )
+        ) : (
+          <Row key={part.map(({ name }) => name).join()}>{part.map(one)}</Row>
+        ),
       )}
-      <SendingFields fields={fields} />
+      <Fold title={t("form.more")} open={existing !== undefined}>
+        {services[kind].fields.map((part) => ("name" in part && part.isRare ? one(part) : null))}
+        <SendingFields fields={fields} />
+      </Fold>
     </Editor>
   );
 }

@@ -18,6 +18,8 @@ interface FieldBase {
   when?: (draft: Draft) => boolean;
   /** Behind this title, unless something is in it. */
   fold?: keyof Words["fold"];
+  /** Few need it: it is among the further options. */
+  isRare?: true;
 }
 
 export type Field = FieldBase &

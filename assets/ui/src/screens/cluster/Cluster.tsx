@@ -19,6 +19,7 @@ import { Faults } from "./Faults";
 import { Level } from "./Level";
 import { Members } from "./Members";
 import { Nodes } from "./Nodes";
+import { PrometheusStorage } from "./PrometheusStorage";
 import { Risk } from "./Risk";
 import { StartUpgrade } from "./StartUpgrade";
 import { Storage } from "./Storage";
@@ -80,6 +81,7 @@ export function Cluster() {
             <Shards />
           </Suspense>
           <Backups />
+          <PrometheusStorage />
           <Storage />
           <Components status={query.data} />
           <OptionalPrograms status={query.data} />

@@ -22,14 +22,21 @@ export function Risk({ status }: { status: Status }) {
   const level = riskOf(status);
   const mood = moods[level] as keyof typeof icons;
   const Icon = icons[mood];
+  const isAlone = status.nodes.length === 1;
   const losable = spare(status);
   return (
     <div className={home.sentence} data-mood={mood} role="status">
       <Icon className={home.icon} size={34} aria-hidden />
       <div>
-        <p className={home.words}>{t(`cluster.risk.${level}`)}</p>
+        <p className={home.words}>
+          {t(isAlone && level === "safe" ? "cluster.alone" : `cluster.risk.${level}`)}
+        </p>
         <p className={home.detail}>
-          {losable === 0 ? t("cluster.spare_none") : t("cluster.spare", { count: losable })}
+          {isAlone
+            ? t("cluster.alone_note")
+            : losable === 0
+              ? t("cluster.spare_none")
+              : t("cluster.spare", { count: losable })}
         </p>
       </div>
     </div>

@@ -1,17 +1,17 @@
 /** The drawer for a new dashboard: empty, a copy, or with queries from Explore. */
 import { Stack, Text, TextInput } from "@mantine/core";
-import { useQuery } from "@tanstack/react-query";
+import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { type FormEvent, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { create } from "../../api/changes";
-import { builtInDashboard, dashboard, type Model } from "../../api/dashboards";
+import { builtInDashboard, dashboard, dashboards, type Model } from "../../api/dashboards";
 import { useMayChangeShared } from "../../app/session";
 import { text } from "../../parts/dashboard/json";
 import { titleOfModel } from "../../parts/dashboard/parts";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { OwnerField, useOwner } from "../../parts/form/OwnerField";
-import { first, isName, ownerFault, slug } from "../../parts/form/rules";
+import { first, idOf, ownerFault } from "../../parts/form/rules";
 import { useFields } from "../../parts/form/useFields";
 import { Loading } from "../../parts/Loading";
 import { NeedsRight } from "../../parts/NeedsRight";
@@ -57,14 +57,13 @@ function Form({ origin, close }: { origin: Model | undefined; close: () => void 
   const owner = useOwner("dashboard");
   const copied = origin ? t("dashboards.copy_of", { title: titleOfModel(origin) }) : "";
   const fields = useFields(
-    { title: copied, name: slug(copied), project: text(origin?.project) ?? owner },
-    ({ title, name, project }) => ({
+    { title: copied, project: text(origin?.project) ?? owner },
+    ({ title, project }) => ({
       title: first([title.trim() !== "", "required"]),
-      name: first([name !== "", "required"], [isName(name), "name"]),
       project: ownerFault({ project }, shared),
     }),
   );
-  const [named, setNamed] = useState(false);
+  const queries = useQueryClient();
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
   const { draft, set, field, settle } = fields;
@@ -74,11 +73,17 @@ function Form({ origin, close }: { origin: Model | undefined; close: () => void 
     if (!settle()) return;
     setBusy(true);
     setError(null);
-    const { title, name, project } = draft;
+    const { title, project } = draft;
     // Its number elsewhere belongs to the original.
     const { uid: _, project: __, ...rest } = origin ?? { schemaVersion: 39, panels: [] };
     const spec = { ...rest, title: title.trim(), ...(project ? { project } : {}) };
     try {
+      const { items } = await queries.fetchQuery({ ...dashboards({}, undefined, "en"), staleTime: 0 });
+      const name = idOf(
+        title,
+        "dashboard",
+        items.map((it) => it.name),
+      );
       await create("dashboards", { kind: "dashboard", name, spec });
       await navigate({ to: "/dashboards/$name", params: { name }, search: { edit: true, add } });
     } catch (problem) {
@@ -94,21 +99,9 @@ function Form({ origin, close }: { origin: Model | undefined; close: () => void 
           {...field("title")}
           data-autofocus
           withAsterisk
-          label={t("form.title")}
-          value={draft.title}
-          onChange={({ currentTarget: { value } }) =>
-            set(named ? { title: value } : { title: value, name: slug(value) })
-          }
-        />
-        <TextInput
-          {...field("name", t("form.name_help"))}
-          withAsterisk
           label={t("form.name")}
-          value={draft.name}
-          onChange={({ currentTarget: { value } }) => {
-            setNamed(true);
-            set({ name: value });
-          }}
+          value={draft.title}
+          onChange={({ currentTarget: { value } }) => set({ title: value })}
         />
         <OwnerField
           kind="dashboard"

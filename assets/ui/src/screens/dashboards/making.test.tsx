@@ -149,7 +149,7 @@ describe("a dashboard of one's own", () => {
   it("is made from a query of Explore", async () => {
     await open("/dashboards/add/new?add=up");
     const form = within(await screen.findByRole("dialog", { name: "New dashboard" }));
-    await userEvent.type(form.getByRole("textbox", { name: "Title" }), "Night shift");
+    await userEvent.type(form.getByRole("textbox", { name: "Name" }), "Night shift");
     await userEvent.click(form.getByRole("button", { name: "Create" }));
     await heading("Edit Night shift");
     expect(await screen.findByRole("article", { name: "up" })).toBeVisible();

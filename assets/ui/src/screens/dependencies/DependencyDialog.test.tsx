@@ -14,11 +14,11 @@ afterEach(() => {
 it("a developer picks a parent of the same project, and is told why not of another", async () => {
   const session = { user: "dev", changes: ["dependency"], changes_shared: [], projects: ["shop"] };
   boot.session = session as unknown as Session;
-  const web = { id: "host:web", name: "web", project: "shop" };
+  const web = { id: "host:web", title: "web", project: "shop" };
   const items = [
     web,
-    { id: "a", name: "switch", project: "shop" },
-    { id: "b", name: "core", project: "net" },
+    { id: "a", title: "switch", project: "shop" },
+    { id: "b", title: "core", project: "net" },
   ];
   const saved: object[] = [];
   vi.stubGlobal("scrollTo", () => {});

@@ -34,7 +34,7 @@ export function DependencyDialog({ monitors: selected = [], stored, onClose }: D
   const { t, i18n } = useTranslation();
   const before = stored?.object.spec;
   const [parent, setParent] = useState<(NamedMonitor & Partial<MonitorChoice>) | undefined>(
-    before && { id: before.parent, name: stored.parent?.name ?? before.parent },
+    before && { id: before.parent, title: stored.parent?.title ?? before.parent },
   );
   const [monitors, setMonitors] = useState(before ? named(before.monitors, stored.monitors) : selected);
   const [search, setSearch] = useState("");
@@ -60,7 +60,7 @@ export function DependencyDialog({ monitors: selected = [], stored, onClose }: D
       const name = `dependency-${Date.now().toString(36)}`;
       return create("dependencies", { kind: "dependency", name, spec: { ...spec, project } });
     };
-    void save(t("dependencies.saved", { count: ids.length, parent: parent.name }), write, onClose);
+    void save(t("dependencies.saved", { count: ids.length, parent: parent.title }), write, onClose);
   };
   return (
     <Dialog opened title={t("dependencies.add")} close={onClose} size={480}>

@@ -20,6 +20,7 @@ export function DependencyList({ monitor }: { monitor?: { id: string } }) {
   const { t } = useTranslation();
   const query = useQuery(dependencies(monitor?.id));
   const items = query.data?.items;
+  if (monitor && !items?.length && !query.error) return null;
   return (
     <Card title={t("dependencies.title")}>
       <Stack gap="sm">
@@ -27,7 +28,7 @@ export function DependencyList({ monitor }: { monitor?: { id: string } }) {
         {query.isPending ? <Loading rows={1} /> : null}
         {items?.length === 0 ? (
           <Text size="sm" c="dimmed">
-            {t(monitor ? "dependencies.none_here" : "dependencies.none")}
+            {t("dependencies.none")}
           </Text>
         ) : null}
         {items?.map((item, position) => (
@@ -47,7 +48,7 @@ function Item({
   const may = useMayChangeThis("dependency", { project }) && !outside_scope;
   const [deleting, setDeleting] = useState(false);
   const title = parent
-    ? t("dependencies.behind", { parent: parent.name })
+    ? t("dependencies.behind", { parent: parent.title })
     : t(outside_scope ? "dependencies.behind_other_project" : "dependencies.no_parent");
   const names = nameList(monitors, i18n.language) || (outside_scope ? t("dependencies.other_projects") : "");
   return (

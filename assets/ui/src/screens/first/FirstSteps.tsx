@@ -92,18 +92,6 @@ export function FirstSteps({ steps, hold }: FirstStepsProps) {
       >
         {error === null ? null : <ProblemBox error={error} />}
         <ol className={style.steps}>
-          <Step done={steps.named} what="name">
-            {opener("name", t("first.do.name"))}
-          </Step>
-          <Step done={steps.monitored} what="machines">
-            {opener("hosts", t("first.do.agent"))}
-            <ButtonLink to="/targets/add" size="xs" variant="light">
-              {t("first.do.paste")}
-            </ButtonLink>
-            <ButtonLink to="/rules/import" size="xs" variant="light">
-              {t("first.do.import")}
-            </ButtonLink>
-          </Step>
           <Step
             done={Boolean(steps.receiver)}
             what="told"
@@ -120,6 +108,18 @@ export function FirstSteps({ steps, hold }: FirstStepsProps) {
                 </Button>
               </>
             ) : null}
+          </Step>
+          <Step done={steps.monitored} what="machines">
+            <ButtonLink to="/monitors/add/service/$pack" params={{ pack: "http" }} size="xs" variant="light">
+              {t("first.add.website")}
+            </ButtonLink>
+            {opener("hosts", t("first.do.agent"))}
+            <ButtonLink to="/rules/import" size="xs" variant="light">
+              {t("first.do.import")}
+            </ButtonLink>
+          </Step>
+          <Step done={steps.named} what="name">
+            {opener("name", t("first.do.name"))}
           </Step>
           <Step done={steps.spare} what="spare">
             {opener("admin", t("first.do.admin"))}

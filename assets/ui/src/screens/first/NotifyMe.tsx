@@ -23,7 +23,6 @@ export function NotifyMe({ place, size = "xs", variant = "default" }: NotifyMePr
   const may = [useMayChange("rule-group"), useMayChange("route")].every(Boolean);
   const [asked, setAsked] = useState(false);
   if (!may) return null;
-  const said = Object.entries(place).flatMap(([name, value]) => (value ? [[name, value]] : []));
   return (
     <>
       <Button
@@ -34,11 +33,16 @@ export function NotifyMe({ place, size = "xs", variant = "default" }: NotifyMePr
       >
         {t("action.notify")}
       </Button>
-      {asked ? (
-        <Suspense>
-          <AlertPresets place={Object.fromEntries(said)} close={() => setAsked(false)} />
-        </Suspense>
-      ) : null}
+      {asked ? <NotifyMeDialog place={place} close={() => setAsked(false)} /> : null}
     </>
+  );
+}
+
+export function NotifyMeDialog({ place, close }: Pick<NotifyMeProps, "place"> & { close: () => void }) {
+  const labels = Object.entries(place).flatMap(([name, value]) => (value ? [[name, value]] : []));
+  return (
+    <Suspense>
+      <AlertPresets place={Object.fromEntries(labels)} close={close} />
+    </Suspense>
   );
 }

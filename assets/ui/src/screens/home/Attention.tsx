@@ -50,7 +50,9 @@ export function Attention({ mood, alerts, monitors, faults }: AttentionProps) {
   return (
     <Card title={t("home.attention.title")} action={past} flush>
       <ul className={style.rows}>
-        {down.map(monitorRow)}
+        {down.map((monitor) => (
+          <MonitorRow key={monitor.id} monitor={monitor} />
+        ))}
         {urgent.map((alert) => (
           <li key={alert.fingerprint}>
             <Link to="/alerts/$fingerprint" params={{ fingerprint: alert.fingerprint }} className={style.row}>
@@ -65,9 +67,11 @@ export function Attention({ mood, alerts, monitors, faults }: AttentionProps) {
             </Link>
           </li>
         ))}
-        {unknown.map(monitorRow)}
+        {unknown.map((monitor) => (
+          <MonitorRow key={monitor.id} monitor={monitor} />
+        ))}
         {faults.map((fault) => (
-          <li key={`${fault.code} ${fault.object}`}>
+          <li key={`${fault.code} ${fault.object} ${fault.node}`}>
             <Link to="/system/cluster" className={style.row}>
               <Chip tone="warning" icon={IconAlertTriangleFilled} text={fault.code} />
               <span className={style.what}>{fault.object}</span>
@@ -85,16 +89,19 @@ export function Attention({ mood, alerts, monitors, faults }: AttentionProps) {
   );
 }
 
-function monitorRow({ id, name, state, project, reason }: Monitor) {
+function MonitorRow({ monitor: { id, title, state, project, reason, n_behind } }: { monitor: Monitor }) {
+  const { t } = useTranslation();
   return (
-    <li key={id}>
+    <li>
       <Link to="/monitors/$id" params={{ id }} className={style.row}>
         <MonitorChip state={state} />
-        <span className={style.what}>{name}</span>
+        <span className={style.what}>{title}</span>
         <span className={style.when}>
           <ProjectTitle name={project} />
         </span>
-        <span className={style.why}>{reason}</span>
+        <span className={style.why}>
+          {n_behind > 0 ? `${reason} · ${t("monitor.n_behind", { count: n_behind })}` : reason}
+        </span>
       </Link>
     </li>
   );

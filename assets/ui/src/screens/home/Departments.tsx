@@ -9,21 +9,15 @@ import { Card } from "../../parts/Card";
 import { Empty } from "../../parts/Empty";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
-import { Delivered, Firing, ProjectName, Trend, UntoldSince, UpCount } from "../projects/cells";
+import { Delivered, Firing, ProjectName, UntoldSince, UpCount } from "../projects/cells";
 import { StateChip } from "../projects/StateChip";
-import { nameOf, percent } from "../projects/words";
+import { nameOf } from "../projects/words";
 import style from "./Home.module.css";
-import { availabilityOf, type ProjectAvailability } from "./week";
 
 /** So few projects are shown without being asked for. */
 const FEW = 12;
 
-interface DepartmentsProps {
-  data: Overview;
-  availability: readonly ProjectAvailability[];
-}
-
-export function Departments({ data, availability }: DepartmentsProps) {
+export function Departments({ data }: { data: Overview }) {
   const { t } = useTranslation();
   const [folded, setFolded] = useState<ReadonlySet<string>>(new Set());
   const [unfolded, setUnfolded] = useState<ReadonlySet<string>>(new Set());
@@ -51,15 +45,11 @@ export function Departments({ data, availability }: DepartmentsProps) {
             <th>{t("projects.column.state")}</th>
             <th>{t("dimension.department")}</th>
             <th data-number>{t("projects.column.targets")}</th>
-            <th data-wide data-number>
-              {t("projects.week.answered")}
-            </th>
             <th>{t("projects.column.firing")}</th>
             <th data-wide>{t("projects.column.untold")}</th>
             <th data-wide data-number>
               {t("projects.column.delivered")}
             </th>
-            <th data-wide>{t("projects.column.trend")}</th>
           </tr>
         }
       >
@@ -69,19 +59,9 @@ export function Departments({ data, availability }: DepartmentsProps) {
           const own = data.items.filter((project) => (project.department?.name ?? "") === name);
           return (
             <Fragment key={name}>
-              <DepartmentRow
-                department={department}
-                open={open}
-                flip={() => flip(name)}
-                share={availabilityOf(own, availability)}
-              />
+              <DepartmentRow department={department} open={open} flip={() => flip(name)} />
               {own.map((project) => (
-                <ProjectRow
-                  key={project.project}
-                  project={project}
-                  open={open}
-                  share={availabilityOf([project], availability)}
-                />
+                <ProjectRow key={project.project} project={project} open={open} />
               ))}
             </Fragment>
           );
@@ -93,7 +73,6 @@ export function Departments({ data, availability }: DepartmentsProps) {
 
 interface RowProps {
   open: boolean;
-  share: number | undefined;
 }
 
 interface DepartmentRowProps extends RowProps {
@@ -101,7 +80,7 @@ interface DepartmentRowProps extends RowProps {
   flip: () => void;
 }
 
-function DepartmentRow({ department, open, flip, share }: DepartmentRowProps) {
+function DepartmentRow({ department, open, flip }: DepartmentRowProps) {
   const { t } = useTranslation();
   const Arrow = open ? IconChevronDown : IconChevronRight;
   const count = Object.values(department.projects).reduce((all, n) => all + n, 0);
@@ -127,13 +106,13 @@ function DepartmentRow({ department, open, flip, share }: DepartmentRowProps) {
             .join(" · ")}
         </span>
       </td>
-      <Numbers of={department} share={share} />
+      <Numbers of={department} />
     </tr>
   );
 }
 
 /** A folded row is hidden on the screen, but printed. */
-function ProjectRow({ project, open, share }: RowProps & { project: ProjectHealth }) {
+function ProjectRow({ project, open }: RowProps & { project: ProjectHealth }) {
   return (
     <tr className={style.of} data-folded={!open || undefined}>
       <td>
@@ -143,20 +122,16 @@ function ProjectRow({ project, open, share }: RowProps & { project: ProjectHealt
         <ProjectName project={project} />
         <span className={cells.sub}>{nameOf(project.owner)}</span>
       </td>
-      <Numbers of={project} share={share} />
+      <Numbers of={project} />
     </tr>
   );
 }
 
-function Numbers({ of, share }: { of: DepartmentHealth | ProjectHealth; share: number | undefined }) {
-  const { i18n } = useTranslation();
+function Numbers({ of }: { of: DepartmentHealth | ProjectHealth }) {
   return (
     <>
       <td data-number>
         <UpCount of={of} />
-      </td>
-      <td data-wide data-number>
-        {share === undefined ? null : percent(share, i18n.language)}
       </td>
       <td>
         <Firing of={of} />
@@ -166,9 +141,6 @@ function Numbers({ of, share }: { of: DepartmentHealth | ProjectHealth; share: n
       </td>
       <td data-wide data-number>
         <Delivered of={of} />
-      </td>
-      <td data-wide>
-        <Trend of={of} />
       </td>
     </>
   );

@@ -1,5 +1,4 @@
 /** Channels over which notifications failed, as far as the newest failures tell. */
-import { Text } from "@mantine/core";
 import { IconSendOff } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
@@ -21,32 +20,27 @@ export function FailedChannels() {
   const query = useQuery(notifications(useScope(), { state: "failed", limit: LOOKED_AT }));
   if (query.data === undefined) return <Stale query={query} title={t("list.failed")} />;
   const failed = failedChannels(query.data.items, Date.now());
+  if (failed.length === 0) return null;
   return (
     <Card title={t("projects.home.failed_channels")} flush>
-      {failed.length === 0 ? (
-        <Text size="sm" c="dimmed" px="md" py="sm">
-          {t("projects.home.no_failed_channels")}
-        </Text>
-      ) : (
-        <ul className={style.rows}>
-          {failed.map(({ channel, receiver, count, at, answer }) => (
-            <li key={`${channel} ${receiver}`}>
-              <Link
-                to="/notifications"
-                search={{ state: "failed", ...(channel ? { channel } : { receiver }) }}
-                className={style.row}
-              >
-                <Chip tone="critical" icon={IconSendOff} text={t("projects.n_failed", { count })} />
-                <span className={style.what}>{channel || receiver}</span>
-                <span className={style.when}>
-                  <Ago at={at} />
-                </span>
-                <span className={style.why}>{answerWords(t, answer)}</span>
-              </Link>
-            </li>
-          ))}
-        </ul>
-      )}
+      <ul className={style.rows}>
+        {failed.map(({ channel, receiver, count, at, answer }) => (
+          <li key={`${channel} ${receiver}`}>
+            <Link
+              to="/notifications"
+              search={{ state: "failed", ...(channel ? { channel } : { receiver }) }}
+              className={style.row}
+            >
+              <Chip tone="critical" icon={IconSendOff} text={t("projects.n_failed", { count })} />
+              <span className={style.what}>{channel || receiver}</span>
+              <span className={style.when}>
+                <Ago at={at} />
+              </span>
+              <span className={style.why}>{answerWords(t, answer)}</span>
+            </Link>
+          </li>
+        ))}
+      </ul>
     </Card>
   );
 }

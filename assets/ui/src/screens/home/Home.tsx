@@ -1,6 +1,8 @@
 /** The first page, as the account's role has it or as the account chose. */
-import { Anchor } from "@mantine/core";
+import { ActionIcon, SegmentedControl, Tooltip } from "@mantine/core";
+import { IconDeviceTv } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
+import { useNavigate } from "@tanstack/react-router";
 import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { call } from "../../api/http";
@@ -10,9 +12,7 @@ import type { HomeView } from "../../api/types";
 import { useMaySomewhere, useSession } from "../../app/session";
 import { useScope } from "../../app/useScope";
 import { Card } from "../../parts/Card";
-import { Facets } from "../../parts/Facets";
 import { Loading } from "../../parts/Loading";
-import { TextLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
 import { PrintHeader } from "../../parts/PrintHeader";
 import { ProblemBox } from "../../parts/Problem";
@@ -36,6 +36,7 @@ export function Home() {
   const [problem, setProblem] = useState<unknown>(null);
   const mayLend = useMaySomewhere("developer");
   const [hanging, setHanging] = useState(false);
+  const navigate = useNavigate();
   const view = viewOf(session);
   const View = views[view];
   const firing = useQuery(alerts(scope, { state: "firing", limit: 1 }));
@@ -64,33 +65,31 @@ export function Home() {
   return (
     <Page
       title={t("home.title")}
-      lead={t(`projects.home.lead.${view}`)}
       actions={
         <>
-          <Facets<HomeView>
-            label={t("projects.home.switch")}
-            chosen={[view]}
-            // The pressed one stays pressed.
-            choose={(values) => {
-              const other = values.find((value) => value !== view);
-              if (other) choose(other);
-            }}
-            values={homeViews.map((value) => ({ value, text: t(`projects.home.view.${value}`) }))}
+          <SegmentedControl<HomeView>
+            aria-label={t("projects.home.switch")}
+            value={view}
+            onChange={choose}
+            data={homeViews.map((value) => ({ value, label: t(`projects.home.view.${value}`) }))}
           />
-          <TextLink to="/alerts/past" size="sm" search={{ ...scope, from: "now-1d" }}>
-            {t("alerts.past.last_day")}
-          </TextLink>
-          <NotifyMe place={{ ...scope }} />
-          {mayLend ? (
-            <Anchor component="button" type="button" size="sm" onClick={() => setHanging(true)}>
-              {t("shell.wall")}
-            </Anchor>
-          ) : (
-            <TextLink to="/" size="sm" search={(before) => ({ ...before, wall: true })}>
-              {t("shell.wall")}
-            </TextLink>
-          )}
-          <AddMonitorLink size="xs" />
+          <NotifyMe place={{ ...scope }} size="sm" />
+          <Tooltip label={t("shell.wall")}>
+            <ActionIcon
+              variant="default"
+              size={36}
+              aria-label={t("shell.wall")}
+              visibleFrom="sm"
+              onClick={() =>
+                mayLend
+                  ? setHanging(true)
+                  : void navigate({ to: "/", search: (before) => ({ ...before, wall: true }) })
+              }
+            >
+              <IconDeviceTv size={18} aria-hidden />
+            </ActionIcon>
+          </Tooltip>
+          <AddMonitorLink />
         </>
       }
     >

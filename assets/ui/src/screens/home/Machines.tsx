@@ -31,7 +31,7 @@ export function Machines() {
   const nameOf = (instance: string) => names.get(instance) ?? instance;
   const disks = disksOf(used.data?.samples ?? [], ends.data?.samples ?? []);
   return (
-    <div className={style.pair}>
+    <>
       {busy.length === 0 ? null : (
         <Card title={t("projects.home.busiest")} note={t("projects.home.busiest_note")}>
           <ul className={style.disks}>
@@ -69,7 +69,7 @@ export function Machines() {
           </ul>
         </Card>
       )}
-    </div>
+    </>
   );
 }
 

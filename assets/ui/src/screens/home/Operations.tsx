@@ -12,23 +12,20 @@ import { Stale } from "../../parts/Stale";
 import { Attention } from "./Attention";
 import { FailedChannels } from "./FailedChannels";
 import style from "./Home.module.css";
-import { NoFallbackChannel } from "./NoFallbackChannel";
 import { ProjectsCard } from "./ProjectsCard";
 import { Sentence } from "./Sentence";
 import { AlertsStat, ClusterStat, MonitorsStat, NotificationsStat } from "./Stats";
 import { canAlert, summarise } from "./summary";
 
-const AlertTrend = lazy(async () => ({ default: (await import("./AlertTrend")).AlertTrend }));
-const Trends = lazy(() => import("./Trends"));
+const Machines = lazy(async () => ({ default: (await import("./Machines")).Machines }));
 
 /** The worst; all of them have a page of their own. */
 const PROJECTS = 20;
-const DAY = { from: "now-24h" };
 
 export function Operations() {
   const { t } = useTranslation();
   const scope = useScope();
-  const worst = useQuery(monitors(scope, { limit: 8 }));
+  const worst = useQuery(monitors(scope, { fold: true, limit: 8 }));
   const firing = useQuery(alerts(scope, { state: "firing", limit: 8 }));
   const cluster = useQuery(status());
   const all = useQuery(overview(scope, { limit: PROJECTS }));
@@ -65,16 +62,12 @@ export function Operations() {
               )}
             </div>
             <div className={style.stack}>
-              {all.data?.lacking ? <NoFallbackChannel lacking={all.data.lacking} /> : null}
               <FailedChannels />
               <Suspense>
-                <AlertTrend title={t("home.trend")} time={DAY} />
+                <Machines />
               </Suspense>
             </div>
           </div>
-          <Suspense>
-            <Trends />
-          </Suspense>
         </>
       ) : worst.error || firing.error || cluster.error ? null : (
         <Card>

@@ -1,10 +1,8 @@
 /** The worst projects: how they are, what fires, whose they are. */
 
-import { IconFolders } from "@tabler/icons-react";
 import { useTranslation } from "react-i18next";
 import type { Overview } from "../../api/types";
 import { Card } from "../../parts/Card";
-import { Empty } from "../../parts/Empty";
 import { TextLink } from "../../parts/links";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
@@ -14,13 +12,7 @@ import { nameOf } from "../projects/words";
 
 export function ProjectsCard({ data }: { data: Overview }) {
   const { t } = useTranslation();
-  if (data.items.length === 0) {
-    return (
-      <Card title={t("projects.title")} flush>
-        <Empty icon={IconFolders} title={t("projects.empty")} text={t("projects.empty_text")} />
-      </Card>
-    );
-  }
+  if (data.items.length === 0) return null;
   return (
     <Card
       title={t("projects.title")}

@@ -39,7 +39,12 @@ export function RuleRanking({ rules }: { rules: readonly ObservedRule[] }) {
             <SeverityChip severity={rule.severity} />
           </td>
           <td data-wide data-quiet>
-            {rule.receivers_words || <span className={style.nobody}>{t("projects.nobody")}</span>}
+            {rule.receivers_words ||
+              (rule.audiences.length === 0 ? (
+                "–"
+              ) : (
+                <span className={style.nobody}>{t("projects.nobody")}</span>
+              ))}
           </td>
           <td>
             <span className={style.rank}>

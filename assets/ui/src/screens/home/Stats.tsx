@@ -78,8 +78,8 @@ export function MonitorsStat({ page }: { page: MonitorPage }) {
       to="/monitors"
       icon={IconActivityHeartbeat}
       name={t("home.stat.monitors")}
-      number={up + degraded}
-      of={t("home.stat.of", { total: page.total })}
+      number={up}
+      of={t("home.stat.of", { total: up + degraded + down + maintenance + unknown })}
       bar={[
         ["good", up],
         ["warning", degraded],
@@ -120,7 +120,7 @@ export function ClusterStat({ status }: { status: Status }) {
 /** How the newest notifications ended. */
 export function NotificationsStat({ receipts }: { receipts: Receipts | undefined }) {
   const { t } = useTranslation();
-  const items = receipts?.items ?? [];
+  const items = receipts?.items.filter(({ test }) => !test) ?? [];
   const count = (...states: Receipt["state"][]) => items.filter((item) => states.includes(item.state)).length;
   const told = count("delivered", "accepted", "merged");
   const failed = count("failed");
@@ -130,8 +130,8 @@ export function NotificationsStat({ receipts }: { receipts: Receipts | undefined
       to="/notifications"
       icon={IconSend}
       name={t("home.stat.told")}
-      number={receipts === undefined ? t("home.stat.unknown") : told}
-      of={t("home.stat.newest", { count: items.length })}
+      number={receipts === undefined ? t("home.stat.unknown") : items.length === 0 ? "–" : told}
+      of={items.length === 0 ? t("home.stat.none_sent") : t("home.stat.newest", { count: items.length })}
       bar={[
         ["good", told],
         ["bad", failed],

@@ -20,7 +20,9 @@ function cpu(matchers: readonly string[]): string {
 
 const equal = (name: string, value: string) => writeMatcher({ name, op: "=", value });
 
-export const busiest = (scope: Scope) => `topk(${MOST}, ${cpu(scopeMatchers(scope))})`;
+/** A rate outlasts its machine by five minutes. */
+export const busiest = (scope: Scope) =>
+  `topk(${MOST}, (${cpu(scopeMatchers(scope))}) and on (instance) ${select("", '__name__=~"node_cpu_seconds_total|windows_cpu_time_total"', 'mode="idle"', ...scopeMatchers(scope))})`;
 export const cpuOf = (instance: string) => cpu([equal("instance", instance)]);
 
 /** Share of one disk that is in use. */

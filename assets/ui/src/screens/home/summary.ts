@@ -35,12 +35,11 @@ export function summarise(monitors: MonitorPage, firing: Alerts, status: Status)
     info,
     down: health.down,
     unknown: health.unknown,
-    // A degraded monitor answers; its alerts are counted above.
-    up: health.up + health.degraded,
+    up: health.up,
     faults: status.faults.length,
   };
   const mood = moodOf(counts, status.cluster.quorum && canAlert(status));
-  return { mood: mood === "empty" && health.maintenance > 0 ? "good" : mood, ...counts };
+  return { mood: mood === "empty" && health.maintenance + health.degraded > 0 ? "good" : mood, ...counts };
 }
 
 /** `isTold`: an alert would be heard of. */

@@ -19,7 +19,7 @@ it("a weekly maintenance takes two clicks, in the browser's zone and the project
     if (method === "PUT") saved.push(JSON.parse(String(body)));
     return Response.json({ windows, covered: 7, behind: 4, unmatched: [], project: "shop" });
   });
-  const monitors = ["web-1", "web-2"].map((name) => ({ id: `host:${name}`, name, project: "shop" }));
+  const monitors = ["web-1", "web-2"].map((name) => ({ id: `host:${name}`, title: name, project: "shop" }));
   const onClose = vi.fn();
   renderAt("/", () => <MaintenanceDialog monitors={monitors} onClose={onClose} />);
   fireEvent.click(await screen.findByLabelText("Weekly"));

@@ -25,6 +25,7 @@ export function MaintenanceList({ monitor }: { monitor?: { id: string } }) {
   const { t } = useTranslation();
   const query = useQuery(maintenances(monitor?.id));
   const items = query.data?.items;
+  if (monitor && !items?.length && !query.error) return null;
   return (
     <Card title={t("maintenance.title")}>
       <Stack gap="sm">
@@ -32,7 +33,7 @@ export function MaintenanceList({ monitor }: { monitor?: { id: string } }) {
         {query.isPending ? <Loading rows={1} /> : null}
         {items?.length === 0 ? (
           <Text size="sm" c="dimmed">
-            {t(monitor ? "maintenance.none_here" : "maintenance.none")}
+            {t("maintenance.none")}
           </Text>
         ) : null}
         {items?.map((item, position) => (
@@ -45,7 +46,8 @@ export function MaintenanceList({ monitor }: { monitor?: { id: string } }) {
 
 function Item({ maintenance }: { maintenance: ObservedMaintenance }) {
   const { t, i18n } = useTranslation();
-  const { name, project, state, window, repeats, monitors, behind, unmatched, outside_scope } = maintenance;
+  const { name, project, state, window, repetition, zone, monitors, behind, unmatched, outside_scope } =
+    maintenance;
   const may = useMayChangeThis("maintenance", { project }) && !outside_scope;
   const { save, busy, error } = useSave();
   const [deleting, setDeleting] = useState(false);
@@ -53,12 +55,12 @@ function Item({ maintenance }: { maintenance: ObservedMaintenance }) {
   // Without a title it goes by its monitors: its name may be generated.
   const title = maintenance.title === name ? names || name : maintenance.title;
   const isActive = state === "active";
-  const when = window ? windowText(window, i18n.language) : "";
+  const when = window ? windowText(window, i18n.language, repetition ? zone : undefined) : "";
   return (
     <Group justify="space-between" align="flex-start" gap="xs" role="group" aria-label={title}>
       <Stack gap={2} miw={0} flex="1 1 220px">
         <Group gap="xs">
-          <Text fw={600} size="sm">
+          <Text fw={600} size="sm" miw={0} style={{ overflowWrap: "anywhere" }}>
             {title}
           </Text>
           <Chip
@@ -67,7 +69,11 @@ function Item({ maintenance }: { maintenance: ObservedMaintenance }) {
             text={t(isActive ? "maintenance.active" : "maintenance.upcoming")}
           />
         </Group>
-        <Text size="sm">{repeats ? t("maintenance.repeating", { when }) : when}</Text>
+        <Text size="sm">
+          {repetition
+            ? t(repetition === "weekly" ? "maintenance.weekly" : "maintenance.monthly", { when, zone })
+            : when}
+        </Text>
         {title === names ? null : (
           <Text size="xs" c="dimmed">
             {names}

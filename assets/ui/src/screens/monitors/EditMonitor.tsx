@@ -1,8 +1,13 @@
-/** The form of the object that declares a monitor, in a drawer. */
-import { lazy, Suspense } from "react";
-import type { Monitor } from "../../api/monitors";
+/** The form that made a monitor, in a drawer: that of its pack, or else that of its object. */
+import { useQueryClient } from "@tanstack/react-query";
+import { useNavigate } from "@tanstack/react-router";
+import { lazy, Suspense, useState } from "react";
+import { type Monitor, monitors } from "../../api/monitors";
 import { texts } from "../../app/i18n";
 
+const EditService = lazy(
+  async () => (await Promise.all([import("../packs/EditService"), texts("packs")]))[0],
+);
 const panels = {
   target: lazy(async () => (await Promise.all([import("../targets/EditTargetPanel"), texts("targets")]))[0]),
   host: lazy(async () => (await Promise.all([import("../hosts/EditHostPanel"), texts("hosts")]))[0]),
@@ -16,11 +21,30 @@ const panels = {
   }),
 };
 
-export function EditMonitor({ source, close }: { source: Monitor["source"]; close: () => void }) {
+export function EditMonitor({ monitor, close }: { monitor: Monitor; close: () => void }) {
+  const { id, title, source, pack, service } = monitor;
+  const [isRaw, setRaw] = useState(false);
+  const [navigate, queries] = [useNavigate(), useQueryClient()];
   const EditPanel = panels[source.kind];
+  // A new address or host gives the monitor a new id.
+  const follow = async () => {
+    const filter = { source: `${source.kind}/${source.name}`, sort: "name", limit: 1000 };
+    const page = await queries.fetchQuery({ ...monitors({}, filter), staleTime: 0 }).catch(() => undefined);
+    if (page?.items.every((it) => it.id !== id)) {
+      const next = page.items[0]?.id;
+      await navigate(
+        next ? { to: "/monitors/$id", params: { id: next }, replace: true } : { to: "/monitors" },
+      );
+    }
+    close();
+  };
   return (
     <Suspense>
-      <EditPanel name={source.name} close={close} />
+      {pack && service && !isRaw ? (
+        <EditService {...{ pack, service, title }} editRaw={() => setRaw(true)} close={() => void follow()} />
+      ) : (
+        <EditPanel name={source.name} close={() => void follow()} />
+      )}
     </Suspense>
   );
 }

@@ -1,4 +1,4 @@
-/** The actions that one monitor's page and a selection of many have in common. */
+/** Actions for one monitor or a selection of many. */
 import { Button } from "@mantine/core";
 import { IconAdjustmentsHorizontal, IconBellOff, IconSitemap, IconTool } from "@tabler/icons-react";
 import { lazy, Suspense, useState } from "react";
@@ -28,19 +28,17 @@ const icons = { maintenance: IconTool, threshold: IconAdjustmentsHorizontal, dep
 interface MonitorActionsProps {
   monitors: Monitor[];
   size: "xs" | "sm";
-  /** A monitor's page has its thresholds with its checks. */
-  withThreshold?: boolean;
 }
 
-export function MonitorActions({ monitors, size, withThreshold = false }: MonitorActionsProps) {
+export function MonitorActions({ monitors, size }: MonitorActionsProps) {
   const { t } = useTranslation();
   const maySilence = useMayChange("silence");
   const matchers = silenceMatchers(monitors);
-  const action = (kind: keyof typeof dialogs) => <Action kind={kind} monitors={monitors} size={size} />;
+  const action = (kind: keyof typeof dialogs) => <ActionButton kind={kind} monitors={monitors} size={size} />;
   return (
     <>
       {action("maintenance")}
-      {withThreshold ? action("threshold") : null}
+      {action("threshold")}
       {action("dependency")}
       {maySilence && matchers ? (
         <ButtonLink
@@ -57,10 +55,10 @@ export function MonitorActions({ monitors, size, withThreshold = false }: Monito
   );
 }
 
-function Action({ kind, monitors, size }: MonitorActionsProps & { kind: keyof typeof dialogs }) {
+export function ActionButton({ kind, monitors, size }: MonitorActionsProps & { kind: keyof typeof dialogs }) {
   const { t } = useTranslation();
   const [open, setOpen] = useState(false);
-  const [Dialog, Icon] = [dialogs[kind], icons[kind]];
+  const Icon = icons[kind];
   if (!useMayChange(kind)) return null;
   return (
     <>
@@ -72,11 +70,24 @@ function Action({ kind, monitors, size }: MonitorActionsProps & { kind: keyof ty
       >
         {t(`monitors.action.${kind}`)}
       </Button>
-      {open ? (
-        <Suspense>
-          <Dialog monitors={monitors} onClose={() => setOpen(false)} />
-        </Suspense>
-      ) : null}
+      {open ? <ActionDialog kind={kind} monitors={monitors} close={() => setOpen(false)} /> : null}
     </>
+  );
+}
+
+export function ActionDialog({
+  kind,
+  monitors,
+  close,
+}: {
+  kind: keyof typeof dialogs;
+  monitors: Monitor[];
+  close: () => void;
+}) {
+  const Dialog = dialogs[kind];
+  return (
+    <Suspense>
+      <Dialog monitors={monitors} onClose={close} />
+    </Suspense>
   );
 }

@@ -1,49 +1,47 @@
-/** One monitor: its state and the reason, its alerts, graphs, who is notified, and its history. */
+/** One monitor: whether it is down, since when, why and who knows; then its graphs, events and checks. */
 
-import { Button } from "@mantine/core";
-import { IconPencil, IconRefresh } from "@tabler/icons-react";
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
-import { lazy, type ReactNode, Suspense, useEffect, useState } from "react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { Problem } from "../../api/http";
-import { type CheckResult, checkMonitor, type Monitor, monitor as monitorQuery } from "../../api/monitors";
+import { type Monitor, monitorEvents, monitor as monitorQuery } from "../../api/monitors";
 import { texts } from "../../app/i18n";
-import { useMayChange } from "../../app/session";
-import { Ago } from "../../parts/Ago";
+import { useMayEverywhere } from "../../app/session";
 import { Card } from "../../parts/Card";
-import { MonitorChip } from "../../parts/Chip";
 import { Empty } from "../../parts/Empty";
 import { LazyGraphs } from "../../parts/graphs/LazyGraphs";
 import { Loading } from "../../parts/Loading";
 import { ButtonLink } from "../../parts/links";
 import { Page } from "../../parts/Page";
-import { ProblemBox } from "../../parts/Problem";
 import { Stale } from "../../parts/Stale";
 import { DependencyList } from "../dependencies/DependencyList";
 import { MaintenanceList } from "../maintenance/MaintenanceList";
 import { MonitorChecks } from "../thresholds/MonitorChecks";
 import { EditMonitor } from "./EditMonitor";
-import { MonitorActions } from "./MonitorActions";
-import { MonitorAlerts, MonitorHistory } from "./MonitorAlerts";
-import { Availability, MonitorDetails } from "./MonitorDetails";
-import style from "./Monitors.module.css";
-import { RemoveMonitor } from "./RemoveMonitor";
-import { reasonOf } from "./reasonOf";
+import { MonitorDetails } from "./MonitorDetails";
+import { MonitorEvents } from "./MonitorEvents";
+import { MonitorMenu } from "./MonitorMenu";
+import style from "./MonitorPage.module.css";
+import { MonitorStatus } from "./MonitorStatus";
 
 const route = getRouteApi("/monitors/$id");
 const JobRuns = lazy(async () => (await Promise.all([import("../jobs/JobRuns"), texts("jobs")]))[0]);
+const hostParts = async () =>
+  (await Promise.all([import("../hosts/HostParts"), texts("hosts", "exporters")]))[0];
+const HostNotices = lazy(async () => ({ default: (await hostParts()).HostNotices }));
+const HostCards = lazy(async () => ({ default: (await hostParts()).HostCards }));
 
 export function MonitorOne() {
   const { t } = useTranslation();
   const { id } = route.useParams();
-  // A monitor that is being removed must not be requested again.
-  const [removing, setRemoving] = useState(false);
-  const query = useQuery({ ...monitorQuery(id), enabled: !removing });
+  // A monitor that is being removed or changed must not be requested again: its id may be gone.
+  const [paused, setPaused] = useState(false);
+  const query = useQuery({ ...monitorQuery(id), enabled: !paused });
   const isGone = query.error instanceof Problem && query.error.status === 404;
   if (query.data && !isGone) {
     return (
-      <MonitorPage key={id} monitor={query.data} removing={removing} setRemoving={setRemoving}>
+      <MonitorPage key={id} monitor={query.data} paused={paused} setPaused={setPaused}>
         <Stale query={query} title={t("monitors.one_failed")} />
       </MonitorPage>
     );
@@ -73,77 +71,33 @@ export function MonitorOne() {
 
 interface MonitorPageProps {
   monitor: Monitor;
-  removing: boolean;
-  setRemoving: (removing: boolean) => void;
+  paused: boolean;
+  setPaused: (paused: boolean) => void;
   children: ReactNode;
 }
 
-function MonitorPage({ monitor, removing, setRemoving, children }: MonitorPageProps) {
+function MonitorPage({ monitor, paused, setPaused, children }: MonitorPageProps) {
   const { t } = useTranslation();
-  const { id, name, address, type, labels, source } = monitor;
+  const { id, title, address, type, labels, source, state } = monitor;
   const search = route.useSearch();
   const navigate = route.useNavigate();
-  const may = useMayChange(source.kind);
   const [editing, setEditing] = useState(false);
-  const check = useMutation({ mutationFn: () => checkMonitor(id) });
-  // biome-ignore lint/correctness/useExhaustiveDependencies: a new state outdates the result of a check
-  useEffect(check.reset, [monitor.state]);
+  const events = useQuery({ ...monitorEvents(id, state), enabled: !paused });
+  const host = useMayEverywhere("viewer") && source.kind === "host" ? source.name : undefined;
+  const edit = (isOpen: boolean) => {
+    setEditing(isOpen);
+    setPaused(isOpen);
+  };
   return (
     <Page
-      title={name}
-      lead={[t(`monitor.type.${type}`), address === name ? "" : address].filter(Boolean).join(" · ")}
-      actions={
-        <>
-          <Button
-            variant="default"
-            loading={check.isPending}
-            leftSection={<IconRefresh size={16} aria-hidden />}
-            onClick={() => check.mutate()}
-          >
-            {t("monitors.check")}
-          </Button>
-          <MonitorActions monitors={[monitor]} size="sm" />
-          {may ? (
-            <>
-              <Button
-                variant="default"
-                leftSection={<IconPencil size={16} aria-hidden />}
-                onClick={() => setEditing(true)}
-              >
-                {t("action.edit")}
-              </Button>
-              <RemoveMonitor monitor={monitor} setRemoving={setRemoving} />
-            </>
-          ) : null}
-        </>
-      }
+      title={title}
+      lead={[t(`monitor.type.${type}`), address === title ? "" : address].filter(Boolean).join(" · ")}
+      actions={<MonitorMenu monitor={monitor} edit={() => edit(true)} setRemoving={setPaused} />}
     >
       {children}
-      <Status monitor={monitor} check={check.data} />
-      {check.error ? <ProblemBox error={check.error} title={t("monitors.check_failed")} /> : null}
-      <div className={style.columns}>
-        <div className={style.stack}>
-          <MonitorAlerts monitor={monitor} />
-          {source.kind === "job" ? (
-            <Suspense fallback={<Loading rows={4} />}>
-              <JobRuns name={source.name} paused={removing} />
-            </Suspense>
-          ) : null}
-          <Availability monitor={monitor} />
-          <div className={style.late}>
-            <MonitorChecks monitor={monitor} paused={removing} />
-            <MonitorHistory monitor={monitor} />
-          </div>
-        </div>
-        <div className={style.stack}>
-          <MonitorDetails monitor={monitor} />
-          <div className={style.late}>
-            <MaintenanceList monitor={monitor} />
-            <DependencyList monitor={monitor} />
-          </div>
-        </div>
-      </div>
-      <Card title={t("monitors.graphs")}>
+      <MonitorStatus monitor={monitor} events={events.data} edit={() => edit(true)} />
+      <Suspense>{host ? <HostNotices name={host} paused={paused} /> : null}</Suspense>
+      <section aria-label={t("monitors.graphs")}>
         <Suspense fallback={<Loading rows={8} />}>
           <LazyGraphs
             labels={labels}
@@ -154,39 +108,25 @@ function MonitorPage({ monitor, removing, setRemoving, children }: MonitorPagePr
             }
           />
         </Suspense>
-      </Card>
-      {editing ? <EditMonitor source={source} close={() => setEditing(false)} /> : null}
-    </Page>
-  );
-}
-
-function Status({ monitor, check }: { monitor: Monitor; check: CheckResult | undefined }) {
-  const { t } = useTranslation();
-  const { state, reason, error, last_scrape } = monitor;
-  return (
-    <section className={style.status} data-state={state} aria-label={t("alerts.column.state")}>
-      <MonitorChip state={state} />
-      <div>
-        <p className={style.sentence}>{reasonOf(monitor)}</p>
-        {error && !reason.includes(error) ? <code className={style.error}>{error}</code> : null}
-        {monitor.held_back.map((kind) => (
-          <p key={kind} className={style.check}>
-            {t(`monitors.held_back.${kind}`)}
-          </p>
-        ))}
-        <p role="status" className={style.check}>
-          {check
-            ? t(`monitors.result.${check.fresh ? (check.up ? "up" : "down") : "last"}`, {
-                reason: check.reason,
-              })
-            : null}
-        </p>
+      </section>
+      <div className={style.columns}>
+        <div className={style.stack}>
+          <MonitorEvents monitor={monitor} query={events} />
+          <MonitorChecks monitor={monitor} paused={paused} />
+          {source.kind === "job" ? (
+            <Suspense fallback={<Loading rows={4} />}>
+              <JobRuns name={source.name} paused={paused} />
+            </Suspense>
+          ) : null}
+        </div>
+        <div className={style.stack}>
+          <MonitorDetails monitor={monitor} paused={paused} />
+          <MaintenanceList monitor={monitor} />
+          <DependencyList monitor={monitor} />
+          <Suspense>{host ? <HostCards name={host} paused={paused} /> : null}</Suspense>
+        </div>
       </div>
-      {last_scrape ? (
-        <span className={style.quiet}>
-          {t("monitors.last_check")} <Ago at={last_scrape} focusable />
-        </span>
-      ) : null}
-    </section>
+      {editing ? <EditMonitor monitor={monitor} close={() => edit(false)} /> : null}
+    </Page>
   );
 }

@@ -82,7 +82,7 @@ interface CellsProps {
 
 function Cells({ monitor, selection, isNarrow }: CellsProps) {
   const { t, i18n } = useTranslation();
-  const { id, name, state, type, availability, usage } = monitor;
+  const { id, title: name, state, type, availability, usage, n_behind } = monitor;
   const reason = reasonOf(monitor);
   const Icon = typeIcons[type];
   return (
@@ -118,6 +118,11 @@ function Cells({ monitor, selection, isNarrow }: CellsProps) {
             {reason}
           </span>
         )}
+        {n_behind > 0 ? (
+          <Link to="/monitors" search={{ behind: id }} className={style.behind}>
+            {t("monitor.n_behind", { count: n_behind })}
+          </Link>
+        ) : null}
       </td>
       <td data-wide data-quiet data-nowrap>
         <ProjectTitle name={monitor.project} />

@@ -27,12 +27,13 @@ const SIZE = 100;
 export function Monitors() {
   const { t } = useTranslation();
   const scope = useScope();
-  const { q, state, type } = route.useSearch();
+  const { q, state, type, behind } = route.useSearch();
   const navigate = route.useNavigate();
-  const page = (offset: number) => monitors(scope, { q, state, type, limit: SIZE, offset });
+  const page = (offset: number) =>
+    monitors(scope, { q, state, type, behind, fold: true, limit: SIZE, offset });
   const query = useQuery(page(0));
-  const selection = useMonitorSelection(scope, { q, state, type });
-  const filter = (change: { q?: string; state?: string; type?: string }) =>
+  const selection = useMonitorSelection(scope, { q, state, type, behind });
+  const filter = (change: { q?: string; state?: string; type?: string; behind?: string }) =>
     void navigate({ to: ".", search: (before) => ({ ...before, ...change }), replace: true });
   /** Values that no monitor has are left out, unless they are the filter. */
   const facet = <Value extends string>(
@@ -47,7 +48,7 @@ export function Monitors() {
   return (
     <Page
       title={t("nav.monitors")}
-      lead={<Lead page={query.data} />}
+      lead={<Lead page={query.data} states={behind ? undefined : list(state)} />}
       actions={
         <>
           <SetupMenu />
@@ -78,6 +79,19 @@ export function Monitors() {
             text: t(`monitor.type.${each.value}`),
           }))}
         />
+        {behind ? (
+          <Facets
+            label={t("monitors.filter_behind")}
+            chosen={[behind]}
+            choose={() => filter({ behind: "" })}
+            values={[
+              {
+                value: behind,
+                text: t("monitors.behind_parent", { parent: query.data?.items[0]?.behind?.title ?? "…" }),
+              },
+            ]}
+          />
+        ) : null}
       </FilterBar>
       <Stale query={query} title={t("monitor.failed")} />
       <Card flush>
@@ -93,14 +107,14 @@ export function Monitors() {
             busy={query.isPlaceholderData}
             selection={selection}
           />
-        ) : (q ?? state ?? type) === undefined ? (
+        ) : (q ?? state ?? type ?? behind) === undefined ? (
           <Empty icon={IconActivityHeartbeat} title={t("monitors.none")} text={t("monitors.none_text")} />
         ) : (
           <Empty
             icon={IconFilterOff}
             title={t("monitors.no_match")}
             action={
-              <Button variant="default" onClick={() => filter({ q: "", state: "", type: "" })}>
+              <Button variant="default" onClick={() => filter({ q: "", state: "", type: "", behind: "" })}>
                 {t("action.clear_filters")}
               </Button>
             }
@@ -113,12 +127,15 @@ export function Monitors() {
   );
 }
 
-function Lead({ page }: { page: MonitorPage | undefined }) {
+/** With the `states` of the filter, it also counts the monitors that are folded behind a parent. */
+function Lead({ page, states }: { page: MonitorPage | undefined; states: string[] | undefined }) {
   const { t } = useTranslation();
   if (page === undefined) return t("monitors.lead");
-  return page.as_of || page.total === 0
-    ? t("monitors.count", { count: page.total })
-    : t("monitors.no_prometheus");
+  const counts = Object.entries(page.facets?.state ?? {}).filter(
+    ([state]) => !states?.length || states.includes(state),
+  );
+  const count = states ? counts.reduce((sum, [, n]) => sum + n, 0) : page.total;
+  return page.as_of || page.total === 0 ? t("monitors.count", { count }) : t("monitors.no_prometheus");
 }
 
 /** Leads to the objects that monitors are made of. */

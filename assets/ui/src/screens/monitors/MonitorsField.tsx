@@ -9,15 +9,15 @@ import type { Schemas } from "../../api/types";
 import { Stale } from "../../parts/Stale";
 
 /** `id` is what the spec says, which may also be a name or an address. */
-export type NamedMonitor = Schemas["NamedMonitor"];
+export type NamedMonitor = Pick<Schemas["NamedMonitor"], "id" | "title">;
 
 /** One device can have several monitors of the same name. */
-export const labelOf = ({ name, pack }: Pick<MonitorChoice, "name" | "pack">) =>
-  pack ? `${name} (${pack})` : name;
+export const labelOf = ({ title, pack }: Pick<MonitorChoice, "title" | "pack">) =>
+  pack ? `${title} (${pack})` : title;
 
 /** The entries of a spec with their names. What is no id stays as it was written. */
 export const named = (entries: readonly string[], known: readonly NamedMonitor[]): NamedMonitor[] =>
-  entries.map((id) => known.find((monitor) => monitor.id === id) ?? { id, name: id });
+  entries.map((id) => known.find((monitor) => monitor.id === id) ?? { id, title: id });
 
 interface MonitorsFieldProps {
   /** Only its monitors are offered. */
@@ -33,12 +33,12 @@ export function MonitorsField({ project, value, change }: MonitorsFieldProps) {
   const query = useQuery(monitorChoices(q, project ?? undefined));
   const ids = value.map(({ id }) => id);
   const found = (query.data?.items ?? []).filter(({ id }) => !ids.includes(id));
-  const choices = [...value, ...found.map((choice) => ({ id: choice.id, name: labelOf(choice) }))];
+  const choices = [...value, ...found.map((choice) => ({ id: choice.id, title: labelOf(choice) }))];
   return (
     <>
       <MultiSelect
         label={t("nav.monitors")}
-        data={choices.map(({ id, name }) => ({ value: id, label: name }))}
+        data={choices.map(({ id, title }) => ({ value: id, label: title }))}
         value={ids}
         onChange={(next) => change(named(next, choices))}
         error={ids.length === 0 ? t("form.invalid.required") : undefined}

@@ -1,8 +1,7 @@
 /** Removes a monitor by changing or deleting what declares it. */
-import { Button } from "@mantine/core";
-import { IconTrash } from "@tabler/icons-react";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
+import { useEffect } from "react";
 import { useTranslation } from "react-i18next";
 import { apply, type Declared, type Removed } from "../../api/changes";
 import type { Monitor } from "../../api/monitors";
@@ -15,13 +14,14 @@ import { ProblemBox } from "../../parts/Problem";
 interface RemoveMonitorProps {
   monitor: Monitor;
   setRemoving: (removing: boolean) => void;
+  onClose: () => void;
 }
 
-export function RemoveMonitor({ monitor, setRemoving }: RemoveMonitorProps) {
+export function RemoveMonitor({ monitor, setRemoving, onClose }: RemoveMonitorProps) {
   const { t } = useTranslation();
   const queries = useQueryClient();
   const navigate = useNavigate();
-  const { name, address, source, pack, service } = monitor;
+  const { title: name, address, source, pack, service } = monitor;
   const prepare = useMutation({
     mutationFn: async (): Promise<Declared | Removed> => {
       if (source.kind !== "target") return { ...source, delete: true };
@@ -34,10 +34,11 @@ export function RemoveMonitor({ monitor, setRemoving }: RemoveMonitorProps) {
     },
     onSuccess: () => setRemoving(true),
   });
+  useEffect(() => prepare.mutate(), [prepare.mutate]);
   const document = prepare.data;
   const title = t("monitors.remove_title", { name });
   const close = () => {
-    prepare.reset();
+    onClose();
     setRemoving(false);
   };
   // A pack also removes the rules and the dashboard that only this service needed.
@@ -50,14 +51,6 @@ export function RemoveMonitor({ monitor, setRemoving }: RemoveMonitorProps) {
       : { write: (why: string) => apply(document ? [document] : [], why) };
   return (
     <>
-      <Button
-        variant="default"
-        loading={prepare.isPending}
-        leftSection={<IconTrash size={16} aria-hidden />}
-        onClick={() => prepare.mutate()}
-      >
-        {t("monitors.remove")}
-      </Button>
       {prepare.error ? (
         <Dialog opened title={title} close={close}>
           <ProblemBox error={prepare.error} title={t("review.failed")} />

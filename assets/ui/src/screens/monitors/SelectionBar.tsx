@@ -15,7 +15,7 @@ export function SelectionBar({ selection }: { selection: MonitorSelection }) {
   return (
     <section className={style.selection} aria-label={t("monitors.selection")}>
       <span role="status">{t("monitors.selected", { count: monitors.length })}</span>
-      <MonitorActions monitors={monitors} size="xs" withThreshold />
+      <MonitorActions monitors={monitors} size="xs" />
       <Button size="xs" variant="default" leftSection={<IconX size={15} aria-hidden />} onClick={clear}>
         {t("alerts.unselect")}
       </Button>

@@ -5,10 +5,11 @@ import { useTranslation } from "react-i18next";
 import type { Receipt } from "../../api/types";
 import { Ago } from "../../parts/Ago";
 import { Chip } from "../../parts/Chip";
-import { answerOf, answerWords, isWaiting, latencyOf, receiverWords } from "../../parts/receipt";
+import { answerOf, answerWords, isWaiting, latencyOf } from "../../parts/receipt";
 import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
 import { wayKey } from "../../parts/useReach";
+import { useReceiverNames } from "../../parts/useReceiverNames";
 import style from "./Notifications.module.css";
 import { Waits } from "./Person";
 import { looks } from "./state";
@@ -50,7 +51,7 @@ function Row({ receipt }: { receipt: Receipt }) {
   const [tone, icon] = looks[receipt.state];
   const latency = latencyOf(receipt);
   const way = receipt.type === "" ? "" : t(wayKey(receipt.type));
-  const receiver = receiverWords(t, receipt.receiver) || t("form.none");
+  const receiver = useReceiverNames()([receipt.receiver]) || t("form.none");
   return (
     <tr>
       <td>

@@ -1,44 +1,96 @@
 /** The form of a pack; before anything is declared it shows what that would be. */
 import { Alert, Checkbox, PasswordInput, Select, Stack, TagsInput, Textarea, TextInput } from "@mantine/core";
-import { type FormEvent, useState } from "react";
+import { useQuery } from "@tanstack/react-query";
+import { type FormEvent, Fragment, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { foreseeService, monitor, type Pack, type PackField } from "../../api/packs";
+import { objects } from "../../api/objects";
+import {
+  editService,
+  foreseeEdit,
+  foreseeService,
+  monitor,
+  type Pack,
+  type PackField,
+  type ServiceForm,
+} from "../../api/packs";
 import { known } from "../../app/i18n";
+import { useMayEverywhere } from "../../app/session";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Fold } from "../../parts/Fold";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { ObjectSelect, ObjectsSelect } from "../../parts/form/inputs";
 import { type Fields, useFields } from "../../parts/form/useFields";
-import { type Draft, draftOf, faultsOf, filledOf, type Given, listOf, textOf } from "./draft";
+import {
+  changeOf,
+  type Draft,
+  draftOf,
+  faultsOf,
+  filledOf,
+  type Given,
+  listOf,
+  storedDraftOf,
+  textOf,
+} from "./draft";
+import { WebsiteTrial } from "./WebsiteTrial";
 
 interface PackFormProps {
   pack: Pack;
-  given: Given;
+  given?: Given;
+  /** The service to edit. */
+  stored?: ServiceForm & { service: string };
   close: () => void;
 }
 
-export function PackForm({ pack, given, close }: PackFormProps) {
+export function PackForm({ pack, given, stored, close }: PackFormProps) {
   const { t, i18n } = useTranslation();
   const language = known(i18n.language);
-  const fields = useFields<Draft>(draftOf(pack, given), (draft) => faultsOf(pack, draft));
+  const [start] = useState(() => (stored ? storedDraftOf(pack, stored) : draftOf(pack, given)));
+  const hasDefaultProject = useMayEverywhere("operator") && !stored;
+  const hasProjects = Boolean(useQuery(objects("project")).data?.total);
+  const sealed = stored?.sealed ?? [];
+  const defaulted = pack.fields
+    .filter(({ type }) => type === "project" && hasDefaultProject)
+    .map(({ name }) => name);
+  const fields = useFields<Draft>(start, (draft) =>
+    faultsOf(pack, draft, stored ? ["name", ...sealed] : defaulted),
+  );
   const { draft, set, field, settle } = fields;
-  const [asked, setAsked] = useState(false);
+  const [removed, setRemoved] = useState<readonly string[]>([]);
+  const [saving, setSaving] = useState(false);
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (settle()) setAsked(true);
+    if (settle()) setSaving(true);
   };
-  const filled = () => filledOf(pack, draft);
-  const inputs = (advanced: boolean) =>
-    pack.fields
-      .filter((of) => Boolean(of.advanced) === advanced)
-      .map((of) => <Input key={of.name} of={of} fields={fields} />);
+  const inputs = (shown: PackField[]) =>
+    shown.map((of) => (
+      <Fragment key={of.name}>
+        {defaulted.includes(of.name) && !hasProjects ? null : (
+          <Input
+            of={of}
+            fields={fields}
+            isSealed={sealed.includes(of.name)}
+            hasDefault={defaulted.includes(of.name)}
+          />
+        )}
+        {sealed.includes(of.name) && of.type === "secret" && of.optional ? (
+          <Checkbox
+            label={t("packs.remove_secret", { field: of.title })}
+            checked={removed.includes(of.name)}
+            onChange={({ currentTarget: { checked } }) =>
+              setRemoved(checked ? [...removed, of.name] : removed.filter((it) => it !== of.name))
+            }
+          />
+        ) : null}
+      </Fragment>
+    ));
   const name = (
     <TextInput
       {...field("name", pack.needs_name ? undefined : t("packs.name_help"))}
-      label={t("packs.name")}
-      withAsterisk={Boolean(pack.needs_name)}
+      label={t("form.name")}
+      withAsterisk={Boolean(pack.needs_name) && !stored}
+      placeholder={pack.needs_name ? stored?.service : undefined}
       value={textOf(draft, "name")}
-      onChange={({ currentTarget: { value } }) => set({ name: value.trim() })}
+      onChange={({ currentTarget: { value } }) => set({ name: value })}
     />
   );
   if (pack.single && pack.services.length > 0) {
@@ -48,6 +100,13 @@ export function PackForm({ pack, given, close }: PackFormProps) {
       </Alert>
     );
   }
+  const advanced = pack.fields.filter((it) => it.advanced);
+  const [lead, ...rest] = pack.fields.filter((it) => !it.advanced);
+  const title =
+    textOf(draft, "name").trim() ||
+    (lead?.type === "list" ? listOf(draft, lead.name).join(", ") : "") ||
+    pack.title;
+  const body = stored ? changeOf(pack, start, draft, removed) : filledOf(pack, draft);
   return (
     <form onSubmit={submit} noValidate>
       <Stack gap="md">
@@ -57,24 +116,42 @@ export function PackForm({ pack, given, close }: PackFormProps) {
           </Alert>
         ) : null}
         {pack.needs_name ? name : null}
-        {inputs(false)}
+        {inputs(lead ? [lead] : [])}
         {pack.single || pack.needs_name ? null : name}
-        {pack.fields.some(({ advanced }) => advanced) ? (
-          <Fold title={t("packs.advanced")}>
-            <Stack gap="md">{inputs(true)}</Stack>
+        {inputs(rest)}
+        {advanced.length > 0 ? (
+          <Fold
+            title={t("form.more")}
+            open={
+              stored !== undefined &&
+              advanced.some(
+                (it) => ![it.default, "false"].includes(textOf(start, it.name)) || sealed.includes(it.name),
+              )
+            }
+          >
+            <Stack gap="md">{inputs(advanced)}</Stack>
           </Fold>
         ) : null}
+        {pack.name === "http" && sealed.length === 0 ? <WebsiteTrial draft={draft} set={set} /> : null}
         <FormButtons cancel={close} />
       </Stack>
-      {asked ? (
+      {saving ? (
         <ApplyDialog
-          title={t("packs.monitor_title", { pack: pack.title })}
-          // Only names what is asked about: the plan comes from the server.
+          title={t(stored ? "form.save_title" : "packs.monitor_title", { object: title })}
+          // Only a key for the plan, which comes from the server.
           documents={[{ kind: "pack", name: pack.name, delete: true }]}
-          foresee={() => foreseeService(pack.name, filled(), language)}
-          write={(why) => monitor(pack.name, filled(), language, why)}
-          said={t("packs.monitored", { pack: pack.title })}
-          close={() => setAsked(false)}
+          foresee={() =>
+            stored
+              ? foreseeEdit(pack.name, stored.service, body, language)
+              : foreseeService(pack.name, body, language)
+          }
+          write={(why) =>
+            stored
+              ? editService(pack.name, stored.service, body, language, why)
+              : monitor(pack.name, body, language, why)
+          }
+          said={t(stored ? "form.saved" : "packs.monitored", { object: title })}
+          close={() => setSaving(false)}
           done={close}
         />
       ) : null}
@@ -82,10 +159,19 @@ export function PackForm({ pack, given, close }: PackFormProps) {
   );
 }
 
-function Input({ of, fields: { draft, set, field } }: { of: PackField; fields: Fields<Draft> }) {
+interface InputProps {
+  of: PackField;
+  fields: Fields<Draft>;
+  /** Its value is in a secret. */
+  isSealed: boolean;
+  hasDefault: boolean;
+}
+
+function Input({ of, fields: { draft, set, field }, isSealed, hasDefault }: InputProps) {
   const { t } = useTranslation();
-  const { name, title: label, type, choices, optional } = of;
-  const common = field(name, of.help);
+  const { name, title: label, type, choices } = of;
+  const optional = of.optional || isSealed || hasDefault;
+  const common = field(name, isSealed ? t("packs.sealed") : of.help);
   const change = (value: string | string[]) => set({ [name]: value });
   const text = textOf(draft, name);
   switch (type) {
@@ -109,6 +195,7 @@ function Input({ of, fields: { draft, set, field } }: { of: PackField; fields: F
           change={change}
           field={common}
           optional={optional}
+          {...(hasDefault && !of.optional ? { placeholder: t("packs.default_project") } : {})}
         />
       );
     case "list":

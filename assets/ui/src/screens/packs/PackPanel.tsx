@@ -89,8 +89,8 @@ function Content({ pack, given, formOnly = false, close }: Omit<PackPanelProps, 
       {pack.name === "windows" ? <WindowsLine /> : null}
       {may ? (
         <>
-          <h3 className={panel.section}>{t("packs.new")}</h3>
-          <div ref={form}>
+          {formOnly ? null : <h3 className={panel.section}>{t("packs.new")}</h3>}
+          <div ref={form} className={style.form}>
             <PackForm pack={pack} given={given} close={close} />
           </div>
         </>
@@ -105,10 +105,10 @@ function Services({ pack, may }: { pack: Pack; may: boolean }) {
   return (
     <>
       <ul className={style.services}>
-        {pack.services.map(({ name, objects }) => (
+        {pack.services.map(({ name, title, objects }) => (
           <li key={name}>
             <div>
-              {name}
+              {title || name}
               <div className={style.quiet}>{objects.join(", ")}</div>
             </div>
             {may ? (

@@ -45,7 +45,7 @@ export function Packs() {
                     ? "–"
                     : services
                         .slice(0, NAMED)
-                        .map((service) => service.name)
+                        .map((service) => service.title || service.name)
                         .join(", ")}
                   {services.length > NAMED ? (
                     <div className={style.quiet}>{t("packs.more", { count: services.length - NAMED })}</div>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Pack, PackField } from "../../api/packs";
-import { draftOf, faultsOf, filledOf, kindOf } from "./draft";
+import { changeOf, draftOf, faultsOf, filledOf, kindOf, storedDraftOf } from "./draft";
 
 const field = (name: string, type: PackField["type"], more: Partial<PackField> = {}): PackField => ({
   name,
@@ -16,6 +16,7 @@ const field = (name: string, type: PackField["type"], more: Partial<PackField> =
 const redis: Pack = {
   name: "redis",
   title: "Redis",
+  type: "database",
   about: "",
   fields: [
     field("hosts", "hosts"),
@@ -42,9 +43,9 @@ describe("the form of a pack", () => {
     expect(Object.values(faultsOf(redis, draft)).filter(Boolean)).toEqual([]);
   });
 
-  it("says what is missing and what is no name", () => {
+  it("says what is missing, and takes any name", () => {
     const faults = faultsOf(redis, { ...draftOf(redis), address: " ", name: "Main Cache" });
-    expect(faults).toEqual({ hosts: "required", address: "required", name: "name" });
+    expect(faults).toEqual({ hosts: "required", address: "required" });
   });
 
   it("sends passwords apart and as they are", () => {
@@ -54,8 +55,19 @@ describe("the form of a pack", () => {
       secrets: { password: " x " },
     });
     expect(filledOf(redis, { ...draft, password: "", name: "cache" })).toMatchObject({
-      name: "cache",
+      title: "cache",
       secrets: {},
+    });
+  });
+
+  it("sends only what was changed in an existing service", () => {
+    const values = { hosts: ["db-1"], address: "redis://127.0.0.1:6379" };
+    const start = storedDraftOf(redis, { title: "Cache", values, sealed: ["password"] });
+    expect(changeOf(redis, start, start, [])).toEqual({ values: {}, secrets: {} });
+    expect(changeOf(redis, start, { ...start, name: "", hosts: ["db-2"] }, ["password"])).toEqual({
+      title: "",
+      values: { hosts: ["db-2"] },
+      secrets: { password: "" },
     });
   });
 

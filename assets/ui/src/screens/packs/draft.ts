@@ -1,6 +1,6 @@
 /** What is typed into the form of a pack, by field, and what of it is sent. */
-import type { Filled, Pack, PackField } from "../../api/packs";
-import { type Fault, first, isName } from "../../parts/form/rules";
+import type { Filled, Pack, PackField, ServiceForm } from "../../api/packs";
+import { type Fault, first } from "../../parts/form/rules";
 import type { Faults } from "../../parts/form/useFields";
 
 /** `name` is what it is to be called; no field has that name. */
@@ -35,34 +35,56 @@ export function draftOf(pack: Pack, { host, fill = [] }: Given = {}): Draft {
   return { ...Object.fromEntries(pack.fields.map((field) => [field.name, start(field)])), name: "" };
 }
 
+/** The form of an existing service. Sealed fields are empty. */
+export function storedDraftOf(pack: Pack, { title, values }: ServiceForm): Draft {
+  const start = (field: PackField) =>
+    isList(field) ? listOf(values, field.name) : textOf(values, field.name);
+  return { ...Object.fromEntries(pack.fields.map((field) => [field.name, start(field)])), name: title };
+}
+
 const isEmpty = (draft: Draft, field: PackField) =>
   // Spaces may be a part of a password.
   field.type === "secret" ? textOf(draft, field.name) === "" : textOf(draft, field.name).trim() === "";
 
-export function faultsOf(pack: Pack, draft: Draft): Faults<Draft> {
-  const name = textOf(draft, "name");
+/** The server has a value for the fields in `optional`. */
+export function faultsOf(pack: Pack, draft: Draft, optional: readonly string[] = []): Faults<Draft> {
+  const hasName = textOf(draft, "name").trim() !== "" || optional.includes("name");
   const faults: Record<string, Fault | undefined> = {
-    name: first([name !== "" || !pack.needs_name, "required"], [name === "" || isName(name), "name"]),
+    name: first([hasName || !pack.needs_name, "required"]),
   };
   for (const field of pack.fields) {
-    faults[field.name] = first([field.optional || !isEmpty(draft, field), "required"]);
+    faults[field.name] = first([
+      field.optional || optional.includes(field.name) || !isEmpty(draft, field),
+      "required",
+    ]);
   }
   return faults;
 }
 
 export function filledOf(pack: Pack, draft: Draft): Filled {
   const filled: Filled = { values: {}, secrets: {} };
-  const name = textOf(draft, "name");
-  if (name !== "") filled.name = name;
+  const title = textOf(draft, "name").trim();
+  if (title !== "") filled.title = title;
   for (const field of pack.fields) {
     if (field.type === "secret") {
       if (!isEmpty(draft, field)) filled.secrets[field.name] = textOf(draft, field.name);
     } else {
-      // What is empty is said, too: the server would fill in the default.
+      // Empty fields are sent, too: the server would fill in the default.
       filled.values[field.name] = isList(field) ? listOf(draft, field.name) : textOf(draft, field.name);
     }
   }
   return filled;
+}
+
+/** Only what differs from `start`, so that it overwrites nobody else's change. `removed` are stored secrets. */
+export function changeOf(pack: Pack, start: Draft, draft: Draft, removed: readonly string[]): Filled {
+  const { values, secrets } = filledOf(pack, draft);
+  const isChanged = (field: string) => textOf(draft, field) !== textOf(start, field);
+  return {
+    ...(isChanged("name") ? { title: textOf(draft, "name").trim() } : {}),
+    values: Object.fromEntries(Object.entries(values).filter(([field]) => isChanged(field))),
+    secrets: { ...Object.fromEntries(removed.map((field) => [field, ""])), ...secrets },
+  };
 }
 
 /** The kind of the objects that somebody must be allowed to declare for it. */

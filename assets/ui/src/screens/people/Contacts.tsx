@@ -19,7 +19,7 @@ export function Contacts() {
       empty={{ title: t("people.contact.none"), text: t("people.contact.none_text") }}
       head={
         <tr>
-          <th>{t("form.title")}</th>
+          <th>{t("form.name")}</th>
           <th>{t("people.contact.mail")}</th>
           <th data-wide>{t("people.contact.phone")}</th>
           <th>{t("people.tab.teams")}</th>

@@ -28,7 +28,7 @@ export function Receivers() {
       empty={{ title: t("people.receiver.none"), text: t("people.receiver.none_text") }}
       head={
         <tr>
-          <th>{t("form.title")}</th>
+          <th>{t("form.name")}</th>
           <th>{t("people.receiver.channels")}</th>
           <th>{t("sent.last")}</th>
           <th>{t("sent.test")}</th>

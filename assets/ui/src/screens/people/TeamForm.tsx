@@ -21,7 +21,7 @@ const faultsOf = ({ name }: Draft): Faults<Draft> => ({
 
 interface TeamFormProps {
   existing: Objects["team"] | undefined;
-  close: () => void;
+  close: (name?: string) => void;
 }
 
 export function TeamForm({ existing, close }: TeamFormProps) {

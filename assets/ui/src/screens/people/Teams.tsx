@@ -25,7 +25,7 @@ export function Teams() {
       empty={{ title: t("people.team.none"), text: t("people.team.none_text") }}
       head={
         <tr>
-          <th>{t("form.title")}</th>
+          <th>{t("form.name")}</th>
           <th>{t("people.team.members")}</th>
           <th>{t("people.team.receiver")}</th>
           <th data-wide>{t("people.team.projects")}</th>

@@ -9,6 +9,7 @@ import { useMayChange } from "../../app/session";
 import { Card } from "../../parts/Card";
 import { ButtonLink } from "../../parts/links";
 import style from "./Projects.module.css";
+import { monitorCount } from "./words";
 
 export function Checklist({ project }: { project: ProjectHealth }) {
   const { t } = useTranslation();
@@ -20,7 +21,7 @@ export function Checklist({ project }: { project: ProjectHealth }) {
     useMayChange("target"),
     useMayChange("policy"),
   ];
-  const n = { targets: targets.up + targets.down + targets.unknown, rules: rules.total };
+  const n = { targets: monitorCount(targets), rules: rules.total };
   const somebody = told.data?.told.some(({ receiver }) => receiver) ?? undefined;
   // Not known yet, or all is there.
   if (somebody === undefined || (n.targets > 0 && n.rules > 0 && somebody)) return null;

@@ -95,17 +95,13 @@ function State({ project }: { project: ProjectHealth }) {
 /** Shown only where there is data: of a project without targets there is none. */
 function Share({ project }: { project: ProjectHealth }) {
   const { t, i18n } = useTranslation();
-  const { data } = useQuery(dayAvailability(project.project));
+  const { points: data, availability } = useQuery(dayAvailability(project.project)).data ?? {};
   const last = data?.at(-1);
   if (data === undefined || last === undefined || data.length < 2) return null;
-  const least = Math.min(...data.map(({ value }) => value));
-  const words = {
-    now: percent(last.value, i18n.language),
-    least: percent(least, i18n.language),
-  };
+  const words = { share: availability == null ? "–" : percent(availability, i18n.language) };
   const at = (seconds: number) => clock(new Date(seconds * 1000).toISOString(), i18n.language);
   return (
-    <Card title={t("projects.share.title")} note={t("projects.share.note", words)}>
+    <Card title={t("projects.share.title")} note={words.share}>
       <ShareLine points={data} step={STEP_S} label={t("projects.share.label", words)} />
       <div className={style.axis} aria-hidden>
         <span>{at(data[0]?.at ?? last.at)}</span>

@@ -13,6 +13,7 @@ import { Stale } from "../../parts/Stale";
 import { Tabs, tab as tabClass } from "../../parts/Tabs";
 import { Health } from "./Health";
 import { Missing } from "./Missing";
+import { ProjectButton } from "./ProjectActions";
 import { Sentence } from "./Sentence";
 import { type ProjectTab, projectTabs } from "./tabs";
 import { nameOf } from "./words";
@@ -35,7 +36,11 @@ export function ProjectOne() {
   if (query.data && project === undefined) return <Missing id={id} />;
   const View = tab ? views[tab] : undefined;
   return (
-    <Page title={project?.title || id} lead={project ? <Belonging project={project} /> : null}>
+    <Page
+      title={project?.title || id}
+      lead={project ? <Belonging project={project} /> : null}
+      actions={project ? <ProjectButton name={id} /> : null}
+    >
       <Stale query={query} title={t("projects.one_failed")} />
       {project === undefined ? (
         query.error ? null : (

@@ -21,6 +21,7 @@ import { Stale } from "../../parts/Stale";
 import cells from "../../parts/Table.module.css";
 import { Delivered, Firing, ProjectName, Trend, UpCount } from "./cells";
 import { Freshness } from "./Freshness";
+import { DepartmentsMenu, ProjectButton, ProjectsCsvButton } from "./ProjectActions";
 import { StateChip } from "./StateChip";
 import { type ProjectSort, projectSorts, projectStates } from "./tabs";
 import { nameOf } from "./words";
@@ -40,7 +41,17 @@ export function Projects() {
   const states = query.data?.facets?.state ?? {};
   const filtered = q !== undefined || state !== undefined || isScoped(scope);
   return (
-    <Page title={t("projects.title")} lead={<Freshness data={query.data} />}>
+    <Page
+      title={t("projects.title")}
+      lead={<Freshness data={query.data} />}
+      actions={
+        <>
+          {query.data?.total ? <ProjectsCsvButton /> : null}
+          <DepartmentsMenu />
+          <ProjectButton />
+        </>
+      }
+    >
       <Group gap="sm">
         <SearchBox label={t("projects.search")} value={q ?? ""} search={(text) => filter({ q: text })} />
         <Facets<ProjectState>

@@ -7,28 +7,25 @@ import { Ago } from "../../parts/Ago";
 import { Bars } from "../../parts/Spark";
 import cells from "../../parts/Table.module.css";
 import style from "./Projects.module.css";
-import { deliveredShare, percent } from "./words";
+import { deliveredShare, monitorCount, percent, upCount } from "./words";
 
 type Both = ProjectHealth | DepartmentHealth;
 
 export function ProjectName({ project }: { project: ProjectHealth }) {
   return (
-    <>
-      <Link to="/projects/$id" params={{ id: project.project }} search={true} className={cells.link}>
-        {project.title || project.project}
-      </Link>
-      {project.title ? <span className={cells.sub}>{project.project}</span> : null}
-    </>
+    <Link to="/projects/$id" params={{ id: project.project }} search={true} className={cells.link}>
+      {project.title || project.project}
+    </Link>
   );
 }
 
 export function UpCount({ of: { targets } }: { of: Both }) {
   const { t } = useTranslation();
-  const total = targets.up + targets.down + targets.unknown;
+  const total = monitorCount(targets);
   if (total === 0) return <span className={style.quiet}>{t("projects.none")}</span>;
   return (
     <span data-bad={targets.down > 0 || undefined} className={style.count}>
-      {t("projects.up_of", { up: targets.up, total })}
+      {t("projects.up_of", { up: upCount(targets), total })}
     </span>
   );
 }

@@ -45,7 +45,7 @@ describe("the sentence about a project", () => {
 describe("the share of notifications that were delivered", () => {
   it("is unknown where none ended and never rounds up to all", () => {
     expect(deliveredShare({ delivered: 0, failed: 0 })).toBeUndefined();
-    expect(percent(deliveredShare({ delivered: 9999, failed: 1 }) ?? 0, "en")).toBe("99.9%");
+    expect(percent(deliveredShare({ delivered: 9999, failed: 1 }) ?? 0, "en")).toBe("99.99%");
     expect(percent(deliveredShare({ delivered: 2, failed: 1 }) ?? 0, "en")).toBe("66%");
     expect(percent(deliveredShare({ delivered: 5, failed: 0 }) ?? 0, "en")).toBe("100%");
     expect(percent(0, "en")).toBe("0%");

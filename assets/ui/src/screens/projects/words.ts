@@ -4,9 +4,15 @@ import type { ProjectHealth } from "../../api/types";
 
 type Told = Pick<ProjectHealth, "why" | "targets" | "alerts" | "critical_since">;
 
+export const monitorCount = ({ up, down, unknown, maintenance = 0 }: Told["targets"]) =>
+  up + down + unknown + maintenance;
+
+/** As in the list of monitors: the API counts the degraded ones among those that are up. */
+export const upCount = ({ up, degraded = 0 }: Told["targets"]) => up - degraded;
+
 /** Why it is as it is, one phrase a reason, the worst first; none when all is well. */
 function reasons(t: TFunction, language: string, project: Told): string[] {
-  const total = project.targets.up + project.targets.down + project.targets.unknown;
+  const total = monitorCount(project.targets);
   return project.why.map(({ what, count }) => {
     if (what === "critical_firing" && project.critical_since) {
       const since = clock(project.critical_since, language);
@@ -27,8 +33,13 @@ export function sentence(t: TFunction, language: string, project: Told): string 
 
 /** All is well; an alert that is only for information is not kept back. */
 function wellWords(t: TFunction, { targets, alerts }: Pick<Told, "targets" | "alerts">): string {
-  const well = targets.up === 0 ? t("projects.well_rules") : t("projects.well", { count: targets.up });
-  return alerts.info === 0 ? well : `${well} ${t("projects.informed", { count: alerts.info })}`;
+  const [up, maintenance] = [upCount(targets), targets.maintenance ?? 0];
+  const parts = [
+    up > 0 ? t("projects.well", { count: up }) : maintenance > 0 ? "" : t("projects.well_rules"),
+    maintenance > 0 ? t("projects.in_maintenance", { count: maintenance }) : "",
+    alerts.info > 0 ? t("projects.informed", { count: alerts.info }) : "",
+  ];
+  return parts.filter(Boolean).join(" ");
 }
 
 const DAY_MS = 86_400_000;
@@ -55,11 +66,10 @@ export function deliveredShare({
 
 /** A share as people read it: `100 %` only when it is all of them. */
 export function percent(share: number, language: string): string {
-  const floored = share < 1 ? Math.floor(share * 1000) / 1000 : 1;
-  const digits = floored < 1 && floored > 0.99 ? 1 : 0;
-  return new Intl.NumberFormat(language, { style: "percent", maximumFractionDigits: digits }).format(
-    digits === 0 && floored < 1 ? Math.floor(floored * 100) / 100 : floored,
-  );
+  const digits = share >= 0.99 ? 2 : share >= 0.9 ? 1 : 0;
+  const scale = 10 ** (digits + 2);
+  const format = new Intl.NumberFormat(language, { style: "percent", maximumFractionDigits: digits });
+  return format.format(Math.floor(share * scale + 1e-6) / scale);
 }
 
 /** Title or name of a department, a contact, a team. */

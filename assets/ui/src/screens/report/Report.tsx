@@ -1,4 +1,4 @@
-/** Availability and the load of machines over any period, for print and as CSV. */
+/** Availability, outages and the load of machines over any period, for print and as CSV. */
 import { Button, Group, SegmentedControl, TextInput } from "@mantine/core";
 import { IconMail, IconPrinter } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -6,6 +6,7 @@ import { getRouteApi } from "@tanstack/react-router";
 import { lazy, Suspense, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { ALL_PROJECTS, overview, periodReport } from "../../api/overview";
+import { texts } from "../../app/i18n";
 import { useMayEverywhere } from "../../app/session";
 import { useScope } from "../../app/useScope";
 import { Card } from "../../parts/Card";
@@ -13,13 +14,18 @@ import { isDate, midnight, today } from "../../parts/days";
 import { Loading } from "../../parts/Loading";
 import { Page } from "../../parts/Page";
 import { ProblemBox } from "../../parts/Problem";
-import { AlertTrend } from "../home/AlertTrend";
 import style from "../home/Home.module.css";
+import { MonitorTable, OutageTable } from "./MonitorTables";
 import { instants, PRESETS, presetPeriod } from "./period";
 import { GROUPINGS, groupsOf } from "./rows";
 import { AvailabilityTable, MachineTable } from "./Tables";
 
 const Schedules = lazy(async () => ({ default: (await import("./Schedules")).Schedules }));
+
+const DailySummary = lazy(async () => {
+  const [module] = await Promise.all([import("../first/DailySummary"), texts("first")]);
+  return { default: module.DailySummary };
+});
 
 const route = getRouteApi("/report");
 
@@ -38,12 +44,13 @@ export function Report() {
   const scope = useScope();
   const isAdmin = useMayEverywhere("admin");
   const [isScheduling, setScheduling] = useState(false);
+  const [isDaily, setDaily] = useState(false);
   const report = useQuery(periodReport(scope, instants(period)));
   const projects = useQuery(overview(scope, { limit: ALL_PROJECTS }));
-  const { from, to } = instants(period);
-  const time = period.to < today() ? { from, to } : { from };
   const error = report.error ?? projects.error;
   const days = new Intl.DateTimeFormat(i18n.language, { dateStyle: "long", timeZone: "UTC" });
+  const titles = new Map(projects.data?.items.map(({ project, title }) => [project, title]));
+  const projectOf = (name: string) => titles.get(name) || name;
   const file = `watchkeep-${period.from}-${period.to}`;
   return (
     <Page
@@ -54,6 +61,11 @@ export function Report() {
       })}
       actions={
         <>
+          {isAdmin ? (
+            <Button variant="default" onClick={() => setDaily(true)}>
+              {t("projects.home.daily")}
+            </Button>
+          ) : null}
           {isAdmin ? (
             <Button
               variant="default"
@@ -73,6 +85,7 @@ export function Report() {
         </>
       }
     >
+      <Suspense>{isDaily ? <DailySummary close={() => setDaily(false)} /> : null}</Suspense>
       {isScheduling ? (
         <Suspense>
           <Schedules by={by} close={() => setScheduling(false)} />
@@ -120,7 +133,8 @@ export function Report() {
             by={by}
             file={file}
           />
-          <AlertTrend title={t("home.stat.alerts")} time={time} />
+          <OutageTable report={report.data} projectOf={projectOf} file={file} />
+          <MonitorTable report={report.data} projectOf={projectOf} file={file} />
           <MachineTable machines={report.data.machines} projects={projects.data.items} file={file} />
         </>
       )}

@@ -1,31 +1,15 @@
-/** The two tables of a report, each with its CSV. */
-import { Button } from "@mantine/core";
+/** The report's tables of projects and of machines, each with its CSV. */
 import { Fragment } from "react";
 import { useTranslation } from "react-i18next";
 import type { ProjectHealth, Schemas } from "../../api/types";
 import { Card } from "../../parts/Card";
-import { csv } from "../../parts/csv";
-import { download } from "../../parts/download";
-import { duration } from "../../parts/number";
 import { Table } from "../../parts/Table";
 import style from "../home/Home.module.css";
-import { percent } from "../projects/words";
-import type { Group, Grouping, Totals } from "./rows";
-
-const NO_DATA = "–";
-
-function CsvButton({ file, lines }: { file: string; lines: () => (string | number)[][] }) {
-  const { t } = useTranslation();
-  const save = () => download(`${file}.csv`, csv(lines()), "text/csv;charset=utf-8");
-  return (
-    <Button variant="default" size="xs" className={style.unprinted} onClick={save}>
-      {t("projects.home.csv")}
-    </Button>
-  );
-}
+import { CsvButton, NO_DATA, Share, Span } from "./cells";
+import { type Group, type Grouping, rounded, type Totals } from "./rows";
 
 export function AvailabilityTable({ groups, by, file }: { groups: Group[]; by: Grouping; file: string }) {
-  const { t, i18n } = useTranslation();
+  const { t } = useTranslation();
   const title = t("report.availability");
   if (groups.length === 0) return <Card title={title}>{t("report.empty")}</Card>;
   const lines = () => [
@@ -41,16 +25,25 @@ export function AvailabilityTable({ groups, by, file }: { groups: Group[]; by: G
         group.title,
         it.title,
         it.monitors,
-        it.availability ?? "",
+        rounded(it.availability),
         it.maintenanceSeconds,
       ]),
     ),
   ];
-  const numbers = ({ monitors, availability, maintenanceSeconds }: Totals) => (
+  const numbers = ({ monitors, availability, downSeconds, maintenanceSeconds }: Totals) => (
     <>
-      <td data-number>{monitors}</td>
-      <td data-number>{availability === undefined ? NO_DATA : percent(availability, i18n.language)}</td>
-      <td data-number>{maintenanceSeconds === 0 ? NO_DATA : duration(maintenanceSeconds, i18n.language)}</td>
+      <td data-number data-wide>
+        {monitors}
+      </td>
+      <td data-number>
+        <Share value={availability} />
+      </td>
+      <td data-number data-nowrap>
+        <Span seconds={downSeconds} />
+      </td>
+      <td data-number data-wide>
+        <Span seconds={maintenanceSeconds} />
+      </td>
     </>
   );
   return (
@@ -65,9 +58,14 @@ export function AvailabilityTable({ groups, by, file }: { groups: Group[]; by: G
         head={
           <tr>
             <th>{t(`dimension.${by}`)}</th>
-            <th data-number>{t("report.monitors")}</th>
+            <th data-number data-wide>
+              {t("report.monitors")}
+            </th>
             <th data-number>{title}</th>
-            <th data-number>{t("report.maintenance")}</th>
+            <th data-number>{t("report.downtime")}</th>
+            <th data-number data-wide>
+              {t("report.maintenance")}
+            </th>
           </tr>
         }
       >
@@ -108,7 +106,7 @@ export function MachineTable({ machines, projects, file }: MachineTableProps) {
   const share = new Intl.NumberFormat(i18n.language, { style: "percent" });
   const lines = () => [
     [t("report.machine"), t("dimension.project"), ...LOADS.map((load) => t(`report.load.${load}`))],
-    ...machines.map((it) => [it.name, projectOf(it), ...LOADS.map((load) => it[load] ?? "")]),
+    ...machines.map((it) => [it.title, projectOf(it), ...LOADS.map((load) => rounded(it[load]))]),
   ];
   return (
     <Card title={t("report.machines")} action={<CsvButton file={`${file}-machines`} lines={lines} />} flush>
@@ -128,7 +126,7 @@ export function MachineTable({ machines, projects, file }: MachineTableProps) {
       >
         {machines.map((machine) => (
           <tr key={machine.id}>
-            <td data-nowrap>{machine.name}</td>
+            <td data-nowrap>{machine.title}</td>
             <td>{projectOf(machine)}</td>
             {LOADS.map((load) => {
               const value = machine[load];

@@ -1,7 +1,6 @@
 /** The rows of a report, for the page and for its CSV. */
 
 import type { ProjectHealth, Schemas } from "../../api/types";
-import { availabilityOf } from "../home/week";
 import { nameOf } from "../projects/words";
 
 export const GROUPINGS = ["department", "owner"] as const;
@@ -10,6 +9,7 @@ export type Grouping = (typeof GROUPINGS)[number];
 export interface Totals {
   monitors: number;
   availability: number | undefined;
+  downSeconds: number;
   maintenanceSeconds: number;
 }
 
@@ -22,12 +22,19 @@ export interface Group extends Totals {
 type Item = Schemas["ProjectAvailability"];
 
 function totals(items: readonly Item[]): Totals {
+  const sum = (of: (item: Item) => number) => items.reduce((all, item) => all + of(item), 0);
+  const [observed, downSeconds] = [sum((it) => it.observed_seconds), sum((it) => it.down_seconds)];
   return {
-    monitors: items.reduce((sum, item) => sum + item.monitors, 0),
-    availability: availabilityOf(items, items),
-    maintenanceSeconds: items.reduce((sum, item) => sum + item.maintenance_seconds, 0),
+    monitors: sum((it) => it.monitors),
+    availability: observed === 0 ? undefined : 1 - downSeconds / observed,
+    downSeconds,
+    maintenanceSeconds: sum((it) => it.maintenance_seconds),
   };
 }
+
+/** A share for a spreadsheet. */
+export const rounded = (share: number | null | undefined) => (share == null ? "" : Number(share.toFixed(6)));
+export const minutes = (seconds: number) => Number((seconds / 60).toFixed(1));
 
 /** By title; the group without one comes last. */
 export function groupsOf(items: readonly Item[], projects: readonly ProjectHealth[], by: Grouping): Group[] {

@@ -22,7 +22,7 @@ export function AdvancedRoutes() {
           <th data-number data-wide>
             {t("routes.order")}
           </th>
-          <th>{t("form.title")}</th>
+          <th>{t("form.name")}</th>
           <th>{t("routes.matchers")}</th>
           <th>{t("routes.policy.line_receiver")}</th>
           <th data-wide>{t("resource.updated")}</th>

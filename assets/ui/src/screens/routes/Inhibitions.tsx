@@ -18,7 +18,7 @@ export function Inhibitions() {
       empty={{ title: t("routes.inhibition.none"), text: t("routes.inhibition.none_text") }}
       head={
         <tr>
-          <th>{t("form.title")}</th>
+          <th>{t("form.name")}</th>
           <th>{t("routes.inhibition.words_head")}</th>
           <th data-wide>{t("resource.updated")}</th>
         </tr>

@@ -21,7 +21,7 @@ export function Intervals() {
       empty={{ title: t("routes.interval.none"), text: t("routes.interval.none_text") }}
       head={
         <tr>
-          <th>{t("form.title")}</th>
+          <th>{t("form.name")}</th>
           <th>{t("routes.interval.when")}</th>
           <th data-wide>{t("routes.interval.used_by")}</th>
           <th data-wide>{t("resource.updated")}</th>

@@ -20,7 +20,7 @@ export function Policies() {
           <th data-number data-wide>
             {t("routes.order")}
           </th>
-          <th>{t("form.title")}</th>
+          <th>{t("form.name")}</th>
           <th>{t("routes.policy.for")}</th>
           <th data-wide>{t("routes.policy.lines")}</th>
           <th>{t("routes.policy.receiver")}</th>

@@ -10,6 +10,7 @@ import type { PreviewRange, Preview as Tried } from "../../api/types";
 import { Card } from "../../parts/Card";
 import { LazyChart } from "../../parts/chart/LazyChart";
 import { namesOf, withNames } from "../../parts/chart/names";
+import type { Unit } from "../../parts/chart/unit";
 import { Empty } from "../../parts/Empty";
 import { unitOfExpr } from "../../parts/graphs/exprUnit";
 import { Loading } from "../../parts/Loading";
@@ -26,11 +27,13 @@ interface PreviewProps {
   setRange: (range: PreviewRange) => void;
   /** What is tried; may be empty. */
   expr: string;
+  /** Instead of the one that the expression suggests. */
+  unit?: Unit | undefined;
   alerting: boolean;
   moveThreshold?: ((value: number) => void) | undefined;
 }
 
-export function Preview({ query, range, setRange, expr, alerting, moveThreshold }: PreviewProps) {
+export function Preview({ query, range, setRange, expr, unit, alerting, moveThreshold }: PreviewProps) {
   const { t } = useTranslation();
   const problem = useProblemText(query.error);
   return (
@@ -60,7 +63,13 @@ export function Preview({ query, range, setRange, expr, alerting, moveThreshold 
             </Alert>
           ) : null}
           {query.data ? (
-            <Shown tried={query.data} expr={expr} alerting={alerting} moveThreshold={moveThreshold} />
+            <Shown
+              tried={query.data}
+              expr={expr}
+              unit={unit}
+              alerting={alerting}
+              moveThreshold={moveThreshold}
+            />
           ) : query.error ? null : (
             <Loading rows={8} />
           )}
@@ -70,14 +79,11 @@ export function Preview({ query, range, setRange, expr, alerting, moveThreshold 
   );
 }
 
-interface ShownProps {
+interface ShownProps extends Pick<PreviewProps, "expr" | "unit" | "alerting" | "moveThreshold"> {
   tried: Tried;
-  expr: string;
-  alerting: boolean;
-  moveThreshold?: ((value: number) => void) | undefined;
 }
 
-function Shown({ tried, expr, alerting, moveThreshold }: ShownProps) {
+function Shown({ tried, expr, unit, alerting, moveThreshold }: ShownProps) {
   const { t } = useTranslation();
   const machines = useInstanceNames();
   const lines = useMemo(() => {
@@ -108,7 +114,7 @@ function Shown({ tried, expr, alerting, moveThreshold }: ShownProps) {
               lines={lines}
               from={tried.from_s}
               to={tried.to_s}
-              unit={unitOfExpr(tried.threshold ? watched(expr).expr : expr)}
+              unit={unit ?? unitOfExpr(tried.threshold ? watched(expr).expr : expr)}
               threshold={tried.threshold?.value}
               above={tried.threshold?.op.startsWith(">") ?? true}
               spans={tried.firings}

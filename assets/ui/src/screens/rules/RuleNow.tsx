@@ -20,6 +20,7 @@ import { Table } from "../../parts/Table";
 import cells from "../../parts/Table.module.css";
 import { thresholdLast, watched } from "../../parts/threshold";
 import { Preview } from "./Preview";
+import { RuleExceptions } from "./RuleExceptions";
 import { RuleStateChip } from "./RuleStateChip";
 import style from "./Rules.module.css";
 import { WhoGets } from "./WhoGets";
@@ -49,6 +50,8 @@ export function RuleNow({ rule, project, group, index }: RuleNowProps) {
       for: rule.for ?? "",
       keep_firing_for: rule.keep_firing_for ?? "",
       range,
+      alert: rule.alert ?? "",
+      severity: rule.labels?.severity ?? "",
     }),
   );
   return (
@@ -64,6 +67,7 @@ export function RuleNow({ rule, project, group, index }: RuleNowProps) {
               {t("rules.explore")}
             </TextLink>
           </Card>
+          {rule.alert ? <RuleExceptions alert={rule.alert} expr={rule.expr} project={project} /> : null}
           {seen && seen.active.length > 0 ? (
             <Card title={t("rules.active", { count: seen.active.length })} flush>
               <ActiveTable active={seen.active.slice(0, LISTED)} />

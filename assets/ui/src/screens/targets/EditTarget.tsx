@@ -19,7 +19,7 @@ export function EditTarget({ target, close }: { target: Target; close: () => voi
       start={draftOf(name, spec)}
       fixedName
       write={write}
-      said={() => t("targets.changed", { name })}
+      said={(name) => t("targets.changed", { name })}
       done={close}
       cancel={close}
     />

@@ -42,13 +42,13 @@ function useTarget(start: Draft, fixedName: boolean) {
   const [typed, setDraft] = useState(start);
   const [chosen, setChosen] = useState<ReadonlySet<"job" | "project">>(new Set());
   const [left, setLeft] = useState<ReadonlySet<Field>>(new Set());
-  const [named, setNamed] = useState(fixedName);
 
   // Where there is nothing to choose it is chosen, until somebody says otherwise.
   const usual = (field: "job" | "project", names: string[], read: boolean) =>
     typed[field] === "" && !chosen.has(field) ? usualOf(field, names, read) : typed[field];
   const draft = {
     ...typed,
+    name: fixedName ? typed.name : nameFor(typed.title) || nameFor(typed.addresses[0] ?? ""),
     job: usual("job", jobs, allJobs !== undefined),
     project: usual("project", known, allProjects !== undefined),
   };
@@ -62,12 +62,6 @@ function useTarget(start: Draft, fixedName: boolean) {
     choose: (field: "job" | "project", value: string) => {
       setChosen((before) => new Set([...before, field]));
       set({ [field]: value });
-    },
-    setAddresses: (addresses: string[]) =>
-      set(named ? { addresses } : { addresses, name: nameFor(addresses[0] ?? "") }),
-    setName: (name: string) => {
-      setNamed(true);
-      set({ name });
     },
     setLeft,
     leave: (field: Field) => setLeft((before) => new Set([...before, field])),
@@ -136,11 +130,19 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
           placeholder={draft.addresses.length === 0 ? t("targets.form.addresses_example") : ""}
           splitChars={[",", " ", "\n", "\t", ";"]}
           value={draft.addresses}
-          onChange={target.setAddresses}
+          onChange={(addresses) => set({ addresses })}
           onBlur={() => leave("addresses")}
           acceptValueOnBlur
           data-autofocus
           withAsterisk
+        />
+        <TextInput
+          id="target-name"
+          label={t("form.name")}
+          description={t("targets.form.name_help")}
+          value={draft.title}
+          placeholder={draft.name}
+          onChange={({ currentTarget: { value } }) => set({ title: value })}
         />
         <Choice
           name="job"
@@ -162,17 +164,6 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
           change={(project) => choose("project", project)}
           leave={() => leave("project")}
         />
-        <TextInput
-          id="target-name"
-          label={t("targets.form.name")}
-          {...words("name", t("targets.form.name_help"))}
-          inputWrapperOrder={ORDER}
-          value={draft.name}
-          readOnly={fixedName}
-          onChange={(event) => target.setName(event.currentTarget.value)}
-          onBlur={() => leave("name")}
-          withAsterisk
-        />
         <TagsInput
           id="target-labels"
           label={t("targets.form.labels")}
@@ -190,11 +181,11 @@ export function TargetForm({ start, fixedName = false, write, said, done, cancel
       </Stack>
       {change ? (
         <ApplyDialog
-          title={t("form.save_title", { object: change.name })}
+          title={t("form.save_title", { object: draft.title || change.name })}
           documents={change.documents}
           foresee={async () => change.plan}
           write={(why) => write(change.documents, why)}
-          said={said(change.name)}
+          said={said(draft.title || change.name)}
           close={() => setChange(null)}
           done={() => done(change.name)}
         />

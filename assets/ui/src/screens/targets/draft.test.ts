@@ -3,6 +3,7 @@ import { documentsOf, draftOf, emptyDraft, faultsOf, isAddress, nameFor, specOf,
 
 const good = {
   name: "web-1",
+  title: "Web 一",
   job: "node",
   project: "shop",
   addresses: ["10.0.0.5:9100"],
@@ -19,7 +20,7 @@ describe("a target's draft", () => {
   });
 
   it("begins with what goes without saying, once that is known", () => {
-    expect(usualOf("project", [], true)).toBe("main");
+    expect(usualOf("project", [], true)).toBe("default");
     expect(usualOf("job", [], true)).toBe("node");
     expect(usualOf("project", [], false)).toBe("");
     expect(usualOf("project", ["shop"], true)).toBe("shop");

@@ -3,7 +3,9 @@ import type { Declared } from "../../api/changes";
 import type { Labels, TargetSpec } from "../../api/types";
 
 export interface Draft {
+  /** Its id, derived from the title or the first address. */
   name: string;
+  title: string;
   job: string;
   project: string;
   /** `host:port` each. */
@@ -18,10 +20,10 @@ export interface Draft {
   rest?: object;
 }
 
-export const emptyDraft: Draft = { name: "", job: "", project: "", addresses: [], labels: [] };
+export const emptyDraft: Draft = { name: "", title: "", job: "", project: "", addresses: [], labels: [] };
 
 /** The first project and job of a cluster that has none: they can be told apart later. */
-const FIRST = { job: "node", project: "main" };
+const FIRST = { job: "node", project: "default" };
 
 /** What goes without saying: the only one there is, or the first one. Nothing before all are `read`. */
 export function usualOf(field: "job" | "project", names: readonly string[], read: boolean): string {
@@ -76,6 +78,7 @@ export function specOf(draft: Draft): PinnedSpec {
   );
   return {
     ...draft.rest,
+    ...(draft.title.trim() === "" ? {} : { title: draft.title.trim() }),
     job: draft.job,
     project: draft.project,
     targets: draft.addresses,
@@ -85,9 +88,10 @@ export function specOf(draft: Draft): PinnedSpec {
 }
 
 export function draftOf(name: string, spec: PinnedSpec): Draft {
-  const { job, project, targets, labels, shard, ...rest } = spec;
+  const { job, project, targets, labels, shard, title = "", ...rest } = spec;
   return {
     name,
+    title,
     job,
     project,
     addresses: targets,

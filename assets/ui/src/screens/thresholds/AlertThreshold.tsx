@@ -1,4 +1,4 @@
-/** The button on an alert's page that changes its threshold. It appears if the alert is a check of a monitor. */
+/** The button on an alert's page that changes its threshold. It appears for a check of a monitor that has a number. */
 import { Button } from "@mantine/core";
 import { IconAdjustmentsHorizontal } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
@@ -8,6 +8,7 @@ import { type MonitorRef, monitorChecks } from "../../api/thresholds";
 import type { Labels } from "../../api/types";
 import { useMayChangeThis } from "../../app/session";
 import { ThresholdDialog } from "./ThresholdDialog";
+import { hasNumber } from "./wording";
 
 interface AlertThresholdProps {
   alert: string;
@@ -20,7 +21,7 @@ export default function AlertThreshold({ alert, labels, monitor }: AlertThreshol
   const [open, setOpen] = useState(false);
   const may = useMayChangeThis("threshold", monitor);
   const checks = useQuery({ ...monitorChecks(monitor.id), enabled: may });
-  if (!checks.data?.some((check) => check.alert === alert)) return null;
+  if (!checks.data?.some((check) => check.alert === alert && hasNumber(check))) return null;
   return (
     <>
       <Button

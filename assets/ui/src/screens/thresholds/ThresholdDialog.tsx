@@ -2,21 +2,24 @@
 import { Checkbox, Code, Select, Stack, Text, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { useQueries, useQuery } from "@tanstack/react-query";
-import { type FormEvent, lazy, Suspense, useState } from "react";
+import { type FormEvent, lazy, Suspense, useCallback, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { preview } from "../../api/rules";
 import { type MonitorCheck, type MonitorRef, monitorChecks } from "../../api/thresholds";
-import type { Labels, PreviewRange } from "../../api/types";
+import type { Labels, PreviewRange, Preview as RulePreview } from "../../api/types";
 import { texts } from "../../app/i18n";
 import { ApplyDialog } from "../../parts/ApplyDialog";
 import { Dialog } from "../../parts/Dialog";
+import { Fold } from "../../parts/Fold";
 import { FormButtons } from "../../parts/form/FormButtons";
 import { MatchersInput } from "../../parts/form/inputs";
+import type { Fault } from "../../parts/form/rules";
 import { useFields } from "../../parts/form/useFields";
 import { Loading } from "../../parts/Loading";
-import { parseMatcher } from "../../parts/matchers";
+import { parseMatcher, writeMatcher } from "../../parts/matchers";
 import { ProblemBox } from "../../parts/Problem";
-import { type Draft, documentsOf, draftOf, numberOf } from "./draft";
+import { type Draft, documentsOf, draftOf, numberOf, partOf, ruleNumberOf } from "./draft";
+import { asShares, hasNumber, isPercent, sentenceOf, valueText } from "./wording";
 
 const Preview = lazy(async () => {
   const [module] = await Promise.all([import("../rules/Preview"), texts("rules")]);
@@ -45,13 +48,13 @@ export function ThresholdDialog({ monitors, onClose, alert, labels }: ThresholdD
     queries.flatMap(({ data = [] }) => data.map((check) => [keyOf(check), check] as const)),
   );
   const all = [...byKey.values()];
-  const named = all.filter((check) => (alert === undefined ? check.op : check.alert === alert));
+  const named = all.filter((check) => (alert === undefined ? hasNumber(check) : check.alert === alert));
   const first = named.find(({ severity }) => severity === labels?.severity) ?? named[0] ?? all[0];
   const check = byKey.get(chosen ?? "") ?? first;
   const failed = queries.find(({ error }) => error);
   const title =
     monitors.length === 1
-      ? t("thresholds.title_one_monitor", { name: monitors[0]?.name })
+      ? t("thresholds.title_one_monitor", { name: monitors[0]?.title })
       : t("thresholds.title_selection", { total: monitors.length });
   return (
     <Dialog opened title={title} close={onClose} size={720}>
@@ -63,13 +66,15 @@ export function ThresholdDialog({ monitors, onClose, alert, labels }: ThresholdD
         <Text size="sm">{t("thresholds.none")}</Text>
       ) : (
         <Stack gap="md">
-          <Select
-            label={t("thresholds.check")}
-            data={[...byKey.keys()]}
-            value={keyOf(check)}
-            onChange={setChosen}
-            allowDeselect={false}
-          />
+          {alert === undefined ? (
+            <Select
+              label={t("thresholds.check")}
+              data={[...byKey].map(([value, it]) => ({ value, label: sentenceOf(it, it.default) }))}
+              value={keyOf(check)}
+              onChange={setChosen}
+              allowDeselect={false}
+            />
+          ) : null}
           <Form
             key={keyOf(check)}
             {...{ check, all, monitors, title, onClose }}
@@ -88,12 +93,20 @@ interface FormProps extends Pick<ThresholdDialogProps, "monitors" | "onClose"> {
   start: Draft;
 }
 
+function numberFault(check: MonitorCheck, number: number | undefined): Fault | undefined {
+  if (number === undefined) return "number";
+  return isPercent(check) && (number < 0 || number > 100) ? "percent" : undefined;
+}
+
 function Form({ check, all, monitors, title, start, onClose }: FormProps) {
   const { t } = useTranslation();
-  const { draft, set, field, settle } = useFields<Draft>(start, (draft) => ({
-    value: draft.never || numberOf(draft) !== undefined ? undefined : "number",
-    matchers: draft.matchers.every(parseMatcher) ? undefined : "matcher",
-  }));
+  const { draft, set, field, settle } = useFields<Draft>(
+    { ...start, never: start.never || !hasNumber(check) },
+    (draft) => ({
+      value: draft.never ? undefined : numberFault(check, numberOf(draft)),
+      matchers: draft.matchers.every(parseMatcher) ? undefined : "matcher",
+    }),
+  );
   const [saving, setSaving] = useState(false);
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -102,13 +115,12 @@ function Form({ check, all, monitors, title, start, onClose }: FormProps) {
   return (
     <form onSubmit={submit} noValidate>
       <Stack gap="md">
-        <Code block style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}>
-          {check.expr}
-        </Code>
-        {check.op ? (
+        {hasNumber(check) ? (
           <TextInput
-            {...field("value", t("thresholds.value_help", { value: check.default }))}
-            label={t(check.op.startsWith("<") ? "thresholds.below" : "thresholds.above")}
+            {...field("value", t("thresholds.default", { condition: valueText(check, check.default ?? 0) }))}
+            label={sentenceOf(check)}
+            rightSection={check.wording?.suffix.trim()}
+            rightSectionWidth={56}
             value={draft.value}
             onChange={({ currentTarget: { value } }) => set({ value })}
             onFocus={({ currentTarget }) => currentTarget.select()}
@@ -117,19 +129,32 @@ function Form({ check, all, monitors, title, start, onClose }: FormProps) {
             autoFocus
             data-autofocus
           />
+        ) : (
+          <Text fw={600}>{sentenceOf(check, check.default)}</Text>
+        )}
+        {check.wording?.part ? (
+          <PartSelect check={check} draft={draft} change={(matchers) => set({ matchers })} />
         ) : null}
         <Checkbox
           label={t("thresholds.never_label")}
-          description={check.op ? undefined : t("thresholds.no_number")}
+          description={hasNumber(check) ? undefined : t("thresholds.no_number")}
           checked={draft.never}
-          onChange={({ currentTarget: { checked } }) => set({ never: checked || !check.op })}
+          onChange={({ currentTarget: { checked } }) => set({ never: checked || !hasNumber(check) })}
         />
-        <MatchersInput
-          label={t("thresholds.part")}
-          value={draft.matchers}
-          change={(matchers) => set({ matchers })}
-          field={field("matchers", t("thresholds.part_help"))}
-        />
+        <Fold
+          title={t("thresholds.advanced")}
+          open={start.matchers.length > 0 && !partOf(check, start.matchers)}
+        >
+          <Code block style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}>
+            {check.expr}
+          </Code>
+          <MatchersInput
+            label={t("thresholds.matchers")}
+            value={draft.matchers}
+            change={(matchers) => set({ matchers })}
+            field={field("matchers")}
+          />
+        </Fold>
         <FormButtons cancel={onClose}>{t("thresholds.save")}</FormButtons>
         {draft.never ? null : <PastData check={check} monitors={monitors} draft={draft} />}
       </Stack>
@@ -146,19 +171,65 @@ function Form({ check, all, monitors, title, start, onClose }: FormProps) {
   );
 }
 
+interface PartSelectProps {
+  check: MonitorCheck;
+  draft: Draft;
+  change: (matchers: string[]) => void;
+}
+
+function PartSelect({ check, draft, change }: PartSelectProps) {
+  const { t } = useTranslation();
+  const chosen = partOf(check, draft.matchers);
+  const labels = new Map(chosen ? [[chosen, chosen]] : []);
+  // The nearest to firing comes first, and stands for its part.
+  for (const { part, value } of check.current.toReversed()) {
+    if (part)
+      labels.set(
+        part,
+        hasNumber(check) ? `${part} ${t("thresholds.now", { value: valueText(check, value) })}` : part,
+      );
+  }
+  return (
+    <Select
+      label={t("thresholds.part")}
+      placeholder={t("thresholds.all_parts")}
+      data={[...labels]
+        .map(([value, label]) => ({ value, label }))
+        .sort((a, b) => a.value.localeCompare(b.value))}
+      value={chosen ?? null}
+      onChange={(value) =>
+        change(value ? [writeMatcher({ name: check.wording?.part ?? "", op: "=", value })] : [])
+      }
+      clearable
+      clearButtonProps={{ "aria-label": t("action.clear") }}
+    />
+  );
+}
+
 function PastData({ check, monitors, draft }: Pick<FormProps, "check" | "monitors"> & { draft: Draft }) {
   const [range, setRange] = useState<PreviewRange>("24h");
   const [settled] = useDebouncedValue(draft, 400);
   const threshold = {
     monitors: monitors.map(({ id }) => id),
     matchers: settled.matchers.filter(parseMatcher),
-    value: numberOf(settled) ?? null,
+    value: ruleNumberOf(check, settled) ?? null,
   };
   const rule = { project: "", expr: check.expr, for: check.for ?? "", keep_firing_for: "" };
-  const query = useQuery(preview({ ...rule, range, threshold }));
+  const select = useCallback(
+    (data: RulePreview) => (isPercent(check) ? asShares(check, data) : data),
+    [check],
+  );
+  const query = useQuery({ ...preview({ ...rule, range, threshold }), select });
   return (
     <Suspense fallback={<Loading rows={8} />}>
-      <Preview query={query} range={range} setRange={setRange} expr={check.expr} alerting />
+      <Preview
+        query={query}
+        range={range}
+        setRange={setRange}
+        expr={check.expr}
+        unit={isPercent(check) ? "ratio" : undefined}
+        alerting
+      />
     </Suspense>
   );
 }

@@ -2,9 +2,11 @@
 import type { Declared } from "../../api/changes";
 import type { MonitorCheck, MonitorRef } from "../../api/thresholds";
 import type { Labels } from "../../api/types";
-import { writeMatcher } from "../../parts/matchers";
+import { parseMatcher, writeMatcher } from "../../parts/matchers";
+import { toRule, toShown } from "./wording";
 
 export interface Draft {
+  /** In the terms of the check's sentence. */
   value: string;
   never: boolean;
   matchers: string[];
@@ -17,10 +19,28 @@ const equal = (name: string, value: string) => writeMatcher({ name, op: "=", val
 const sorted = (texts: string[]) => texts.toSorted().join("\n");
 
 export function draftOf(check: MonitorCheck, labels: Labels = {}): Draft {
-  const matchers = PARTS.flatMap((name) => (labels[name] ? [equal(name, labels[name])] : []));
+  const parts = check.wording?.part ? [check.wording.part] : PARTS;
+  const matchers = parts.flatMap((name) => (labels[name] ? [equal(name, labels[name])] : []));
   const own = check.thresholds.find((threshold) => sorted(threshold.matchers) === sorted(matchers));
   const value = (own ?? check).value ?? undefined;
-  return { value: String(value ?? check.default ?? ""), never: value === undefined, matchers };
+  const number = value ?? check.default;
+  return {
+    value: number == null ? "" : String(toShown(check, number)),
+    never: value === undefined,
+    matchers,
+  };
+}
+
+/** The part that these matchers select, such as a mount point, if they do only that. */
+export function partOf({ wording }: MonitorCheck, matchers: readonly string[]): string | undefined {
+  const matcher = matchers.length === 1 ? parseMatcher(matchers[0] ?? "") : undefined;
+  return matcher && matcher.name === wording?.part && matcher.op === "=" ? matcher.value : undefined;
+}
+
+/** In the terms of the rule. */
+export function ruleNumberOf(check: MonitorCheck, draft: Draft): number | undefined {
+  const shown = numberOf(draft);
+  return shown === undefined ? undefined : toRule(check, shown);
 }
 
 /** Takes a decimal comma, too. */
@@ -49,14 +69,14 @@ export function documentsOf(
   const { alert, severity } = check;
   const hasTwin = all.some((other) => other.alert === alert && other.severity !== severity);
   const matchers = [...draft.matchers, ...(hasTwin ? [equal("severity", severity)] : [])];
-  const outcome = draft.never ? { never: true } : { value: numberOf(draft) };
+  const outcome = draft.never ? { never: true } : { value: ruleNumberOf(check, draft) };
   return [...new Set(monitors.map(({ project }) => project))].map((project) => {
     const own = monitors.filter((monitor) => monitor.project === project);
     const ids = own.map(({ id }) => id).sort();
     const existing = check.thresholds.find(
       (it) => monitors.length === 1 && it.n_monitors === 1 && sorted(it.matchers) === sorted(draft.matchers),
     );
-    const names = own.slice(0, 3).map(({ name }) => name);
+    const names = own.slice(0, 3).map(({ title }) => title);
     return {
       kind: "threshold",
       name: existing?.name ?? nameOf(alert, [alert, project, ids, sorted(matchers)]),

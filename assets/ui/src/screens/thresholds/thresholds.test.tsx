@@ -16,7 +16,7 @@ vi.mock("../../parts/ApplyDialog", () => ({
 vi.mock("../rules/Preview", () => ({ Preview: () => null }));
 afterEach(cleanup);
 
-const web = { id: "host:web-3", name: "web-3", project: "shop" };
+const web = { id: "host:web-3", title: "web-3", project: "shop", alerts: [] };
 const data = { name: "data", project: "shop", n_monitors: 1, matchers: ['mountpoint="/data"'], value: 2 };
 const disk: MonitorCheck = {
   alert: "HostDiskAlmostFull",
@@ -29,6 +29,8 @@ const disk: MonitorCheck = {
   value: 10,
   never: false,
   thresholds: [data],
+  wording: { text: "Disk more than {} full", offset: 100, scale: -1, suffix: "%", part: "mountpoint" },
+  current: [{ part: "/", value: 22.3 }],
 };
 
 async function serve() {
@@ -37,7 +39,7 @@ async function serve() {
 }
 
 async function save(value: string) {
-  fireEvent.change(await screen.findByLabelText("Alert below"), { target: { value } });
+  fireEvent.change(await screen.findByLabelText("Disk more than …% full"), { target: { value } });
   fireEvent.click(screen.getByRole("button", { name: "Save" }));
 }
 const saved = () => JSON.parse(screen.getByTestId("saved").textContent ?? "");
@@ -45,10 +47,12 @@ const saved = () => JSON.parse(screen.getByTestId("saved").textContent ?? "");
 it("another disk threshold takes a click on the check, a number and Save", async () => {
   await serve();
   renderAt("/", () => <MonitorChecks monitor={web} />);
-  fireEvent.click(await screen.findByRole("button", { name: disk.alert }));
+  fireEvent.click(await screen.findByRole("button", { name: "Disk more than 90% full" }));
+  screen.getByText(/\(now 78% on \/\)/);
   await save("five");
+  await save("950");
   expect(screen.queryByTestId("saved")).toBeNull();
-  await save("5");
+  await save("95");
   const [{ name, spec }] = saved();
   expect(name).toMatch(/^host-disk-almost-full-[a-z0-9]+$/);
   const title = "HostDiskAlmostFull: web-3";
@@ -60,15 +64,15 @@ it("an alert's page changes the threshold of its own mount point", async () => {
   const labels = { instance: "web-3", job: "node", mountpoint: "/data", fstype: "ext4" };
   renderAt("/", () => <AlertThreshold alert={disk.alert} labels={labels} monitor={web} />);
   fireEvent.click(await screen.findByRole("button", { name: "Change threshold" }));
-  expect(await screen.findByLabelText("Alert below")).toHaveValue("2");
-  await save("1");
+  expect(await screen.findByLabelText("Disk more than …% full")).toHaveValue("98");
+  await save("99");
   expect(saved()).toMatchObject([
     { name: "data", spec: { monitors: [web.id], matchers: data.matchers, value: 1 } },
   ]);
 });
 
 it("a selection gets one threshold for each project, and twins are told apart by severity", () => {
-  const monitors = [web, { id: "host:db", name: "db", project: "" }];
+  const monitors = [web, { id: "host:db", title: "db", project: "" }];
   const all = [disk, { ...disk, severity: "critical" }];
   const documents = documentsOf(disk, all, monitors, { ...draftOf(disk), never: true });
   const common = { alert: disk.alert, matchers: ['severity="warning"'], never: true };

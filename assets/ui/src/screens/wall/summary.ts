@@ -1,6 +1,7 @@
 /** How all projects are doing, in the words of the first page. */
 import type { Overview } from "../../api/types";
 import { moodOf, type Summary } from "../home/summary";
+import { upCount } from "../projects/words";
 
 type Seen = Pick<Overview, "items" | "elsewhere" | "as_of" | "alertmanager">;
 
@@ -15,7 +16,7 @@ export function summaryOf({ items, elsewhere, as_of, alertmanager }: Seen): Summ
   for (const { targets } of items) {
     counts.down += targets.down;
     counts.unknown += targets.unknown;
-    counts.up += targets.up;
+    counts.up += upCount(targets);
   }
   return { mood: moodOf(counts, Boolean(as_of) && alertmanager), ...counts };
 }

@@ -1,9 +1,9 @@
-/** The weekly report: one line a project, for a spreadsheet. */
+/** The present state of projects, for a spreadsheet. */
 
 import type { TFunction } from "i18next";
 import type { ProjectHealth } from "../../api/types";
 import { csv } from "../../parts/csv";
-import { nameOf } from "../projects/words";
+import { nameOf, upCount } from "./words";
 
 export function reportOf(t: TFunction, projects: readonly ProjectHealth[]): string {
   const head = [
@@ -33,7 +33,7 @@ export function reportOf(t: TFunction, projects: readonly ProjectHealth[]): stri
     nameOf(project.team),
     project.environment ?? "",
     t(`projects.state.${project.state}`),
-    project.targets.up,
+    upCount(project.targets),
     project.targets.down,
     project.targets.unknown,
     project.alerts.critical,

@@ -4,23 +4,23 @@ import { useTranslation } from "react-i18next";
 import { storage } from "../../api/storage";
 import { Card } from "../../parts/Card";
 import { binaryBytes } from "../../parts/number";
-import style from "./Home.module.css";
+import style from "../home/Home.module.css";
 
-export function Storage() {
+export function PrometheusStorage() {
   const { t } = useTranslation();
   // Whoever may not see the components' own series is told nothing.
   const { data } = useQuery(storage());
   if (data === undefined || data.length === 0) return null;
   return (
-    <Card title={t("projects.home.disk")} note={t("projects.home.disk_note")}>
+    <Card title={t("cluster.tsdb.disk")} note={t("cluster.tsdb.disk_note")}>
       <ul className={style.disks}>
         {data.map(({ node, used, limit }) => (
           <li key={node}>
             <span className={style.what}>{node}</span>
             <span className={style.when}>
               {limit > 0
-                ? t("projects.home.disk_of", { used: binaryBytes(used), limit: binaryBytes(limit) })
-                : t("projects.home.disk_used", { used: binaryBytes(used) })}
+                ? t("cluster.tsdb.disk_of", { used: binaryBytes(used), limit: binaryBytes(limit) })
+                : t("cluster.tsdb.disk_used", { used: binaryBytes(used) })}
             </span>
             {limit > 0 ? (
               <span className={style.rankBar} aria-hidden>

@@ -1,0 +1,120 @@
+/** Everything that *Add monitor* offers. */
+import {
+  IconBrandWindows,
+  IconDatabaseImport,
+  IconPackage,
+  IconTable,
+  type TablerIcon,
+} from "@tabler/icons-react";
+import type { NavigateOptions } from "@tanstack/react-router";
+import type { TFunction } from "i18next";
+import type { Pack } from "../../api/packs";
+import { kindOf } from "../packs/draft";
+import { typeIcons } from "./typeIcons";
+
+export const groupIcons = {
+  database: typeIcons.database,
+  service: typeIcons.service,
+  network: typeIcons.device,
+  application: typeIcons.application,
+  list: IconTable,
+};
+export type Group = keyof typeof groupIcons;
+
+export interface Choice {
+  /** None for one that is offered at once. */
+  group: Group | undefined;
+  icon: TablerIcon;
+  title: string;
+  about: string;
+  /** What else the search finds it by. */
+  keywords: string;
+  link: NavigateOptions;
+}
+
+/** Packs that are offered at once, under a name of their own. */
+const direct = { http: "website", windows: "windows", job: "job" } as const;
+const isDirect = (name: string): name is keyof typeof direct => name in direct;
+
+function groupOf({ name, type }: Pack): Group {
+  if (type === "port" || type === "device" || name === "dns") return "network";
+  return type === "database" || type === "application" ? type : "service";
+}
+
+export function allChoices(
+  t: TFunction,
+  packs: readonly Pack[],
+  changes: readonly string[],
+  isAdmin: boolean,
+): Choice[] {
+  const may = (kind: string) => changes.includes(kind);
+  const own = (
+    name: "website" | "machine" | "windows" | "job" | "target" | "many" | "exporter" | "source",
+  ) => ({
+    title: t(`monitors.choice.${name}`),
+    about: t(`monitors.choice_help.${name}`),
+  });
+  const ofPack = (pack: Pack): Choice => ({
+    group: isDirect(pack.name) ? undefined : groupOf(pack),
+    icon: pack.name === "windows" ? IconBrandWindows : typeIcons[pack.type],
+    ...(isDirect(pack.name) ? own(direct[pack.name]) : { title: pack.title, about: pack.about }),
+    keywords: `${pack.name} ${pack.title} ${pack.about}`,
+    link: { to: "/monitors/add/service/$pack", params: { pack: pack.name } },
+  });
+  // Packs of alerts alone come with their first monitor. The others but jobs declare objects for all projects.
+  const offered = packs.filter(
+    (pack) =>
+      !pack.single && may(kindOf(pack)) && (kindOf(pack) === "job" || may("target") || may("exporter")),
+  );
+  const named = (...names: string[]) =>
+    names.flatMap((name) => offered.filter((it) => it.name === name)).map(ofPack);
+  const other = (isAllowed: boolean, choice: Choice) => (isAllowed ? [choice] : []);
+  return [
+    ...named("http"),
+    ...other(isAdmin, {
+      group: undefined,
+      icon: typeIcons.machine,
+      ...own("machine"),
+      keywords: "host server node",
+      link: { to: "/monitors/add/host" },
+    }),
+    ...named("windows", "job"),
+    ...other(may("target"), {
+      group: "application",
+      icon: typeIcons.application,
+      ...own("target"),
+      keywords: "target prometheus",
+      link: { to: "/monitors/add/target" },
+    }),
+    ...offered.filter(({ name }) => !isDirect(name)).map(ofPack),
+    ...other(may("exporter"), {
+      group: "application",
+      icon: IconPackage,
+      ...own("exporter"),
+      keywords: "exporter",
+      link: { to: "/exporters/new" },
+    }),
+    ...other(may("target"), {
+      group: "list",
+      icon: IconTable,
+      ...own("many"),
+      keywords: "import csv excel",
+      link: { to: "/targets/add" },
+    }),
+    ...other(may("source"), {
+      group: "list",
+      icon: IconDatabaseImport,
+      ...own("source"),
+      keywords: "source cmdb",
+      link: { to: "/sources/new" },
+    }),
+  ];
+}
+
+/** Those with the words in their title first. */
+export function matching(choices: readonly Choice[], text: string): Choice[] {
+  const words = text.trim().toLowerCase().split(/\s+/);
+  const has = (haystack: string) => words.every((word) => haystack.toLowerCase().includes(word));
+  const found = choices.filter(({ title, about, keywords }) => has(`${title} ${about} ${keywords}`));
+  return found.sort((a, b) => Number(has(b.title)) - Number(has(a.title)));
+}

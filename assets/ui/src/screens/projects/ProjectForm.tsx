@@ -1,0 +1,143 @@
+/** The forms of a project and of a department. */
+import { lazy } from "react";
+import { useTranslation } from "react-i18next";
+import type { Objects } from "../../api/objects";
+import { texts } from "../../app/i18n";
+import { useMayChange } from "../../app/session";
+import { Fold } from "../../parts/Fold";
+import { AddInline } from "../../parts/form/AddInline";
+import { Editor, type Named } from "../../parts/form/Editor";
+import { ObjectSelect } from "../../parts/form/inputs";
+import { ObjectPanel } from "../../parts/form/ObjectPanel";
+import { first } from "../../parts/form/rules";
+import { TextField } from "../../parts/form/TextField";
+import { useFields } from "../../parts/form/useFields";
+
+const TeamForm = lazy(async () => {
+  const [module] = await Promise.all([import("../people/TeamForm"), texts("people")]);
+  return { default: module.TeamForm };
+});
+
+type Close = (name?: string) => void;
+
+/** Without `name`, for a new one. */
+export default function OwnershipPanel({
+  kind,
+  name,
+  close,
+}: {
+  kind: "project" | "department";
+  name?: string | undefined;
+  close: Close;
+}) {
+  const { t } = useTranslation();
+  return kind === "project" ? (
+    <ObjectPanel kind={kind} name={name} title={t("projects.form.new")} close={() => close(name)}>
+      {(existing) => <ProjectForm existing={existing} close={close} />}
+    </ObjectPanel>
+  ) : (
+    <ObjectPanel kind={kind} name={name} title={t("projects.form.new_department")} close={() => close(name)}>
+      {(existing) => <DepartmentForm existing={existing} close={close} />}
+    </ObjectPanel>
+  );
+}
+
+/** Both have only texts, and leave out those that are empty. */
+function useTexts<Field extends string>(
+  kind: "project" | "department",
+  names: readonly Field[],
+  existing: Objects[typeof kind] | undefined,
+) {
+  const stored: Record<string, string | null | undefined> = { ...existing?.spec };
+  const start = Object.fromEntries(["title", ...names].map((name) => [name, stored[name] ?? ""]));
+  type Draft = Named & Record<Field, string>;
+  const fields = useFields(
+    { ...start, name: existing?.name ?? "" } as Draft,
+    ({ name }) => ({ name: first([name !== "", "required"]) }) as never,
+  );
+  const { name, ...values } = fields.draft;
+  const filled = Object.entries<string>(values).flatMap(([key, text]) =>
+    text.trim() ? [[key, text.trim()]] : [],
+  );
+  return {
+    fields,
+    document: { kind, name, labels: existing?.labels ?? {}, spec: Object.fromEntries(filled) },
+  };
+}
+
+function ProjectForm({ existing, close }: { existing: Objects["project"] | undefined; close: Close }) {
+  const { t } = useTranslation();
+  const { fields, document } = useTexts(
+    "project",
+    ["department", "owner", "team", "environment", "system", "module"],
+    existing,
+  );
+  const { draft, set, field } = fields;
+  const [mayAddDepartment, mayAddTeam] = [useMayChange("department"), useMayChange("team")];
+  return (
+    <Editor kind="project" existing={existing} fields={fields} document={document} close={close}>
+      <ObjectSelect
+        kind="department"
+        label={t("dimension.department")}
+        value={draft.department}
+        change={(department) => set({ department })}
+        optional
+      />
+      {mayAddDepartment ? (
+        <AddInline
+          text={t("projects.form.new_department")}
+          added={(department) => set({ department })}
+          form={(done) => <DepartmentForm existing={undefined} close={done} />}
+        />
+      ) : null}
+      <ObjectSelect
+        kind="team"
+        label={t("projects.team")}
+        value={draft.team}
+        change={(team) => set({ team })}
+        field={field("team", t("projects.form.team_help"))}
+        optional
+      />
+      {mayAddTeam ? (
+        <AddInline
+          text={t("projects.form.new_team")}
+          added={(team) => set({ team })}
+          form={(done) => <TeamForm existing={undefined} close={done} />}
+        />
+      ) : null}
+      <ObjectSelect
+        kind="contact"
+        label={t("dimension.owner")}
+        value={draft.owner}
+        change={(owner) => set({ owner })}
+        optional
+      />
+      <Fold title={t("form.more")} open={Boolean(draft.environment || draft.system || draft.module)}>
+        <TextField
+          fields={fields}
+          name="environment"
+          label={t("dimension.environment")}
+          help={t("projects.form.label_help")}
+        />
+        <TextField fields={fields} name="system" label={t("projects.form.system")} />
+        <TextField fields={fields} name="module" label={t("projects.form.module")} />
+      </Fold>
+    </Editor>
+  );
+}
+
+function DepartmentForm({ existing, close }: { existing: Objects["department"] | undefined; close: Close }) {
+  const { t } = useTranslation();
+  const { fields, document } = useTexts("department", ["owner"], existing);
+  return (
+    <Editor kind="department" existing={existing} fields={fields} document={document} close={close}>
+      <ObjectSelect
+        kind="contact"
+        label={t("dimension.owner")}
+        value={fields.draft.owner}
+        change={(owner) => fields.set({ owner })}
+        optional
+      />
+    </Editor>
+  );
+}
