@@ -12,6 +12,7 @@ mod alerts;
 mod changes;
 mod cmdb;
 mod etcd;
+mod firings;
 mod graphs;
 mod growth;
 #[path = "../it/harness/mod.rs"]
@@ -84,10 +85,10 @@ async fn is_done(stage: &str) -> bool {
 }
 
 /// `growth` takes half an hour, `shards` all of the machine: they run only when named.
-const STAGES: [&str; 21] = [
-    "start", "nodes", "alerts", "demo", "reads", "programs", "graphs", "scale", "scale10",
-    "overview", "changes", "keys", "etcd", "agent", "hosts", "outbound", "push", "cmdb", "sign-in",
-    "growth", "shards",
+const STAGES: [&str; 22] = [
+    "start", "nodes", "alerts", "firings", "demo", "reads", "programs", "graphs", "scale",
+    "scale10", "overview", "changes", "keys", "etcd", "agent", "hosts", "outbound", "push", "cmdb",
+    "sign-in", "growth", "shards",
 ];
 
 async fn run(stage: &str) {
@@ -95,6 +96,7 @@ async fn run(stage: &str) {
         "start" => start_to_serving().await,
         "nodes" => three_nodes().await,
         "alerts" => alerts::alerts().await,
+        "firings" => firings::firings().await,
         "demo" => demo().await,
         "scale" => scale::scale(1_000).await,
         "scale10" => scale::scale(10_000).await,
