@@ -63,7 +63,7 @@ pub(super) fn explanation(language: Language, alert: &AlertView) -> Option<&'sta
             ("still failing, now with another severity or other labels", "故障仍在，级别或标签已变")
         }
         Some(EndReason::Changed) => {
-            ("its rule, threshold or project was changed", "规则、阈值或项目已修改")
+            ("its rule, threshold or monitor was changed", "规则、阈值或监控项已修改")
         }
         Some(EndReason::Removed) => ("its monitor or rule was removed", "监控项或规则已删除"),
         _ if alert.ours.no_data => ("no data from its target", "目标没有数据"),

@@ -41,6 +41,15 @@ impl<'s> Definitions<'s> {
         self.by_id.get_or_init(index).get(id).map(|it| &**it)
     }
 
+    /// Whether the monitor that had this id goes on at another address: its service is still there, with one address.
+    pub(super) fn has_new_address(&self, id: &str) -> bool {
+        let name = id.strip_prefix("target:").and_then(|it| it.split(':').next());
+        name.and_then(|name| self.state.get(Kind::Target, name)).is_some_and(|target| {
+            target.labels.contains_key("service")
+                && target.spec["targets"].as_array().is_some_and(|it| it.len() == 1)
+        })
+    }
+
     /// The expressions of the enabled rules of `group` that have the alert's name.
     pub(super) fn expressions(&self, group: &str, labels: &Labels) -> Vec<&'s str> {
         let rules =

@@ -223,8 +223,9 @@ impl Evidence<'_> {
             None => {}
         }
 
-        if alert.monitor.is_some() && monitor.is_none() {
-            return end(EndReason::Removed);
+        if let (Some(id), None) = (&alert.monitor, monitor) {
+            let is_changed = self.definitions.has_new_address(id);
+            return end(if is_changed { EndReason::Changed } else { EndReason::Removed });
         }
         if !rules.iter().any(|rule| fits(rule, &alert.labels)) {
             let is_removed = self.definitions.expressions(&alert.group, &alert.labels).is_empty();

@@ -1,7 +1,7 @@
-//! Targets that were removed or relabelled before a restarted Prometheus had scraped them. Pure.
+//! Targets that were removed or relabelled before a restarted Prometheus had scraped them successfully. Pure.
 //!
-//! Prometheus ends a series only if the same process has scraped it. So it goes on evaluating the last samples of such
-//! a target for five minutes, and fires alerts about something that it no longer watches.
+//! Prometheus ends a series only if the same process has read it. So it goes on evaluating the last samples of such a
+//! target for five minutes, and fires alerts about something that it no longer watches.
 
 use super::{missed::UnixSeconds, snapshot::LOOKBACK_MS};
 use crate::prometheus::QueryRequest;
@@ -28,10 +28,14 @@ pub(super) struct Orphans(HashMap<String, Vec<(Labels, bool)>>);
 /// How long after a start orphans are looked for. Their alerts outlive their samples, until the next evaluation.
 pub(super) const LIFETIME_MS: u64 = 2 * LOOKBACK_MS;
 
-/// The query for the targets that were current at the start and have no sample since. Pushed series have no target.
+/// The query for the targets that were current at the start, have not been up since, and are not being scraped. Pushed
+/// series have no target.
 pub(super) fn unscraped(started: UnixMs, now: UnixMs) -> QueryRequest {
     let (up, at, since) = ("up{sender=\"\"}", UnixSeconds(started), now.since(started).max(1));
-    let query = format!("timestamp({up} @ {at}) unless present_over_time({up}[{since}ms])");
+    let query = format!(
+        "timestamp({up} @ {at}) unless max_over_time({up}[{since}ms]) == 1 \
+         unless timestamp({up}) > {at}"
+    );
     QueryRequest::post(
         "/api/v1/query",
         &[("query", &query), ("time", &UnixSeconds(now).to_string())],

@@ -232,6 +232,18 @@ fn what_was_removed_has_not_recovered() {
 }
 
 #[test]
+fn a_service_with_a_new_address_was_changed_and_not_removed() {
+    for (labels, expected) in [(json!({"service": "db"}), "changed"), (json!({}), "removed")] {
+        let mut site = Site::new().with_target(Some(TargetState::Down));
+        site.round(false);
+        let spec = json!({"job": "disks", "project": "shop", "targets": ["db:2"]});
+        let target = json!({"kind": "target", "name": "db", "labels": labels, "spec": spec});
+        site.state.suppose(&serde_json::from_value(target).unwrap());
+        assert_eq!(site.round(false), expected);
+    }
+}
+
+#[test]
 fn a_change_is_the_cause_of_an_end_unless_the_firing_has_outlived_it() {
     let mut site = Site::new().with_target(Some(TargetState::Down));
     let never =
