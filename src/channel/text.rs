@@ -287,8 +287,8 @@ fn in_full_of(entry: &Entry<'_>, language: Language, mut room: Budget) -> Messag
 
 /// `labels: instance=db-1:9100`
 pub(super) fn labels(alert: &AlertView, language: Language) -> String {
-    let labels =
-        alert.labels.iter().filter(|(name, _)| !matches!(name.as_str(), "alertname" | "severity"));
+    let hidden = ["alertname", "severity", watchkeep_model::dependency::PARENT_LABEL];
+    let labels = alert.labels.iter().filter(|(name, _)| !hidden.contains(&name.as_str()));
     let labels: Vec<String> = labels.map(|(name, value)| format!("{name}={value}")).collect();
     match labels.is_empty() {
         true => String::new(),

@@ -26,8 +26,11 @@ pub(crate) fn table(headings: &[&str], rows: &[Vec<String>]) -> String {
 /// Without `now`, each row is one line with its cells as they are.
 fn layout(headings: &[&str], rows: &[Vec<String>], now: Option<UnixMs>) -> String {
     let cell = |text: &String| {
-        let time = now.and_then(|now| relative_time(text, now));
-        time.unwrap_or_else(|| text.replace(char::is_control, " "))
+        let text = text.replace(char::is_control, " ");
+        let last_word = text.rfind(' ').map_or(0, |at| at + 1);
+        let (start, word) = text.split_at(last_word);
+        now.and_then(|now| relative_time(word, now))
+            .map_or(text.clone(), |it| format!("{start}{it}"))
     };
     let headings: Vec<String> = headings.iter().map(|it| it.to_uppercase()).collect();
     let n_columns = headings.len();

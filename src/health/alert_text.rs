@@ -5,8 +5,9 @@ use watchkeep_admission::built_in;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
+    dependency,
     label::Labels,
-    language::Language,
+    language::{Language, Text},
     monitor::{self, Monitor, Monitors},
 };
 use watchkeep_pack::{Packs, Translations};
@@ -23,6 +24,9 @@ impl AlertTexts {
         let translations = state.cached(&[Kind::PackDefinition], |_| {
             let mut translations = Packs::of(state).translations();
             built_in::add_translations(&mut translations);
+            for [en, zh] in dependency::SUMMARIES.map(|both| both.map(str::to_owned)) {
+                translations.add(dependency::ALERT, &Text { en, zh });
+            }
             translations
         });
         Self { monitors: monitor::all(state), translations }
@@ -112,6 +116,14 @@ mod tests {
         let site = |name| json!({"alertname": name, "project": "p", "job": "blackbox-http", "instance": "http://a/"});
         assert_eq!(summary(site("WebsiteDown"), "http://a/ is down", Language::Zh), "商店 不可用");
         assert_eq!(summary(site("Mine"), "look at http://a/", Language::Zh), "look at 商店");
+        assert_eq!(
+            summary(
+                site("DependencyDown"),
+                "商店 is down; 12 monitors behind it are affected",
+                Language::Zh
+            ),
+            "商店 已中断，依赖它的 12 个监控对象受到影响"
+        );
         let redis = json!({"alertname": "RedisSaveFailed", "job": "redis_exporter", "instance": "db-1", "exporter": "cache"});
         assert_eq!(
             summary(redis, "db-1 上的 Redis 未能将数据保存到磁盘", Language::En),

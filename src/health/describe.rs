@@ -6,18 +6,23 @@ use crate::{
     monitor::{Catalog, Signals, history::instance_matcher, job_output, with_detail},
 };
 use futures_util::future::BoxFuture;
-use std::{collections::BTreeSet, time::Duration};
+use std::{collections::BTreeSet, sync::OnceLock, time::Duration};
 use watchkeep_channel::{
     alert::Status,
     message::{AlertMonitor, AlertView, expression},
 };
-use watchkeep_model::{cluster::DeclaredState, language::Language, promql, threshold::split};
+use watchkeep_model::{
+    cluster::DeclaredState, dependency, firing::EndReason, language::Language, promql,
+    resource::Declared, threshold::split,
+};
 use watchkeep_notify::content::describe::Describe;
-use watchkeep_pack::{PROBE_SUCCESS, Packs};
+use watchkeep_pack::{MONITOR_KINDS, PROBE_SUCCESS, Packs};
 use watchkeep_store::Store;
 
 /// After this time the message goes without the reasons of probes.
 const TIMEOUT: Duration = Duration::from_secs(1);
+/// The end of an alert is notified within minutes of the change that caused it.
+const RECENT_CHANGES: usize = 200;
 
 pub struct AlertDescriber {
     pub store: Store,
@@ -43,7 +48,14 @@ impl AlertDescriber {
         language: Option<Language>,
     ) {
         let (texts, packs, mut probes) = (AlertTexts::of(state), Packs::of(state), Vec::new());
+        let former = OnceLock::new();
         for alert in alerts.iter_mut().filter(|it| !it.ours.is_message) {
+            let is_gone = alert.ours.end_reason.is_some_and(|it| it != EndReason::Recovered)
+                && texts.monitor(&alert.labels).is_none();
+            let texts = match is_gone {
+                true => former.get_or_init(|| AlertTexts::of(&self.before_changes(state))),
+                false => &texts,
+            };
             let language_of = |alert: &AlertView| {
                 let is_english = alert.annotations.get("summary").is_none_or(|it| it.is_ascii());
                 language.unwrap_or(if is_english { Language::En } else { Language::Zh })
@@ -62,7 +74,7 @@ impl AlertDescriber {
                 let output = job_output(&self.store, state, monitor);
                 let summary = alert.annotations.entry("summary".to_owned()).or_default();
                 *summary = with_detail(own_language, summary, output.as_deref());
-            } else if reports_probe(&packs, &name) {
+            } else if name == dependency::ALERT || reports_probe(&packs, &name) {
                 probes.push((alert, monitor, own_language));
             }
         }
@@ -82,10 +94,28 @@ impl AlertDescriber {
             else {
                 continue;
             };
-            alert
-                .annotations
-                .insert("summary".to_owned(), with_detail(language, &monitor.title, Some(&reason)));
+            // The summary of a parent counts the monitors behind it.
+            let is_parent = alert.labels.contains_key(dependency::PARENT_LABEL);
+            let field = if is_parent { "description" } else { "summary" };
+            let text = with_detail(language, &monitor.title, Some(&reason));
+            alert.annotations.insert(field.to_owned(), text);
         }
+    }
+
+    /// `state` with the monitors as they were before their last change, so that one that is gone still has its name.
+    fn before_changes(&self, state: &DeclaredState) -> DeclaredState {
+        let mut former = state.clone();
+        let changes = self.store.history(None, None, RECENT_CHANGES).unwrap_or_default();
+        let versions = changes.iter().rev().filter_map(|it| it.before.as_ref());
+        for it in versions.filter(|it| MONITOR_KINDS.contains(&it.kind)) {
+            former.suppose(&Declared {
+                kind: it.kind,
+                name: it.name.clone(),
+                labels: it.labels.clone(),
+                spec: (*it.spec).clone(),
+            });
+        }
+        former
     }
 }
 

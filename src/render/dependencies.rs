@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use watchkeep_model::{
     Kind,
     cluster::DeclaredState,
-    dependency::{ALERT, Graph, PARENT_LABEL, Parent, start_delay_ms},
+    dependency::{ALERT, Graph, PARENT_LABEL, Parent, SUMMARIES, start_delay_ms},
     language::Language,
     matcher::{Matcher, Op},
     monitor::{Monitor, matcher_sets},
@@ -111,11 +111,9 @@ fn is_down(monitor: &Monitor, packs: &Packs) -> String {
 fn summary(parent: &Parent<'_>, language: Language) -> String {
     // Annotations are templates, and the name is a user's text.
     let name = parent.monitor.title.replace('{', r#"{{ "{" }}"#);
-    match (language, parent.affected) {
-        (Language::En, 1) => format!("{name} is down; 1 monitor behind it is affected"),
-        (Language::En, count) => format!("{name} is down; {count} monitors behind it are affected"),
-        (Language::Zh, count) => format!("{name} 已中断，依赖它的 {count} 个监控对象受到影响"),
-    }
+    SUMMARIES[usize::from(parent.affected != 1)][usize::from(language == Language::Zh)]
+        .replace("{{ $count }}", &parent.affected.to_string())
+        .replace("{{ $name }}", &name)
 }
 
 /// The source names the parent's project, so that no rule of another project can pose as it. A silenced alert

@@ -41,7 +41,7 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
     let site = Site { token: admin_token(&[&node]).await, node };
     site.declare(&url).await;
 
-    assert_eq!(site.wait_for(&url, "down").await["reason"], "Responds with HTTP status 503");
+    assert_eq!(site.wait_for(&url, "down").await["reason"], "HTTP 503");
     assert_eq!(site.wait_for("cache", "up").await["type"], "database");
     let last = eventually("24 checks and one more", PATIENCE, || async {
         let requests = requests.lock().unwrap();
@@ -49,14 +49,17 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
     })
     .await;
     let report = site.get(&format!("/api/v1/availability?project=shop&to={last}")).await;
-    assert!((report["items"][0]["availability"].as_f64().unwrap() - 0.75).abs() < 1e-9, "{report}");
+    // Six of 24 checks failed. Downtime is exact to a check of 2 s, and the time observed to a step of 5 s.
+    let [down, observed] =
+        ["down_seconds", "observed_seconds"].map(|it| report["items"][0][it].as_u64().unwrap());
+    assert!(down.abs_diff(12) <= 2 && observed.abs_diff(48) <= 5, "{report}");
     let website = site.wait_for(&url, "up").await;
     assert!((0.75..1.0).contains(&website["availability"].as_f64().unwrap()), "{website}");
 
     drop(stop_website);
     redis.kill().await.unwrap();
     for (name, reason) in [
-        (&*url, "The connection fails"),
+        (&*url, "The connection is refused, or the host is unreachable"),
         ("cache", "The exporter cannot connect or log in to the server"),
     ] {
         let id = site.monitor(name).await["id"].as_str().unwrap().to_owned();
@@ -71,7 +74,7 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
         for monitor in [site.get(&path).await, site.monitor(name).await] {
             assert_eq!((&monitor["state"], &monitor["reason"]), (&json!("down"), &json!(reason)));
         }
-        let list = site.cli(&["monitor", "list", "--state", "down"]).await;
+        let list = site.cli(&["monitor", "list", "--state", "down", "--wide"]).await;
         assert!(list.lines().any(|it| it.contains(name) && it.ends_with(reason)), "{list}");
     }
     let overview = site.get("/api/v1/overview").await;

@@ -108,6 +108,9 @@ async fn a_cluster_moves_to_other_machines_with_silences_receipts_and_history() 
     let story = Story { dir, admin };
     let others = story.grow(&one, "127.0.53", "old").await;
     fill(&story, &others[0]).await;
+    // The leader declares them by itself, and that is a change in the history.
+    eventually("the built-in rules", PATIENCE, || story.get(&one, "/api/v1/rule-groups/watchkeep"))
+        .await;
     let before = eventually("all of it on the first node", PATIENCE, || async {
         let before = story.kept(&one).await?;
         let is_there = |list: &Value| list["items"].as_array().is_some_and(|all| !all.is_empty());

@@ -169,7 +169,7 @@ async fn with_internet_one_line_runs_all_programs_and_each_is_downloaded_once() 
     run(first, &programs, &format!("echo '{exporter}' | watchkeep apply -f -"));
     for machine in &machines {
         eventually("the exporter on every node", PATIENCE, || async {
-            let list = run(machine, &programs, "watchkeep bundle list");
+            let list = run(machine, &programs, "watchkeep bundle list --wide");
             let is_not_pinned = |line: &&str| line.contains("(not pinned)");
             let not_pinned: Vec<&str> =
                 list.lines().filter(is_not_pinned).map(|line| &line[..6]).collect();

@@ -22,13 +22,13 @@ async fn the_demo_opens_on_named_monitors_with_a_day_of_history() {
         json!([
             ["backup-1", "machine"],
             ["checkout", "application"],
-            [website, "website"],
             ["pay-1", "machine"],
+            [website, "website"],
             ["web-1", "machine"],
         ])
     );
     assert!(monitors.iter().all(|it| it["notifies"] != json!([])), "{list}");
-    assert!((0.95..0.98).contains(&monitors[2]["availability"].as_f64().unwrap()), "{list}");
+    assert!((0.95..0.98).contains(&monitors[3]["availability"].as_f64().unwrap()), "{list}");
 
     let report = demo.get(0, "/api/v1/availability?day=true&machines=true").await.unwrap();
     for project in report["items"].as_array().unwrap() {

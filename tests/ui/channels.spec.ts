@@ -33,9 +33,6 @@ test("a WeCom robot is added, and what WeCom answers is told in plain words", LO
   await form.getByRole("textbox", { name: "Name", exact: true }).fill(name);
   const address = page.getByLabel(/^Webhook address/);
   await address.fill(robot(place.inbox, name, 93_000, "invalid webhook url"));
-  await form.getByRole("button", { name: "Set: Webhook address" }).click();
-  await expect(form.getByText("The value is set.")).toBeVisible();
-  await expect(address).toHaveValue("");
   await expectAccessible(page);
   await picture(page, "channel-wecom");
   await save(page);

@@ -107,7 +107,7 @@ test("counts agree everywhere, and the report has the minutes that the websites 
 
     await page.goto("/report");
     await expect(row("Outages", "Since")).toHaveCount(3);
-    await expect(row("Outages", "Behind C")).toContainText("while Gate B was down");
+    await expect(row("Outages", "Behind C")).toContainText("Gate B was down too");
 
     const [list, alerts] = [await cli("monitor", "list"), await cli("alert", "list")];
     expect(["down", "degraded", "maintenance", "up"].map((it) => list.match(new RegExp(`^${it} `, "gm"))?.length)).toEqual([3, 1, 1, 1]);

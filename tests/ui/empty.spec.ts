@@ -99,6 +99,15 @@ test("a newcomer is notified of a website and a machine, and changes both", asyn
     await expect.poll(() => messages).toContain("firing WebsiteDown Shop: The text “Welcome” is missing");
   });
 
+  await test.step("commands take the names, and a monitor that is gone keeps its own in the last message", async () => {
+    await cluster.cli("monitor", "job", "--name", "Nightly backup");
+    expect(await cluster.cli("job", "Nightly backup")).toContain("/ping/");
+    await entry(page, "Overview").click();
+    messages.length = 0;
+    await cluster.cli("monitor", "http", "--remove", "Shop");
+    await expect.poll(() => messages).toContain("resolved WebsiteDown Shop is down");
+  });
+
   await entry(page, "Monitors").click();
   await page.getByRole("link", { name: "Add monitor" }).click();
   await expect(page.getByRole("link", { name: /^Website/ })).toBeVisible();

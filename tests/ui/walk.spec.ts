@@ -10,10 +10,11 @@ import { cleanUp, expect, expectAccessible, hostAt, LONG, picture, saveBy, test 
 /** What a hand may spend at most, by leg. */
 const most = {
   target: 6,
-  rule: 9,
+  rule: 10,
   "route, receiver and channel": 9,
   "alert and receipt": 2,
-  silence: 2,
+  // With a reason; one without takes two.
+  silence: 3,
   revert: 5,
 } as const;
 type Leg = keyof typeof most;

@@ -189,12 +189,15 @@ fn sort(items: &mut [Status<'_>], sort: Option<&str>, count: usize) -> Result<()
     Ok(())
 }
 
-/// `web-2` comes before `web-10`.
+/// `web-2` comes before `Web-10`.
 pub(super) fn natural(a: &str, b: &str) -> Ordering {
-    fn chunks(text: &str) -> impl Iterator<Item = (usize, &[u8])> {
+    fn chunks(text: &str) -> impl Iterator<Item = usize> {
         let chunks = text.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit());
-        chunks
-            .map(|chunk| (if chunk[0].is_ascii_digit() { chunk.len() } else { usize::MAX }, chunk))
+        chunks.flat_map(|chunk| {
+            let rank = if chunk[0].is_ascii_digit() { chunk.len() } else { usize::MAX };
+            let letters = chunk.iter().map(|it| usize::from(it.to_ascii_lowercase()));
+            [rank].into_iter().chain(letters).chain([0])
+        })
     }
     chunks(a).cmp(chunks(b))
 }

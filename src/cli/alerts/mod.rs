@@ -163,11 +163,11 @@ fn wide_row(alert: &Value) -> Vec<String> {
 fn row(alert: &Value) -> Vec<String> {
     let [severity, since, fingerprint, name] =
         ["severity", "starts_at", "fingerprint", "name"].map(|it| first_line(&alert[it]));
+    let subject = first_line(alert["monitor"].get("title").unwrap_or(&alert["labels"]["instance"]));
     let mut text = match first_line(&alert["annotations"]["summary"]) {
-        summary if summary.is_empty() => {
-            format!("{name} {}", first_line(&alert["labels"]["instance"]))
-        }
-        summary => format!("{summary} ({name})"),
+        summary if summary.is_empty() => format!("{name} {subject}"),
+        summary if summary.contains(&subject) => format!("{summary} ({name})"),
+        summary => format!("{subject}: {summary} ({name})"),
     };
     text.extend(alert["acknowledged"]["name"].as_str().map(|it| format!(", acknowledged by {it}")));
     vec![severity, state(alert), since, fingerprint, text]

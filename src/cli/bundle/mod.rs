@@ -103,13 +103,17 @@ fn print_items(common: &Common, items: &[Item]) -> std::io::Result<()> {
 const COLUMNS: [&str; 6] = ["name", "version", "arch", "size", "licence", "source"];
 
 fn row(item: &Item) -> Vec<String> {
+    let source = item.source.to_string();
+    // A whole URL would take four lines.
+    let host =
+        source.split('/').nth(2).filter(|_| source.contains("://") && !crate::table::is_wide());
     vec![
         item.name.to_string(),
         item.version.clone(),
         item.arch.to_string(),
         format!("{:.1} MB", megabytes(item.size)),
         item.licence.clone(),
-        item.origin(),
+        item.origin().replace(&source, host.unwrap_or(&source)),
     ]
 }
 

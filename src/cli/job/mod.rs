@@ -25,7 +25,20 @@ pub(super) struct JobArgs {
 }
 
 async fn status(client: &Client, name: &str) -> Result<Value, Stop> {
-    client.get(&format!("/api/v1/jobs/{}/status", part(name)), &[]).await
+    let id = match name.parse::<watchkeep_model::Name>() {
+        Ok(_) => None,
+        Err(_) => id_of(&client.all("/api/v1/jobs", &[]).await?, name),
+    };
+    client.get(&format!("/api/v1/jobs/{}/status", part(id.as_deref().unwrap_or(name))), &[]).await
+}
+
+/// Of the only job with this title.
+fn id_of(jobs: &Value, title: &str) -> Option<String> {
+    let jobs = jobs["items"].as_array().into_iter().flatten();
+    match jobs.filter(|it| it["spec"]["title"] == title).collect::<Vec<_>>()[..] {
+        [only] => only["name"].as_str().map(str::to_owned),
+        _ => None,
+    }
 }
 
 pub(super) fn show(common: &Common, args: &JobArgs) -> Outcome {

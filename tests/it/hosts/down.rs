@@ -63,7 +63,7 @@ async fn a_dead_host_is_listed_as_down_and_its_warnings_are_held_back() {
     let since: jiff::Timestamp = host["down_since"].as_str().unwrap().parse().unwrap();
     assert!(since.duration_until(jiff::Timestamp::now()).unsigned_abs() < PATIENCE, "{host}");
     let table = on_node("watchkeep host list");
-    assert!(table.contains("down since 2"), "{table}");
+    assert!(table.contains("down since"), "{table}");
     alerts_are(&site, &["Elsewhere firing", "HostDown firing", "OnDead inhibited"]).await;
 
     run(&web1, &site.programs, "systemctl restart watchkeep-agent");

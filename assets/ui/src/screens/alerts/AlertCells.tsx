@@ -39,7 +39,7 @@ export function useColumns(): Column[] {
   return [
     { key: "select", head: <span className={cells.unseen}>{t("alerts.key_select")}</span>, width: "42px" },
     { key: "severity", head: t("alerts.column.severity"), width: "124px", wide: true },
-    { key: "state", head: t("alerts.column.state"), width: "126px", wide: true },
+    { key: "state", head: t("alerts.column.state"), width: "142px", wide: true },
     { key: "alert", head: t("alerts.column.alert"), width: "auto" },
     { key: "where", head: t("alerts.column.where"), width: "190px", wide: true },
     { key: "since", head: t("alerts.column.since"), width: "108px", wide: true },

@@ -5,7 +5,7 @@
 import { Button, Group, PasswordInput, Stack, Text } from "@mantine/core";
 import { IconKey } from "@tabler/icons-react";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
-import { useRef, useState } from "react";
+import { useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { create } from "../../api/changes";
 import { setSecret } from "../../api/notifications";
@@ -56,17 +56,38 @@ export function SecretField(props: SecretFieldProps) {
       change(name);
       await queries.invalidateQueries({ queryKey: ["secrets"] });
     } catch (problem) {
+      submitter.current = undefined;
       setError(problem);
     }
     setBusy(false);
   };
 
+  // Saving the form sets what was typed first, and goes on once the form has the secret's name.
+  const [root, submitter] = [useRef<HTMLDivElement>(null), useRef<HTMLElement | null>(undefined)];
+  useEffect(() => {
+    const form = root.current?.closest("form");
+    if (typed === "" && submitter.current !== undefined) {
+      const button = submitter.current;
+      submitter.current = undefined;
+      form?.requestSubmit(button);
+    }
+    const setFirst = (event: SubmitEvent) => {
+      if (typed === "") return;
+      event.preventDefault();
+      event.stopImmediatePropagation();
+      submitter.current = event.submitter;
+      if (!busy) void save();
+    };
+    form?.addEventListener("submit", setFirst);
+    return () => form?.removeEventListener("submit", setFirst);
+  });
+
   return (
-    <Stack gap={6}>
+    <Stack gap={6} ref={root}>
       <Group gap="sm" align="flex-end" wrap="nowrap">
         <PasswordInput
           {...field}
-          error={field?.error && typed !== "" ? t("channels.secret.unset") : field?.error}
+          error={typed === "" ? field?.error : undefined}
           label={label}
           placeholder={value === "" ? "" : t("channels.secret.kept")}
           value={typed}

@@ -62,7 +62,11 @@ export function Attention({ mood, alerts, monitors, faults }: AttentionProps) {
                 <Ago at={alert.starts_at} />
               </span>
               <span className={style.why}>
-                {withSubject(alert.annotations.summary ?? alert.project, alert)}
+                {alert.annotations.summary ? (
+                  withSubject(alert.annotations.summary, alert)
+                ) : (
+                  <ProjectTitle name={alert.project} />
+                )}
               </span>
             </Link>
           </li>

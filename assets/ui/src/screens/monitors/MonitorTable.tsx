@@ -46,7 +46,7 @@ export function MonitorTable({ page, size, total, busy, selection }: MonitorTabl
         { key: "name", head: t("form.name"), width: "auto" },
         { key: "project", head: t("dimension.project"), width: "10%", wide: true },
         { key: "notifies", head: t("monitors.notifies"), width: "13%", wide: true },
-        { key: "day", head: t("monitors.activity"), width: "300px", wide: true },
+        { key: "day", head: t("monitors.activity"), width: "264px", wide: true },
         { key: "availability", head: t("monitors.day_short"), width: "76px", wide: true, number: true },
       ]}
       row={(monitor) => <Cells monitor={monitor} selection={selection} isNarrow={isNarrow} />}

@@ -1,7 +1,10 @@
 /** Receipts in a table, newest first. */
 
+import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
+import { useInstanceNames } from "../../api/instanceNames";
+import { objects, titleOf } from "../../api/objects";
 import type { Receipt } from "../../api/types";
 import { Ago } from "../../parts/Ago";
 import { Chip } from "../../parts/Chip";
@@ -52,6 +55,11 @@ function Row({ receipt }: { receipt: Receipt }) {
   const latency = latencyOf(receipt);
   const way = receipt.type === "" ? "" : t(wayKey(receipt.type));
   const receiver = useReceiverNames()([receipt.receiver]) || t("form.none");
+  const stored = useQuery(objects("channel")).data?.items.find(({ name }) => name === receipt.channel);
+  const channel = stored ? titleOf(stored) : receipt.channel;
+  const names = useInstanceNames();
+  const instances = new Set(receipt.alerts.flatMap(({ labels }) => labels.instance ?? []));
+  const subjects = [...instances].slice(0, NAMED).map((it) => names.get(it) ?? it);
   return (
     <tr>
       <td>
@@ -61,8 +69,11 @@ function Row({ receipt }: { receipt: Receipt }) {
         <Link to="/notifications/$id" params={{ id: receipt.id }} search={true} className={cells.link}>
           <Alerts receipt={receipt} />
         </Link>
+        <div className={style.quiet}>
+          {[...subjects, ...(instances.size > NAMED ? ["…"] : [])].join(", ")}
+        </div>
         <div className={style.quiet} data-narrow>
-          <div>{[receiver, receipt.channel].filter(Boolean).join(" · ")}</div>
+          <div>{[receiver, channel].filter(Boolean).join(" · ")}</div>
           <Ago at={receipt.at} />
         </div>
         {receipt.state === "failed" ? (
@@ -72,7 +83,7 @@ function Row({ receipt }: { receipt: Receipt }) {
       </td>
       <td data-wide>{receiver}</td>
       <td data-wide>
-        {receipt.channel || t("receipt.no_channel")}
+        {channel || t("receipt.no_channel")}
         <div className={style.quiet}>{[way, receipt.to].filter(Boolean).join(" · ")}</div>
       </td>
       <td data-quiet data-wide data-nowrap>

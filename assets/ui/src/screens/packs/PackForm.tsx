@@ -106,6 +106,15 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
     textOf(draft, "name").trim() ||
     (lead?.type === "list" ? listOf(draft, lead.name).join(", ") : "") ||
     pack.title;
+  const isMoved =
+    stored !== undefined &&
+    pack.fields.some(({ name, type }) =>
+      type === "project"
+        ? textOf(start, name) !== textOf(draft, name)
+        : name === lead?.name &&
+          ["list", "hosts"].includes(type) &&
+          listOf(start, name).some((it) => !listOf(draft, name).includes(it)),
+    );
   const body = stored ? changeOf(pack, start, draft, removed) : filledOf(pack, draft);
   return (
     <form onSubmit={submit} noValidate>
@@ -131,6 +140,11 @@ export function PackForm({ pack, given, stored, close }: PackFormProps) {
           >
             <Stack gap="md">{inputs(advanced)}</Stack>
           </Fold>
+        ) : null}
+        {isMoved ? (
+          <Alert color="yellow" variant="outline" role="status">
+            {t("packs.moved")}
+          </Alert>
         ) : null}
         {pack.name === "http" && sealed.length === 0 ? <WebsiteTrial draft={draft} set={set} /> : null}
         <FormButtons cancel={close} />

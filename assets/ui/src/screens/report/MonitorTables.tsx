@@ -1,5 +1,7 @@
 /** The report's row for each monitor, and its outages. */
+import { Text } from "@mantine/core";
 import { Link } from "@tanstack/react-router";
+import type { TFunction } from "i18next";
 import { useTranslation } from "react-i18next";
 import type { Schemas } from "../../api/types";
 import { Card } from "../../parts/Card";
@@ -18,9 +20,23 @@ interface TableProps {
   file: string;
 }
 
-function MonitorName({ id, title }: { id: string | null | undefined; title: string }) {
+/** A row that is gone while its name goes on had another address or project. */
+function formerName(t: TFunction, { monitors }: Schemas["Availability"], title: string): string {
+  const goesOn = monitors.some((it) => !it.removed && it.title === title);
+  return t(goesOn ? "report.earlier" : "report.removed", { title });
+}
+
+function MonitorName({
+  report,
+  id,
+  title,
+}: {
+  report: Schemas["Availability"];
+  id: string | null | undefined;
+  title: string;
+}) {
   const { t } = useTranslation();
-  if (!id) return t("report.removed", { title });
+  if (!id) return formerName(t, report, title);
   return (
     <Link to="/monitors/$id" params={{ id }} search={{}} className={cells.link}>
       {title}
@@ -49,7 +65,7 @@ export function MonitorTable({ report, projectOf, file }: TableProps) {
       t("report.minutes_maintenance"),
     ],
     ...all.map((it) => [
-      it.removed ? t("report.removed", { title: it.title }) : it.title,
+      it.removed ? formerName(t, report, it.title) : it.title,
       projectOf(it.project),
       rounded(it.availability),
       minutes(it.down_seconds),
@@ -84,7 +100,7 @@ export function MonitorTable({ report, projectOf, file }: TableProps) {
         {all.slice(0, SHOWN).map((it) => (
           <tr key={`${it.id} ${it.project} ${it.removed}`}>
             <td data-break>
-              <MonitorName id={it.removed ? null : it.id} title={it.title} />
+              <MonitorName report={report} id={it.removed ? null : it.id} title={it.title} />
             </td>
             <td data-wide>{projectOf(it.project)}</td>
             <td data-number>
@@ -106,11 +122,18 @@ export function MonitorTable({ report, projectOf, file }: TableProps) {
   );
 }
 
-export function OutageTable({ report: { outages, n_outages, monitors }, projectOf, file }: TableProps) {
+export function OutageTable({ report, projectOf, file }: TableProps) {
+  const { outages, n_outages, monitors } = report;
   const { t, i18n } = useTranslation();
   const title = t("report.outages");
   if (outages.length === 0)
-    return monitors.length === 0 ? null : <Card title={title}>{t("report.no_outages")}</Card>;
+    return monitors.length === 0 ? null : (
+      <Card title={title}>
+        <Text size="sm" c="dimmed">
+          {t("report.no_outages")}
+        </Text>
+      </Card>
+    );
   const lines = () => [
     [
       t("report.monitor"),
@@ -149,7 +172,7 @@ export function OutageTable({ report: { outages, n_outages, monitors }, projectO
           return (
             <tr key={`${id} ${title} ${project} ${from}`}>
               <td data-break>
-                <MonitorName id={id} title={title} />
+                <MonitorName report={report} id={id} title={title} />
                 {parent ? (
                   <span className={cells.sub} data-wrap>
                     {t("report.behind", { parent })}
