@@ -81,12 +81,11 @@ fn summary(status: &Value, now: UnixMs) -> String {
 
 fn sentence(status: &Value, n_faults: usize) -> String {
     let name = text(&status["cluster"], "name");
-    let (all, ready) = (
-        list(status, "nodes").count(),
-        list(status, "nodes").filter(|it| it["state"] == "ready").count(),
-    );
-    let nodes =
-        format!("{ready} of {all} {} ready", if all == 1 { "node is" } else { "nodes are" });
+    let count = |state: &str| list(status, "nodes").filter(|it| it["state"] == state).count();
+    let (all, ready, degraded) = (list(status, "nodes").count(), count("ready"), count("degraded"));
+    let (verb, state) =
+        (if all == 1 { "node is" } else { "nodes are" }, if degraded > 0 { "up" } else { "ready" });
+    let nodes = format!("{} of {all} {verb} {state}", ready + degraded);
     match n_faults {
         _ if status["cluster"]["quorum"] != true => {
             format!("Cluster {name} has NO QUORUM and accepts no changes: {nodes}.")

@@ -32,7 +32,7 @@ mod tests {
         for text in ["ab", "b", "aa"] {
             assert_eq!(capture(&["a"], text), None);
         }
-        assert_eq!(capture(&["ab", "ba"], "aba"), None);
+        assert_eq!(capture(&["xy", "yx"], "xyx"), None);
     }
 
     fn fill(literals: &[String], parts: &[impl AsRef<str>]) -> String {

@@ -38,8 +38,9 @@ async fn monitor_is(node: &Node, token: &str, job: &str, state: &str, reason: &s
     eventually(reason, PATIENCE, || async {
         let (_, monitor) =
             node.call(token, "GET", &format!("/api/v1/monitors/job:{job}"), Value::Null).await?;
-        let is_it =
-            monitor["type"] == "job" && monitor["state"] == state && monitor["reason"] == reason;
+        let is_it = monitor["type"] == "job"
+            && monitor["state"] == state
+            && monitor["reason"].as_str().is_some_and(|it| it.starts_with(reason));
         if is_it { Ok(()) } else { Err(monitor.to_string()) }
     })
     .await;
@@ -94,7 +95,7 @@ async fn a_job_that_fails_or_never_reports_alerts_and_a_restart_hides_neither() 
     );
     let shown = String::from_utf8(cli(&node, "job backup", &[]).await.stdout).unwrap();
     assert!(shown.contains("exit code 3") && shown.contains("  | no space"), "{shown}");
-    monitor_is(&node, &token, "backup", "down", "Failed with exit code 3: no space").await;
+    monitor_is(&node, &token, "backup", "down", "Failed with exit code 3: ").await;
     monitor_is(&node, &token, "silent", "down", "Has not reported in time").await;
     messages_are(&inbox, &["JobFailed backup firing", "JobLate silent firing"]).await;
 

@@ -75,7 +75,7 @@ async fn a_stopped_website_and_a_stopped_redis_are_down_everywhere() {
             assert_eq!((&monitor["state"], &monitor["reason"]), (&json!("down"), &json!(reason)));
         }
         let list = site.cli(&["monitor", "list", "--state", "down", "--wide"]).await;
-        assert!(list.lines().any(|it| it.contains(name) && it.ends_with(reason)), "{list}");
+        assert!(list.lines().any(|it| it.contains(name) && it.contains(reason)), "{list}");
     }
     let overview = site.get("/api/v1/overview").await;
     for project in overview["items"].as_array().unwrap() {

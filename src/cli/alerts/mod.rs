@@ -166,7 +166,9 @@ fn row(alert: &Value) -> Vec<String> {
     let subject = first_line(alert["monitor"].get("title").unwrap_or(&alert["labels"]["instance"]));
     let mut text = match first_line(&alert["annotations"]["summary"]) {
         summary if summary.is_empty() => format!("{name} {subject}"),
-        summary if summary.contains(&subject) => format!("{summary} ({name})"),
+        summary if alert["monitor"].is_null() || summary.contains(&subject) => {
+            format!("{summary} ({name})")
+        }
         summary => format!("{subject}: {summary} ({name})"),
     };
     text.extend(alert["acknowledged"]["name"].as_str().map(|it| format!(", acknowledged by {it}")));

@@ -94,7 +94,8 @@ async fn execute(command: &[OsString], tail: &RefCell<VecDeque<u8>>) -> io::Resu
         process.args(&command[1..]).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
     let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
     let mut copying = std::pin::pin!(async {
-        tokio::join!(copy(stdout, io::stdout(), tail), copy(stderr, io::stderr(), tail));
+        // Of two outputs that are ready, errors come last: the last line is the reason in messages.
+        tokio::join!(biased; copy(stdout, io::stdout(), tail), copy(stderr, io::stderr(), tail));
     });
     let mut waiting = std::pin::pin!(wait(&mut child));
     tokio::select! {
