@@ -2,7 +2,11 @@
 //! once. If an episode has changed in between, the write fails and the batch is decided again.
 
 use super::{
-    draft::Draft, firings::Firings, held::HeldAlerts, plan::Authority, submission::Submission,
+    draft::Draft,
+    firings::{Firings, has_own_link},
+    held::HeldAlerts,
+    plan::Authority,
+    submission::Submission,
 };
 use crate::{
     cluster::Cluster,
@@ -16,7 +20,7 @@ use std::{
 };
 use tokio::sync::{mpsc, oneshot};
 use watchkeep_base::{clock::now, shutdown::Shutdown};
-use watchkeep_channel::alert::Fingerprint;
+use watchkeep_channel::alert::{Alert, Fingerprint, Status};
 use watchkeep_model::UnixMs;
 use watchkeep_store::WriteError;
 
@@ -139,9 +143,18 @@ impl Worker {
     }
 
     fn hold(&self, held: &Mutex<HeldAlerts>, batch: &[Job], by_job: &HeldByJob) {
+        let (table, state) = (self.firings.table(), self.cluster.state());
+        // A short firing would be gone before the next regular round, and the reason of its end unknown.
+        let is_new = |alert: &Alert| {
+            alert.status == Status::Firing
+                && table.status(alert).is_none()
+                && has_own_link(alert, &state)
+        };
         for (job, alerts) in batch.iter().zip(by_job) {
             lock(held).replace(&job.submission, alerts, now());
-            if !alerts.is_empty() && !job.is_retry {
+            let needs_round =
+                !alerts.is_empty() || job.submission.webhook.alerts.iter().any(is_new);
+            if needs_round && !job.is_retry {
                 self.firings.rounds.request();
             }
         }

@@ -61,13 +61,21 @@ impl<'s> Definitions<'s> {
             .collect()
     }
 
+    fn threshold(&self, labels: &Labels) -> Option<Option<f64>> {
+        let thresholds = self.thresholds.get_or_init(|| Thresholds::cached(self.state));
+        thresholds.applying_to(labels).map(|threshold| threshold.value)
+    }
+
+    /// Whether a "never" threshold applies to the alert.
+    pub(super) fn is_switched_off(&self, labels: &Labels) -> bool {
+        self.threshold(labels) == Some(None)
+    }
+
     /// A hash of what decides whether the alert fires.
     pub(super) fn hash(&self, group: &str, labels: &Labels) -> Fingerprint {
-        let thresholds = self.thresholds.get_or_init(|| Thresholds::cached(self.state));
-        let threshold = match thresholds.applying_to(labels) {
-            Some(threshold) => {
-                threshold.value.map_or_else(|| "never".to_owned(), |it| it.to_string())
-            }
+        let threshold = match self.threshold(labels) {
+            Some(Some(value)) => value.to_string(),
+            Some(None) => "never".to_owned(),
             None => String::new(),
         };
         let expressions = self.expressions(group, labels).join("\n");

@@ -234,7 +234,9 @@ impl Evidence<'_> {
         // In its new project the same problem is about to fire, unless no rule watches it there.
         let has_moved = monitor.is_some_and(|it| !it.owns(&alert.labels));
         let is_changed = |it| it != self.definitions.hash(&alert.group, &alert.labels);
-        if !has_moved && alert.definition.is_some_and(is_changed) {
+        // An alert that fires in the moment in which it is switched off has the new definition in its row.
+        let is_off = || self.definitions.is_switched_off(&alert.labels);
+        if !has_moved && (alert.definition.is_some_and(is_changed) || is_off()) {
             return end(EndReason::Changed);
         }
         match self.target(alert, &evaluations) {

@@ -1,13 +1,14 @@
 //! Targets that were removed or relabelled before a restarted Prometheus had scraped them successfully. Pure.
 //!
 //! Prometheus ends a series only if the same process has read it. So it goes on evaluating the last samples of such a
-//! target for five minutes, and fires alerts about something that it no longer watches.
+//! target for five minutes, and fires alerts about something that it no longer watches. If the target is added again, they
+//! go on until it has been scraped, and the rules have been evaluated after that.
 
 use super::{missed::UnixSeconds, snapshot::LOOKBACK_MS};
 use crate::prometheus::QueryRequest;
 use serde::Deserialize;
 use std::collections::HashMap;
-use watchkeep_model::{UnixMs, label::Labels};
+use watchkeep_model::{UnixMs, duration::duration_ms, label::Labels};
 
 /// The response of `/api/v1/targets`.
 #[derive(Debug, Deserialize)]
@@ -17,8 +18,11 @@ pub(super) struct TargetList {
 }
 
 #[derive(Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
 struct Target {
     labels: Labels,
+    #[serde(default)]
+    scrape_interval: String,
 }
 
 /// Of one replica: for each instance with an orphan, all its targets, and whether they are orphans.
@@ -28,13 +32,17 @@ pub(super) struct Orphans(HashMap<String, Vec<(Labels, bool)>>);
 /// How long after a start orphans are looked for. Their alerts outlive their samples, until the next evaluation.
 pub(super) const LIFETIME_MS: u64 = 2 * LOOKBACK_MS;
 
-/// The query for the targets that were current at the start, have not been up since, and are not being scraped. Pushed
-/// series have no target.
-pub(super) fn unscraped(started: UnixMs, now: UnixMs) -> QueryRequest {
-    let (up, at, since) = ("up{sender=\"\"}", UnixSeconds(started), now.since(started).max(1));
+/// A Prometheus that starts has its targets within this time.
+const DISCOVERY_MS: u64 = 10_000;
+
+/// The query for the targets that were current at the start, have not been up since, and are not being scraped. Scrapes of
+/// the last `lag_ms` do not count, since the rules may not have seen them. Pushed series have no target.
+pub(super) fn unscraped(started: UnixMs, now: UnixMs, lag_ms: u64) -> QueryRequest {
+    let (up, at) = ("up{sender=\"\"}", UnixSeconds(started));
+    let since = now.since(started).saturating_sub(lag_ms).max(1);
     let query = format!(
-        "timestamp({up} @ {at}) unless max_over_time({up}[{since}ms]) == 1 \
-         unless timestamp({up}) > {at}"
+        "timestamp({up} @ {at}) unless max_over_time({up}[{since}ms] offset {lag_ms}ms) == 1 \
+         unless (timestamp({up}) > {at} and timestamp({up} offset {lag_ms}ms) > {at})"
     );
     QueryRequest::post(
         "/api/v1/query",
@@ -43,15 +51,20 @@ pub(super) fn unscraped(started: UnixMs, now: UnixMs) -> QueryRequest {
 }
 
 impl Orphans {
-    /// An unscraped target that is still listed only has a long interval.
-    pub(super) fn new(unscraped: Vec<Labels>, list: TargetList) -> Self {
+    /// A listed target may be unscraped only because its interval is long, compared with the `uptime_ms` of the replica.
+    /// Otherwise it was removed and added again.
+    pub(super) fn new(unscraped: Vec<Labels>, list: TargetList, uptime_ms: u64) -> Self {
         let instance = |labels: &Labels| labels.get("instance").cloned().unwrap_or_default();
         let mut all: HashMap<String, Vec<(Labels, bool)>> = HashMap::new();
         for labels in unscraped {
             all.entry(instance(&labels)).or_default().push((labels, true));
         }
-        for Target { labels } in list.active_targets {
-            if let Some(targets) = all.get_mut(&instance(&labels)) {
+        for Target { labels, scrape_interval } in list.active_targets {
+            let Some(targets) = all.get_mut(&instance(&labels)) else { continue };
+            // The first scrape begins within one interval, and may take as long.
+            let is_overdue =
+                duration_ms(&scrape_interval).is_some_and(|it| uptime_ms > DISCOVERY_MS + 2 * it);
+            if !is_overdue || targets.iter().all(|(other, _)| *other != labels) {
                 targets.push((labels, false));
             }
         }
@@ -83,17 +96,25 @@ mod tests {
         let unscraped = [
             labels("removed", &["job"]),
             labels("slow", &[]),
+            labels("restored", &[]),
             labels("more", &[]),
             labels("fewer", &["rack"]),
         ];
-        let listed = [labels("slow", &[]), labels("more", &["rack"]), labels("fewer", &[])];
-        let active_targets = listed.map(|labels| Target { labels }).into();
-        let orphans = Orphans::new(unscraped.into(), TargetList { active_targets });
+        let listed = [
+            (labels("slow", &[]), "5m"),
+            (labels("restored", &[]), "15s"),
+            (labels("more", &["rack"]), "15s"),
+            (labels("fewer", &[]), "15s"),
+        ];
+        let target = |(labels, it): (Labels, &str)| Target { labels, scrape_interval: it.into() };
+        let list = TargetList { active_targets: listed.map(target).into() };
+        let orphans = Orphans::new(unscraped.into(), list, 60_000);
         let owns = |instance, more: &[&str]| {
             orphans.owns(&labels(instance, &[more, &["alertname"]].concat()))
         };
         assert!(owns("removed", &["job"]) && owns("more", &[]) && owns("fewer", &["rack"]));
         assert!(!owns("slow", &[]) && !owns("more", &["rack"]) && !owns("fewer", &[]));
+        assert!(owns("restored", &[]), "its samples are from before it was removed");
         assert!(!owns("removed", &[]), "an aggregate may have other sources");
     }
 }

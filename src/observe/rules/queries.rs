@@ -24,6 +24,7 @@ use watchkeep_base::clock::now;
 use watchkeep_model::{
     NodeId,
     cluster::DeclaredState,
+    duration::duration_ms,
     label::Labels,
     shard::{self, Shard},
 };
@@ -60,14 +61,17 @@ impl<'a> RoundQueries<'a> {
     /// Only a replica that has just started can have any. If it does not respond, its alerts count as they are.
     async fn orphans_of(&self, replica: Replica) -> Option<Orphans> {
         let started = replica.ready_since.filter(|at| now().since(*at) < orphans::LIFETIME_MS)?;
-        let vector =
-            self.query::<Vector>(replica, &orphans::unscraped(started, now())).await.ok()?;
+        let settings = watchkeep_render::settings(self.state).unwrap_or_default();
+        let lag_ms = duration_ms(&settings.prometheus.evaluation_interval).unwrap_or(0) + 1_000;
+        let request = orphans::unscraped(started, now(), lag_ms);
+        let vector = self.query::<Vector>(replica, &request).await.ok()?;
         if vector.result.is_empty() {
             return None;
         }
         let request = QueryRequest::get("/api/v1/targets?state=active");
         let list = self.query(replica, &request).await.ok()?;
-        Some(Orphans::new(vector.result.into_iter().map(|it| it.metric).collect(), list))
+        let unscraped = vector.result.into_iter().map(|it| it.metric).collect();
+        Some(Orphans::new(unscraped, list, now().since(started).saturating_sub(lag_ms)))
     }
 
     fn is_orphan(&self, replica: Replica, labels: &Labels) -> bool {

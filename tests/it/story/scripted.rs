@@ -57,6 +57,20 @@ async fn the_maintenance_of_a_parent_mutes_no_other_project() {
     assert_eq!(play(&story(monitors, events), "127.0.103", 2_000).await, 1);
 }
 
+/// Prometheus writes no stale markers for the series of its previous process, so it goes on evaluating them.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_check_that_is_removed_after_a_restart_and_added_again_does_not_fire_from_old_samples() {
+    let (recovered, broken) = (0, 1);
+    let mut events =
+        vec![(30, StopCluster), (31, StopAgent(0)), (36, StartCluster), (60, StartAgent(0))];
+    for check in [recovered, broken] {
+        events.extend([(0, Fail(check)), (48, Remove(check)), (100, Restore(check))]);
+    }
+    events.extend([(70, Recover(recovered)), (145, Recover(broken))]);
+    let monitors = vec![Monitor { kind: Kind::Check { agent: 0 }, ..SITE }; 2];
+    assert!(play(&story(monitors, events), "127.0.105", 2_000).await >= 3);
+}
+
 /// With a long interval, a Prometheus that starts often evaluates its old samples before it scrapes. That depends on
 /// the second at which a rule group runs, so there are two groups, and each node has monitors of its own.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

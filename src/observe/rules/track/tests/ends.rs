@@ -259,3 +259,15 @@ fn a_change_is_the_cause_of_an_end_unless_the_firing_has_outlived_it() {
         assert_eq!(site.round(false), reason);
     }
 }
+
+#[test]
+fn an_alert_that_fired_as_it_was_switched_off_ends_as_changed() {
+    let mut site = Site::new().with_target(Some(TargetState::Down));
+    let never =
+        json!({"alert": "DiskCritical", "project": "shop", "monitors": ["db:1"], "never": true});
+    fixture::put(&mut site.state, Kind::Threshold, "db", never);
+    site.active = vec![(labels(json!({})), State::Firing)];
+    site.round(true);
+    site.active.clear();
+    assert_eq!(site.round(false), "changed");
+}
