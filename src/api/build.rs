@@ -34,7 +34,7 @@ fn main() -> Result<(), Box<dyn Error>> {
 }
 
 fn pack(name: &str) -> Result<(), Box<dyn Error>> {
-    let committed = Path::new("../../tests/golden").join(name);
+    let committed = Path::new("../../assets/api").join(name);
     println!("cargo::rerun-if-changed={}", committed.display());
     let text = fs::read(&committed).map_err(|error| format!("{}: {error}", committed.display()))?;
     let packed = PathBuf::from(env::var("OUT_DIR")?).join(format!("{name}.gz"));

@@ -15,9 +15,9 @@ use watchkeep_web::{
     routes,
 };
 
-/// `tests/golden/openapi.json`, packed by `build.rs`.
+/// `assets/api/openapi.json`, packed by `build.rs`.
 static DOCUMENT: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/openapi.json.gz"));
-/// `tests/golden/schemas.json`, likewise: by the kind's name.
+/// `assets/api/schemas.json`, likewise: by the kind's name.
 static SCHEMAS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/schemas.json.gz"));
 
 pub(crate) fn routes(router: GuardedRouter) -> GuardedRouter {

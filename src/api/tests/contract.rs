@@ -89,7 +89,7 @@ fn the_committed_schemas_are_what_the_code_says() {
 
 /// Fails unless `name` in `tests/golden` says what the code does.
 fn hold(name: &str, document: &Value) {
-    let path = watchkeep_base::testing::repository_path("tests/golden").join(name);
+    let path = watchkeep_base::testing::repository_path("assets/api").join(name);
     let text = format!("{}\n", serde_json::to_string_pretty(document).unwrap());
     if std::env::var_os("BLESS").is_some() {
         watchkeep_base::atomic_file::write(&path, text.as_bytes(), 0o644).unwrap();
@@ -97,6 +97,6 @@ fn hold(name: &str, document: &Value) {
     let committed = std::fs::read_to_string(&path).unwrap_or_default();
     assert!(
         committed == text,
-        "tests/golden/{name} differs from the code; bless with BLESS=1 and read the diff"
+        "assets/api/{name} differs from the code; bless with BLESS=1 and read the diff"
     );
 }

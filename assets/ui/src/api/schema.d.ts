@@ -1,4 +1,4 @@
-// Generated from tests/golden/openapi.json by `npm run types`. Do not edit.
+// Generated from assets/api/openapi.json by `npm run types`. Do not edit.
 export interface paths {
     "/-/healthy": {
         parameters: {

@@ -131,7 +131,7 @@ describe("channels in their form", () => {
 
   it("ask for all that a channel can be told", async () => {
     const { readFile } = await import("node:fs/promises");
-    const text = await readFile(join(process.cwd(), "../../tests/golden/openapi.json"), "utf8");
+    const text = await readFile(join(process.cwd(), "../../assets/api/openapi.json"), "utf8");
     const all: { properties: Record<string, { const?: Way }> }[] =
       JSON.parse(text).components.schemas.Channel.oneOf;
     const shared = ["type", "title", "project", "send_resolved", "timeout_seconds", "daily_limit"];

@@ -33,7 +33,7 @@ interface Schema {
 }
 
 it("every setting has a field with the server's default, or a form elsewhere", () => {
-  const { settings } = JSON.parse(readFileSync("../../tests/golden/schemas.json", "utf8"));
+  const { settings } = JSON.parse(readFileSync("../../assets/api/schemas.json", "utf8"));
   const resolve = (schema: Schema): Schema => {
     const name = (schema.anyOf?.[0] ?? schema).$ref?.split("/").at(-1);
     return name === undefined ? schema : settings.$defs[name];
