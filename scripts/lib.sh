@@ -129,11 +129,9 @@ build_release() {
   # older one would link and then crash at start.
   libc=$(getconf GNU_LIBC_VERSION 2>/dev/null | cut -d' ' -f2)
   version_at_least "${libc:-0}" 2.36 && flags="-C link-arg=-Wl,-z,pack-relative-relocs"
-  # Functions with the same code are kept once, and an agent's come first, which only lld can (rustc's own linker on
-  # x86-64). For the last step alone: as one of the flags above it would build all dependencies anew.
-  # The hash makes Cargo link again when the order has changed.
-  links_with -Wl,--icf=all && final=(-C "link-arg=-Wl,--icf=all" -C "linker=$ROOT/scripts/link-release"
-    -C "metadata=$(sources_hash scripts/link-release src/app/hot-functions.txt)")
+  # Functions with the same code are kept once, which only lld can (rustc's own linker on x86-64). For the last step
+  # alone: as one of the flags above it would build all dependencies anew.
+  links_with -Wl,--icf=all && final=(-C "link-arg=-Wl,--icf=all")
   env "$flags_var=$flags" \
     cargo rustc --release --locked --bin watchkeep -- "${final[@]}" ${KEEP_SYMBOLS:+-C strip=none} >&2
 }

@@ -14,7 +14,6 @@ use std::{
 };
 use tokio::runtime::{Builder, Runtime};
 use watchkeep_base::{
-    code_pages,
     disk::{self, MAKE_ROOM},
     heap, open_files,
 };
@@ -80,10 +79,7 @@ pub fn agent(args: AgentArgs, servers: &[String], data_dir: Option<PathBuf>) -> 
         None => {
             logs::start(&args.log, false);
             let settled = host::AgentSettings::new(args.host, servers, data_dir)?;
-            run(|asked| {
-                tokio::spawn(stay_small());
-                settled.run(asked)
-            })
+            run(|stop| settled.run(stop))
         }
         Some(AgentCommand::Install(args)) => {
             logs::start("warn", false);
@@ -222,17 +218,5 @@ async fn tidy_memory() {
     loop {
         ticks.tick().await;
         let _ = tokio::task::spawn_blocking(heap::give_back).await;
-    }
-}
-
-/// An agent is a guest on its host, and between two changes needs little of what they have brought into memory.
-async fn stay_small() {
-    let mut pause = Duration::from_secs(30);
-    loop {
-        tokio::time::sleep(pause).await;
-        if let Ok(Err(error)) = tokio::task::spawn_blocking(code_pages::release).await {
-            tracing::debug!(%error, "code that is not needed stays in memory");
-        }
-        pause = Duration::from_mins(10).min(pause * 2);
     }
 }

@@ -4,7 +4,6 @@ pub mod atomic_file;
 pub mod backoff;
 pub mod basic_auth;
 pub mod clock;
-pub mod code_pages;
 pub mod commit;
 pub mod connection_quota;
 pub mod diff;

@@ -7,9 +7,7 @@ use super::{
     output::{self, Format},
 };
 use clap::Args;
-use flate2::read::GzDecoder;
 use serde_json::json;
-use std::sync::LazyLock;
 use watchkeep_model::language::Language;
 use watchkeep_pack as pack;
 use watchkeep_protocol::codes;
@@ -18,31 +16,25 @@ use watchkeep_protocol::codes;
 pub(super) struct Page {
     /// Name of its file.
     pub(super) topic: &'static str,
-    pub(super) en: String,
-    pub(super) zh: String,
+    pub(super) en: &'static str,
+    pub(super) zh: &'static str,
 }
 
 macro_rules! pages {
     ($($topic:literal)*) => {
         [$(Page {
             topic: $topic,
-            en: decompress(include_bytes!(concat!(env!("OUT_DIR"), "/", $topic, ".md.gz"))),
-            zh: decompress(include_bytes!(concat!(env!("OUT_DIR"), "/zh/", $topic, ".md.gz"))),
+            en: include_str!(concat!("../../assets/manual/", $topic, ".md")),
+            zh: include_str!(concat!("../../assets/manual/zh/", $topic, ".md")),
         }),*]
     };
 }
 
 /// All of them, in the order of the README's table. The portal has the same list.
-pub(super) static PAGES: LazyLock<[Page; 14]> = LazyLock::new(|| {
-    pages!(
-        "install" "cluster" "monitor" "thresholds" "see" "notify" "maintenance" "access"
-        "hosts" "packs" "backup" "upgrade" "channel" "measure"
-    )
-});
-
-fn decompress(bytes: &[u8]) -> String {
-    std::io::read_to_string(GzDecoder::new(bytes)).expect("the build script wrote it")
-}
+pub(super) static PAGES: &[Page] = &pages!(
+    "install" "cluster" "monitor" "thresholds" "see" "notify" "maintenance" "access"
+    "hosts" "packs" "backup" "upgrade" "channel" "measure"
+);
 
 /// Flags of `manual`.
 #[derive(Debug, Args)]
@@ -104,8 +96,8 @@ fn language(locale: &str) -> Language {
 impl Page {
     fn text(&self, language: Language) -> &str {
         match language {
-            Language::En => &self.en,
-            Language::Zh => &self.zh,
+            Language::En => self.en,
+            Language::Zh => self.zh,
         }
     }
 }

@@ -22,7 +22,7 @@ fn blocks(page: &'static str, language: &str) -> impl Iterator<Item = &'static s
 }
 
 fn texts() -> impl Iterator<Item = (&'static str, &'static str)> {
-    let pages = PAGES.iter().map(|page| (page.topic, &*page.en, &*page.zh));
+    let pages = PAGES.iter().map(|page| (page.topic, page.en, page.zh));
     let packs = pack::built_in::all().iter();
     let packs = packs.map(|it| (it.name.as_str(), it.manual.en.as_str(), it.manual.zh.as_str()));
     pages.chain(packs).flat_map(|(topic, en, zh)| [(topic, en), (topic, zh)])

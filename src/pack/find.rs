@@ -74,8 +74,7 @@ pub fn found(packs: &Packs, listening: &[Listening], host: IpAddr) -> Vec<Detect
 #[must_use]
 pub fn is_packaged(package: &str) -> bool {
     static NAMES: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
-        let finds =
-            |(_, text): (&str, String)| serde_saphyr::from_str::<OnHosts>(&text).ok()?.finds;
+        let finds = |(_, text): (&str, &str)| serde_saphyr::from_str::<OnHosts>(text).ok()?.finds;
         let names = files().filter_map(finds).flat_map(|finds| finds.packages.into_values());
         names.flatten().map(|name| without_numbers(&name)).collect()
     });

@@ -27,7 +27,7 @@ fn between<'t>(text: &'t str, open: &str, close: &str) -> Vec<&'t str> {
 #[test]
 fn every_file_is_a_pack_that_is_called_like_it() {
     for (name, text) in built_in::files() {
-        let pack: Result<Pack, _> = serde_saphyr::from_str(&text);
+        let pack: Result<Pack, _> = serde_saphyr::from_str(text);
         let pack = pack.unwrap_or_else(|error| panic!("{name}: {error}"));
         assert_eq!(pack.name.as_str(), name);
         assert_eq!(pack.problems(&Packs::default()), [], "{name}");
@@ -45,7 +45,7 @@ fn every_file_is_a_pack_that_is_called_like_it() {
 #[test]
 fn both_languages_have_the_same_in_them() {
     for (pack, text) in built_in::files() {
-        let file: Value = serde_saphyr::from_str(&text).unwrap();
+        let file: Value = serde_saphyr::from_str(text).unwrap();
         walk(&file, "", &mut |field, value| {
             let (Some(en), Some(zh)) = (value["en"].as_str(), value["zh"].as_str()) else {
                 return;

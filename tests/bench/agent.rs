@@ -73,8 +73,16 @@ async fn measure(pid: u32, what: &str) {
     let spent = processor(pid) - spent;
     print(json!({
         "figure": "agent", "what": what, "resident_bytes": resident(pid),
+        "private_bytes": private_memory(pid),
         "processor_percent": spent.as_secs_f64() / began.elapsed().as_secs_f64() * 100.0,
     }));
+}
+
+/// Without the pages of the binary, which the kernel can drop.
+fn private_memory(pid: u32) -> u64 {
+    let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap();
+    let line = status.lines().find_map(|line| line.strip_prefix("RssAnon:")).unwrap();
+    line.split_whitespace().next().unwrap().parse::<u64>().unwrap() * 1024
 }
 
 struct Agent {
