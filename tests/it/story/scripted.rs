@@ -66,7 +66,7 @@ async fn a_check_that_is_removed_after_a_restart_and_added_again_does_not_fire_f
     for check in [recovered, broken] {
         events.extend([(0, Fail(check)), (48, Remove(check)), (100, Restore(check))]);
     }
-    events.extend([(70, Recover(recovered)), (145, Recover(broken))]);
+    events.extend([(70, Recover(recovered)), (165, Recover(broken))]);
     let monitors = vec![Monitor { kind: Kind::Check { agent: 0 }, ..SITE }; 2];
     assert!(play(&story(monitors, events), "127.0.105", 2_000).await >= 3);
 }
