@@ -6,36 +6,34 @@ use super::{account_data, audit, session, throttle, writes::write};
 use bytes::Bytes;
 use std::time::Duration;
 use watchkeep_base::clock::now;
-use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::UnixMs;
 use watchkeep_store::{
     Store, StoreError,
     command::{Change, Precondition, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two looks.
 const EVERY: Duration = Duration::from_secs(10 * 60);
 /// Rows read, and deleted, at once.
 const STRIDE: usize = 500;
 
-/// Sweeps every ten minutes while this node leads, until shutdown.
-pub async fn run(store: Store, shutdown: Shutdown) {
-    loop {
-        tokio::select! {
-            () = tokio::time::sleep(EVERY) => {}
-            () = shutdown.cancelled() => return,
-        }
-        if !store.raft().borrow().is_leader {
-            continue;
-        }
-        match sweep(&store, now()).await {
-            Ok(n_removed) => tracing::debug!(n_removed, "ended sessions removed"),
-            Err(error) => tracing::warn!(%error, "ended sessions not removed, trying again later"),
-        }
-        match audit::keep::prune(&store, now()).await {
-            Ok(n_removed) => tracing::debug!(n_removed, "audit records past their time removed"),
-            Err(error) => tracing::warn!(%error, "audit not pruned, trying again later"),
-        }
+pub struct Housekeeping(pub Store);
+
+impl Task for Housekeeping {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        tokio::time::sleep(EVERY).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        let (rows, records) =
+            (sweep(&self.0, now()).await, audit::keep::prune(&self.0, now()).await);
+        tracing::debug!(?rows, ?records, "expired rows and audit records removed");
+        rows?;
+        records?;
+        Ok(())
     }
 }
 

@@ -34,6 +34,9 @@ async fn ready(State(front): State<AppState>) -> (StatusCode, String) {
     if deps.store.raft().borrow().leader.is_none() {
         return (StatusCode::SERVICE_UNAVAILABLE, "no leader is known\n".into());
     }
+    if let Some(task) = deps.tasks.vital_task_down() {
+        return (StatusCode::SERVICE_UNAVAILABLE, format!("the task {task} is down\n"));
+    }
     (StatusCode::OK, "Watchkeep is ready.\n".into())
 }
 

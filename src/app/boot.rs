@@ -27,6 +27,7 @@ use watchkeep_store::{
     Store, WriteError,
     command::{Change, Command, Precondition, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// File with its password, removed at the first change.
 pub const PASSWORD_FILE: &str = "initial-admin-password";
@@ -182,34 +183,40 @@ fn random_u128() -> Result<u128, BootError> {
     Ok(u128::from_ne_bytes(bytes))
 }
 
-/// Removes the file with the first password once that password is not the one that counts.
-pub async fn forget_first_password(
-    store: Store,
-    admin: Name,
-    data_dir: PathBuf,
-    shutdown: Shutdown,
-) {
-    let path = data_dir.join(PASSWORD_FILE);
-    let revision = |space, key: &[u8]| store.row(space, key).ok().flatten().map(|(at, _)| at);
-    let is_void = never_counted(&store, &admin, &path).await && !shutdown.is_cancelled();
-    while path.exists() {
+/// Removes the file with the first password once that is not the admin's password.
+pub struct FirstPassword {
+    pub store: Store,
+    pub admin: Name,
+    pub data_dir: PathBuf,
+}
+
+impl Task for FirstPassword {
+    /// Whether the password was never the admin's, once that is known.
+    type State = Option<bool>;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, _: &mut Option<bool>) {
+        if !self.data_dir.join(PASSWORD_FILE).exists() {
+            std::future::pending::<()>().await;
+        }
+        tokio::time::sleep(LOOK).await;
+    }
+
+    async fn round(&mut self, is_void: &mut Option<bool>) -> RoundResult {
+        let (Self { store, admin, .. }, path) = (&*self, self.data_dir.join(PASSWORD_FILE));
+        if is_void.is_none() {
+            *is_void = Some(never_counted(store, admin, &path).await);
+        }
+        let revision = |space, key: &[u8]| store.row(space, key).ok().flatten().map(|(at, _)| at);
         let formed = revision(Space::Cluster, b"meta");
         let password = revision(Space::Credential, admin.as_str().as_bytes());
-        // Both were written by one command; any later write of the password moves it on.
-        if is_void || formed.is_some() && password > formed {
-            match std::fs::remove_file(&path) {
-                Ok(()) => {
-                    let path = path.display();
-                    tracing::info!(%path, "the first password does not count, its file is removed");
-                    return;
-                }
-                Err(error) => tracing::warn!(path = %path.display(), %error, "cannot remove"),
-            }
+        // Both were written by one command, and any later write of the password has a higher revision.
+        if path.exists() && (*is_void == Some(true) || formed.is_some() && password > formed) {
+            std::fs::remove_file(&path)
+                .map_err(|error| format!("cannot remove {}: {error}", path.display()))?;
+            tracing::info!(path = %path.display(), "the first password does not count, its file is removed");
         }
-        tokio::select! {
-            () = tokio::time::sleep(LOOK) => {}
-            () = shutdown.cancelled() => return,
-        }
+        Ok(())
     }
 }
 
@@ -271,7 +278,7 @@ mod tests {
 
         made_up(&path).await.unwrap();
         let data_dir = dir.path().to_owned();
-        forget_first_password(store.clone(), admin, data_dir, Shutdown::new()).await;
+        FirstPassword { store: store.clone(), admin, data_dir }.round(&mut None).await.unwrap();
         assert!(!path.exists());
         store.close().await.unwrap();
     }

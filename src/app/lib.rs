@@ -16,7 +16,6 @@ pub mod metrics;
 pub mod node;
 pub mod notes;
 pub mod notifier;
-mod observer;
 pub mod options;
 pub mod ports;
 mod preflight;
@@ -32,4 +31,6 @@ pub mod sources;
 pub mod status;
 pub mod stop_signal;
 mod swap;
+#[cfg(test)]
+mod task_tests;
 pub mod upstream;

@@ -7,12 +7,14 @@ use rustls::{
     pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject as _},
 };
 use sha2::{Digest as _, Sha256};
+use std::os::fd::AsFd as _;
 use std::{
     net::IpAddr,
     path::{Path, PathBuf},
     sync::Arc,
 };
 use tokio::sync::watch;
+use watchkeep_base::shutdown::Shutdown;
 use watchkeep_base::{atomic_file, error_chain::ErrorChain, redact::Secret, text_file};
 use watchkeep_model::{cluster::Member, process::RunAs};
 use watchkeep_peer::{
@@ -24,6 +26,7 @@ use watchkeep_peer::{
     tls::{self, TlsError},
 };
 use watchkeep_render::CertificatePaths;
+use watchkeep_task::{Runner, TaskSpec};
 use watchkeep_web::listener::PublicTls;
 
 /// Why a certificate cannot be used or made.
@@ -226,4 +229,26 @@ fn build(
         .map_err(TlsError::from)?;
     config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
     Ok((config, certificate))
+}
+
+/// Serves a port as a task. Each start gets a duplicate of the socket, so the port stays bound in between.
+pub(crate) fn serve<F: Future<Output = ()> + Send + 'static>(
+    runner: &Runner,
+    name: &'static str,
+    listener: tokio::net::TcpListener,
+    serve: impl Fn(tokio::net::TcpListener, Shutdown) -> F + Send + 'static,
+) {
+    runner.serve(TaskSpec::every_node(name).vital(), move |stop| {
+        let duplicate = listener
+            .as_fd()
+            .try_clone_to_owned()
+            .and_then(|socket| tokio::net::TcpListener::from_std(socket.into()));
+        let serving = duplicate.map(|listener| serve(listener, stop));
+        async move {
+            match serving {
+                Ok(serving) => serving.await,
+                Err(error) => tracing::error!(%error, name, "the port cannot be served"),
+            }
+        }
+    });
 }

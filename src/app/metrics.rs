@@ -17,17 +17,19 @@ use watchkeep_health::failing_rules::FailingRules;
 use watchkeep_model::label::Labels;
 use watchkeep_notify as notify;
 use watchkeep_store::Store;
-use watchkeep_telemetry::metrics::{Family, Metrics, configs, processes, refusals, to_f64};
+use watchkeep_telemetry::metrics::{
+    Family, Latency, Metrics, configs, processes, refusals, to_f64,
+};
 
 /// The text of `/metrics`, made when asked.
 #[must_use]
 pub fn of(
     source: &StatusSource,
-    store: &Store,
-    notify: &Arc<notify::Metrics>,
     machine: Machine,
     strangers: Arc<AtomicU64>,
+    requests: &Latency,
 ) -> Arc<dyn Fn() -> String + Send + Sync> {
+    let StatusSource { store, notify, .. } = source;
     let mut metrics = Metrics::default();
     metrics.view(build_info);
     metrics.view(own_process);
@@ -77,6 +79,23 @@ pub fn of(
             ),
         ]
     });
+    let status = source.clone();
+    metrics.view(move || status.tasks.metrics(status.has_quorum()));
+    metrics.histogram(
+        "watchkeep_http_request_duration_seconds",
+        "Time until the portal or the API responds",
+        requests,
+    );
+    metrics.histogram(
+        "watchkeep_raft_commit_duration_seconds",
+        "Time until a write of this node is committed and applied",
+        store.write_latency(),
+    );
+    metrics.histogram(
+        "watchkeep_notify_attempt_duration_seconds",
+        "Time that an attempt to deliver a message takes",
+        &notify.attempt_latency,
+    );
     let notify = Arc::clone(notify);
     metrics.view(move || notifier(&notify.snapshot()));
     Arc::new(move || metrics.text())

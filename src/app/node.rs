@@ -34,11 +34,7 @@ use std::{
     path::{Path, PathBuf},
     sync::Arc,
 };
-use tokio::{
-    net::TcpListener,
-    sync::watch,
-    task::{JoinHandle, JoinSet},
-};
+use tokio::{net::TcpListener, sync::watch, task::JoinHandle};
 use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{
     NodeId,
@@ -58,7 +54,9 @@ use watchkeep_reconcile::virtual_ip;
 use watchkeep_render::ALERTMANAGER;
 use watchkeep_store::{self as store, Store};
 use watchkeep_supervise as supervise;
+use watchkeep_task::{Runner, TaskHealth, TaskSpec};
 use watchkeep_telemetry::log_file;
+use watchkeep_telemetry::metrics::Latency;
 use watchkeep_upgrade::probation;
 use watchkeep_web::{self as web, AppState, brand::Brand};
 
@@ -78,6 +76,14 @@ pub(super) struct Signals {
 /// # Errors
 /// What keeps it from starting, in words for an operator.
 pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> {
+    run_with(options, asked, TaskHealth::default()).await
+}
+
+pub(crate) async fn run_with(
+    options: NodeOptions,
+    asked: StopSignal,
+    tasks: TaskHealth,
+) -> anyhow::Result<()> {
     let signals = Signals { asked, work: Shutdown::new(), public: Shutdown::new() };
     if options.cluster.len() < 2 {
         member_marker::check(&options.key_file, &options.data_dir)?;
@@ -92,8 +98,8 @@ pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> 
     let lasting = listeners.lasting().context("cannot keep the ports open")?;
     let public = PublicListener::open(&options)?;
     let (say, status) = watch::channel("starting".to_owned());
-    let (front, mut tasks) =
-        show(&options, &data, listeners.public, &public, status, &signals.public)?;
+    let runner = Runner::new(tasks, signals.public.clone());
+    let (front, public_side) = show(&options, &data, listeners.public, &public, status, runner)?;
     tracing::info!(
         version = env!("CARGO_PKG_VERSION"),
         commit = watchkeep_base::commit::get(),
@@ -108,7 +114,7 @@ pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> 
             anyhow::bail!("the cluster has removed this node: {reason}");
         }
         leftovers::end(&data, dir.node_id()).await;
-        return removed::stay(&reason, &say, &signals, tasks).await;
+        return removed::stay(&reason, &say, &signals, &public_side.runner).await;
     }
     if formation::known(&dir)?.is_none() {
         First::read(options.begins_with())?;
@@ -124,7 +130,7 @@ pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> 
             }
             signals.work.cancel();
             signals.public.cancel();
-            while tasks.join_next().await.is_some() {}
+            public_side.runner.stopped().await;
             return Ok(());
         }
     };
@@ -132,8 +138,9 @@ pub async fn run(options: NodeOptions, asked: StopSignal) -> anyhow::Result<()> 
     public.is_also_at(virtual_ip::address(&started.store.state()));
     public.adopt(&started.formed.authority, &data.path, &started.me)?;
     let (node, unpacking) =
-        Node::assemble(options, data, public, (front, say), started, signals).await?;
-    node.serve((listeners.scrape, listeners.local), lasting, &peer, unpacking, tasks).await
+        Node::assemble(options, data, (public, public_side), (front, say), started, signals)
+            .await?;
+    node.serve((listeners.scrape, listeners.local), lasting, &peer, unpacking).await
 }
 
 /// Lets people and the command line see how the node comes up: `status` says what is waited for.
@@ -143,8 +150,8 @@ fn show(
     listener: TcpListener,
     public: &PublicListener,
     status: watch::Receiver<String>,
-    shutdown: &Shutdown,
-) -> anyhow::Result<(AppState, JoinSet<()>)> {
+    runner: Runner,
+) -> anyhow::Result<(AppState, PublicSide)> {
     let brand = Brand::read(options.brand.name.as_deref(), options.brand.logo.as_deref())?;
     let own_uid = rustix::process::geteuid().as_raw();
     let proxies = options.public.trusted_proxies.clone();
@@ -161,20 +168,39 @@ fn show(
         },
         status,
     );
-    let router = watchkeep_api::build(&front).router;
-    let socket =
-        web::socket::bind(&watchkeep_protocol::socket::path_for(&data.path, own_uid), own_uid)
-            .context("cannot make the socket for the command line")?;
-    let mut tasks = JoinSet::new();
-    tasks.spawn(web::listener::serve(
-        listener,
-        public.tls.clone(),
-        router.clone(),
-        web::listener::ListenerLimits { proxies, ..Default::default() },
-        shutdown.clone(),
-    ));
-    tasks.spawn(web::socket::serve(socket, router, shutdown.clone()));
-    Ok((front, tasks))
+    let latency = Latency::default();
+    let router = web::latency::measured(watchkeep_api::build(&front).router, latency.clone());
+    let path = watchkeep_protocol::socket::path_for(&data.path, own_uid);
+    let mut socket = Some(
+        web::socket::bind(&path, own_uid).context("cannot make the socket for the command line")?,
+    );
+    let (tls, routes) = (public.tls.clone(), router.clone());
+    crate::listeners::serve(&runner, "public-port", listener, move |listener, stop| {
+        let limits =
+            web::listener::ListenerLimits { proxies: proxies.clone(), ..Default::default() };
+        web::listener::serve(listener, tls.clone(), routes.clone(), limits, stop)
+    });
+    let routes = router.clone();
+    runner.serve(TaskSpec::every_node("socket"), move |stop| {
+        let (socket, routes) =
+            (socket.take().map_or_else(|| web::socket::bind(&path, own_uid), Ok), routes.clone());
+        async move {
+            match socket {
+                Ok(socket) => web::socket::serve(socket, routes, stop).await,
+                Err(error) => {
+                    tracing::error!(%error, "cannot make the socket for the command line")
+                }
+            }
+        }
+    });
+    Ok((front, PublicSide { runner, router, latency }))
+}
+
+/// What serves people and programs. It starts before the cluster has formed, and ends last.
+pub(super) struct PublicSide {
+    pub(super) runner: Runner,
+    pub(super) router: axum::Router,
+    pub(super) latency: Latency,
 }
 
 /// Nobody brings a node back that was told to end with its programs.

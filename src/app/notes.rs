@@ -48,6 +48,16 @@ impl Notes {
         }
     }
 
+    /// A function that sets the message of one fault, or clears it.
+    pub fn reporter(
+        &self,
+        object: &str,
+        code: &'static str,
+    ) -> impl Fn(Option<String>) + Clone + use<> {
+        let (notes, object) = (self.clone(), object.to_owned());
+        move |message| notes.set(&object, message.map(|message| (code, message)))
+    }
+
     /// Takes back what is said of objects that begin with `prefix` and are not in `kept`.
     pub fn keep(&self, prefix: &str, kept: &[String]) {
         let gone: Vec<String> = {

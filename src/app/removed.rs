@@ -1,7 +1,8 @@
 //! What a node does that the cluster has taken out: everything but saying so has ended.
 
 use crate::node::Signals;
-use tokio::{sync::watch, task::JoinSet};
+use tokio::sync::watch;
+use watchkeep_task::Runner;
 
 /// What people are told.
 #[must_use]
@@ -21,13 +22,13 @@ pub(crate) async fn stay(
     reason: &str,
     say: &watch::Sender<String>,
     signals: &Signals,
-    mut tasks: JoinSet<()>,
+    listeners: &Runner,
 ) -> anyhow::Result<()> {
     tracing::error!(reason, "not a member");
     say.send_replace(reason.to_owned());
     signals.asked.to_end.cancelled().await;
     signals.work.cancel();
     signals.public.cancel();
-    while tasks.join_next().await.is_some() {}
+    listeners.stopped().await;
     Ok(())
 }

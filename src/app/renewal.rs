@@ -4,7 +4,6 @@ use super::listeners::{self, PublicListener};
 use anyhow::Context as _;
 use std::{path::PathBuf, sync::Arc, time::Duration};
 use tokio::sync::watch;
-use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{cluster::Member, process::RunAs};
 use watchkeep_peer::{
     formation::Current,
@@ -12,12 +11,13 @@ use watchkeep_peer::{
     renewal::{CertificateUsers, renew},
 };
 use watchkeep_render::{CertificatePaths, NodeFacts};
+use watchkeep_task::{RoundResult, Task};
 
 /// A certificate is due for thirty days before it ends.
 const EVERY: Duration = Duration::from_secs(3600);
-const RETRY: Duration = Duration::from_secs(10);
 
 /// All that is needed to renew; components read their own certificate again by themselves.
+#[derive(Clone)]
 pub(super) struct Renewal {
     pub(super) current: watch::Receiver<Arc<Current>>,
     /// The step of a replacement whose certificates are in use.
@@ -27,32 +27,27 @@ pub(super) struct Renewal {
     pub(super) data_dir: PathBuf,
     pub(super) run_as: Option<RunAs>,
     pub(super) public: Arc<PublicListener>,
-    pub(super) shown: CertificateUsers,
+    pub(super) shown: Arc<CertificateUsers>,
 }
 
-impl Renewal {
-    /// Runs until shutdown.
-    pub(super) async fn run(self, shutdown: Shutdown) {
-        let (mut current, renewal) = (self.current.clone(), Arc::new(self));
-        let work = async {
-            let mut wait = EVERY;
-            while !matches!(tokio::time::timeout(wait, current.changed()).await, Ok(Err(_))) {
-                let now = current.borrow_and_update().clone();
-                let renewed = Arc::clone(&renewal).round(now).await;
-                wait = if renewed.is_ok() { EVERY } else { RETRY };
-                if let Err(error) = renewed {
-                    tracing::error!(error = format!("{error:#}"), "certificate not renewed");
-                }
-            }
-        };
-        tokio::select! {
-            () = work => {}
-            () = shutdown.cancelled() => {}
+impl Task for Renewal {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        if let Ok(Err(_closed)) = tokio::time::timeout(EVERY, self.current.changed()).await {
+            std::future::pending::<()>().await;
         }
     }
 
-    async fn round(self: Arc<Self>, current: Arc<Current>) -> anyhow::Result<()> {
-        let (own, step) = (Arc::clone(&self), current.record.replacement.step);
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        let current = self.current.borrow_and_update().clone();
+        Ok(self.renew_all(current).await?)
+    }
+}
+
+impl Renewal {
+    async fn renew_all(&self, current: Arc<Current>) -> anyhow::Result<()> {
+        let (own, step) = (self.clone(), current.record.replacement.step);
         let component_tls = tokio::task::spawn_blocking(move || own.renew(&current)).await??;
         self.facts.subscribe().wait_for(Option::is_some).await?;
         self.facts.send_if_modified(|facts| {

@@ -8,6 +8,7 @@ mod grafana_port;
 mod hosts;
 mod joining;
 mod members;
+mod reconciling;
 mod startup;
 mod tasks;
 mod upgrading;
@@ -21,32 +22,30 @@ use super::{
     listeners::PublicListener,
     login::Login,
     machine::{self, DataDir},
-    node::{OpenNode, Signals, Unpacking},
+    node::{OpenNode, PublicSide, Signals, Unpacking},
     notes::Notes,
-    notifier, observer,
+    notifier,
     options::NodeOptions,
     renewal::Renewal,
+    status::StatusSource,
 };
 use endpoints::component_targets;
 use std::sync::Arc;
 use tokio::{
     net::TcpListener,
     sync::{Notify as Wake, watch},
-    task::JoinSet,
 };
-use watchkeep_access as access;
-use watchkeep_admission::{Admission, pack_alerts};
+use watchkeep_admission::Admission;
+use watchkeep_agent::service::Roll;
 use watchkeep_backup::copies::{Copies, LocalCopies};
-use watchkeep_base::shutdown::Shutdown;
+use watchkeep_base::{clock::now, shutdown::Shutdown};
 use watchkeep_bundle::{Item, Trust};
-use watchkeep_discovery::{Finder, Puller};
-use watchkeep_garage as garage;
+use watchkeep_health::Replicas;
 use watchkeep_health::describe::AlertDescriber;
-use watchkeep_health::{Replicas, daily::Summaries, unnotified};
 use watchkeep_history::replicas::{LocalBlocks, ReplicaBlocks};
-use watchkeep_membership::{Patience, keeper::Keeper, level::Raiser, relocation};
+use watchkeep_membership::Patience;
 use watchkeep_model::{cluster::Member, rpc::Transport};
-use watchkeep_notify::{Notify, OverStore, Tuning};
+use watchkeep_notify::{Cluster as _, Notify, OverStore, Tuning};
 use watchkeep_observe::metadata::Metadata;
 use watchkeep_peer::{
     cert,
@@ -56,17 +55,15 @@ use watchkeep_peer::{
     renewal::CertificateUsers,
     server::PeerServer,
 };
-use watchkeep_reconcile::{
-    caught_up::CaughtUp, checker::Checkers, safety::Safety, spread::Settler, status::Reports,
-};
+use watchkeep_reconcile::{caught_up::CaughtUp, checker::Checkers, status::Reports};
 use watchkeep_region::Regions;
 use watchkeep_render::{ALERTMANAGER, NodeFacts, known};
 use watchkeep_scope::{Parts, Projects};
-use watchkeep_silence::sync::Syncer;
 use watchkeep_store::Store;
 use watchkeep_supervise::{Supervisor, inherited_sockets::PersistentListeners};
-use watchkeep_upgrade::{conductor::Conductor, files::Files};
-use watchkeep_web::{self as web, AppState, deps::Cluster};
+use watchkeep_task::Runner;
+use watchkeep_upgrade::files::Files;
+use watchkeep_web::{AppState, deps::Deps};
 
 /// What a formed node is made of.
 pub(super) struct Node {
@@ -77,6 +74,12 @@ pub(super) struct Node {
     signals: Signals,
     /// Ends all work; the same as in `signals`.
     shutdown: Shutdown,
+    runner: Runner,
+    /// Apart from the others, since the reconciler has to end before the programs do.
+    reconciler_runner: Runner,
+    public_side: PublicSide,
+    /// The hosts, with what each has to run.
+    roll: watch::Sender<Roll>,
     me: Member,
     /// As of the start.
     formed: FormedNode,
@@ -118,7 +121,7 @@ impl Node {
     pub(super) async fn assemble(
         options: NodeOptions,
         data: DataDir,
-        public: PublicListener,
+        (public, public_side): (PublicListener, PublicSide),
         (front, say): (AppState, watch::Sender<String>),
         started: OpenNode,
         signals: Signals,
@@ -135,11 +138,12 @@ impl Node {
         let over_store = OverStore::new(store.clone(), Arc::clone(&transport), me.id);
         let (outside, seal) =
             (notifier::outside(&options.notify, &options.brand), notifier::seal(&formed));
+        let base = Runner::new(public_side.runner.health().clone(), shutdown.clone());
+        let [runner, reconciler_runner] =
+            [(); 2].map(|()| base.group(over_store.leadership(), |it| it.is_leader));
         let tuning = Tuning::default();
-        let notify =
-            Notify::start(over_store, outside, seal, &data.path, tuning, &shutdown).await?;
+        let notify = Notify::start(over_store, outside, seal, &data.path, tuning, &runner).await?;
         let caught_up = CaughtUp::default();
-        tokio::spawn(caught_up.follow_quorum(store.clone(), shutdown.clone()));
         let (measured, programs) = (caught_up.clone(), supervisor.statuses());
         notify.follow(supervisor.statuses(), move || measured.of_replicas(&programs.borrow()));
         if options.components.off.contains(ALERTMANAGER.build) {
@@ -160,6 +164,10 @@ impl Node {
             say,
             signals,
             shutdown,
+            runner,
+            reconciler_runner,
+            public_side,
+            roll: watch::Sender::default(),
             me,
             current: watch::Sender::new(Arc::new(current)),
             shown_step: watch::Sender::new(formed.record.replacement.step),
@@ -185,6 +193,7 @@ impl Node {
             regions: Arc::new(regions),
             blocks,
         };
+        node.start_first_tasks();
         Ok((node, unpacking))
     }
 
@@ -195,34 +204,40 @@ impl Node {
         lasting: PersistentListeners,
         peer: &PeerServer,
         unpacking: Unpacking,
-        mut tasks: JoinSet<()>,
     ) -> anyhow::Result<()> {
         let gate = self.serve_members(peer)?;
         match self.formed.record.founders() {
             Some(founders) => self.store.initialize(founders).await?,
             None => {
                 if let Some(end) = self.until_let_in().await {
-                    return self.end_early(end, tasks).await;
+                    return self.end_early(end).await;
                 }
             }
         }
         self.say.send_replace("formed".into());
-        self.serve_hosts(peer, &mut tasks)?;
-        let facts = self.open_local_port(local, &mut tasks)?;
-        let reconciling = self.reconcile(facts, unpacking)?;
-        let (metrics, scrape) = self.show(scrape, self.outbound_hosts(peer), &mut tasks)?;
-        self.run_exporters(scrape.clone(), &mut tasks);
-        let shown =
+        self.start_host_roster();
+        self.serve_hosts(peer)?;
+        let (local_routes, facts) = self.local_port()?;
+        let (reconciling, reconciler) = self.reconcile(facts, unpacking)?;
+        let status = self.status_source();
+        let (metrics, scrape) =
+            self.open_scrape_port(scrape, self.outbound_hosts(peer), &status)?;
+        let deps = self.deps(&reconciling.checkers, metrics);
+        self.notify
+            .describer
+            .set(Box::new(AlertDescriber { store: self.store.clone(), replicas: self.replicas() }));
+        self.notify.graphs.ask(Arc::new(self.replicas()));
+
+        let certificates =
             CertificateUsers { client: self.client.clone(), server: peer.clone(), scrape, gate };
-        tasks.spawn(self.renewal(shown).run(self.shutdown.clone()));
-        tasks.spawn(self.replacer()?.run(self.shutdown.clone()));
-        let view = self.view();
-        let (admission, metadata) = self.watch_over(&view, &reconciling.checkers, &mut tasks);
-        self.open_front(view, admission.clone(), metadata, metrics, &mut tasks);
-        self.open_grafana(reconciling.facts.clone(), &mut tasks);
-        self.keep_one_address(peer, reconciling.facts.clone(), &mut tasks);
-        let facts = reconciling.facts.clone();
-        let settled = async { self.settle_in(&admission, facts, lasting, &mut tasks).await };
+        self.start_machine_tasks(reconciler, (local, local_routes), certificates);
+        self.start_cluster_tasks(status, peer)?;
+        self.start_monitoring_tasks(&deps, reconciling.checkers.clone());
+        self.start_record_tasks(deps.clone());
+        let admission = deps.admission.clone();
+        self.front.open(deps);
+
+        let settled = self.settle_in(&admission, reconciling.facts.clone(), lasting);
         let end = tokio::select! {
             settled = settled => settled.map(|()| None)?,
             end = self.end() => Some(end),
@@ -231,80 +246,25 @@ impl Node {
             Some(end) => end,
             None => self.end().await,
         };
-        self.stop(end, reconciling, tasks).await
+        self.stop(end, reconciling).await
     }
 
-    /// Starts what the leader does for all nodes, and what judges changes.
-    fn watch_over(
-        &self,
-        view: &ClusterView,
-        checkers: &Checkers,
-        tasks: &mut JoinSet<()>,
-    ) -> (Admission, Metadata) {
-        let alertmanagers = Arc::new(view.clone());
-        let silences = Syncer { store: self.store.clone(), alertmanagers };
-        tasks.spawn(silences.run(self.shutdown.clone()));
-        let cluster: Arc<dyn Cluster> = Arc::new(view.clone());
-        let series = Replicas { cluster: cluster.clone(), me: self.me.id };
-        let describer = AlertDescriber { store: self.store.clone(), replicas: series.clone() };
-        self.notify.describer.set(Box::new(describer));
-        self.notify.graphs.ask(Arc::new(series));
-        let (store, rounds) = (self.store.clone(), self.notify.rounds());
-        let metadata = observer::start(cluster, self.me.id, store, rounds, tasks, &self.shutdown);
-        let admission = Admission::new(self.store.clone(), Arc::new(checkers.clone()))
-            .with_facts(Arc::new(metadata.clone()));
-        let safety = Safety {
+    fn replicas(&self) -> Replicas {
+        Replicas { cluster: Arc::new(self.view()), me: self.me.id }
+    }
+
+    fn status_source(&self) -> StatusSource {
+        StatusSource {
+            node: self.me.id,
             store: self.store.clone(),
-            admission: admission.clone(),
-            checkers: checkers.clone(),
-            fleet: Arc::new(view.clone()),
-        };
-        tasks.spawn(safety.run(self.shutdown.clone()));
-        let puller = Puller {
-            store: self.store.clone(),
-            admission: admission.clone(),
-            secrets: self.notify.secrets.source(),
-            lookup: notifier::lookup(),
-        };
-        tasks.spawn(puller.run(self.shutdown.clone()));
-        let finder = Finder { store: self.store.clone(), admission: admission.clone() };
-        tasks.spawn(finder.run(self.shutdown.clone()));
-        tasks.spawn(pack_alerts::Keeper(admission.clone()).run(self.shutdown.clone()));
-        let settler = Settler { store: self.store.clone(), fleet: Arc::new(view.clone()) };
-        tasks.spawn(settler.run(self.shutdown.clone()));
-        let summaries = Summaries {
-            store: self.store.clone(),
-            replicas: Replicas { cluster: Arc::new(view.clone()), me: self.me.id },
-            pushes: self.notify.pushes.clone(),
-            sender: Arc::clone(&self.front.settings().brand.name),
-        };
-        tasks.spawn(summaries.run(self.shutdown.clone()));
-        let notes = self.notes.clone();
-        let outages = unnotified::Checker {
-            store: self.store.clone(),
-            replicas: Replicas { cluster: Arc::new(view.clone()), me: self.me.id },
-            pushes: self.notify.pushes.clone(),
-            report: Box::new(move |text| notes.set("unnotified", text.map(|it| ("WK-3080", it)))),
-        };
-        tasks.spawn(outages.run(self.shutdown.clone()));
-        let keeper = Keeper::new(self.store.clone(), self.me.id, self.patience());
-        tasks.spawn(keeper.run(self.shutdown.clone()));
-        let nodes = Arc::new(view.clone());
-        tasks.spawn(relocation::run(self.store.clone(), nodes, self.shutdown.clone()));
-        let raiser = Raiser::new(self.store.clone(), members::levels(self.board.clone()));
-        tasks.spawn(raiser.run(self.shutdown.clone()));
-        let conductor = Conductor { store: self.store.clone(), cluster: Arc::new(view.clone()) };
-        tasks.spawn(conductor.run(self.shutdown.clone()));
-        let notes = self.notes.clone();
-        let garages = garage::Keeper {
-            store: self.store.clone(),
-            cluster: Arc::new(view.clone()),
-            key: self.formed.data_key.clone(),
-            say: Arc::new(move |text| notes.set("garage", text.map(|text| ("WK-3040", text)))),
-        };
-        tasks.spawn(garages.run(self.shutdown.clone()));
-        tasks.spawn(Arc::clone(&self.regions).run(self.shutdown.clone()));
-        (admission, metadata)
+            supervisor: Arc::clone(&self.supervisor),
+            reports: self.reports.clone(),
+            notify: Arc::clone(&self.notify.metrics),
+            notes: self.notes.clone(),
+            client: self.client.clone(),
+            tasks: self.runner.health().clone(),
+            started: now(),
+        }
     }
 
     fn backups(&self) -> LocalCopies {
@@ -324,7 +284,7 @@ impl Node {
             data_dir: self.data.path.clone(),
             run_as: machine::component_user(&self.data.path),
             public: Arc::clone(&self.public),
-            shown,
+            shown: Arc::new(shown),
         }
     }
 
@@ -339,21 +299,18 @@ impl Node {
         }
     }
 
-    fn open_front(
-        &self,
-        view: ClusterView,
-        admission: Admission,
-        metadata: Metadata,
-        metrics: Arc<dyn Fn() -> String + Send + Sync>,
-        tasks: &mut JoinSet<()>,
-    ) {
+    /// What the routes need.
+    fn deps(&self, checkers: &Checkers, metrics: Arc<dyn Fn() -> String + Send + Sync>) -> Deps {
+        let metadata = Metadata::default();
+        let admission = Admission::new(self.store.clone(), Arc::new(checkers.clone()))
+            .with_facts(Arc::new(metadata.clone()));
         let current = self.current.subscribe();
         let upgrades = self.intake();
-        let deps = web::deps::Deps {
+        Deps {
             node: self.me.id,
             store: self.store.clone(),
             admission,
-            cluster: Arc::new(view),
+            cluster: Arc::new(self.view()),
             notify: Arc::new(notifier::SharedNotifier(Arc::clone(&self.notify))),
             metadata,
             metrics,
@@ -380,14 +337,9 @@ impl Node {
             },
             lookup: notifier::lookup(),
             regions: Arc::clone(&self.regions),
+            tasks: self.runner.health().clone(),
             seen: Projects::All,
             parts: Parts::default(),
-        };
-        let (store, shutdown) = (self.store.clone(), self.shutdown.clone());
-        tasks.spawn(access::housekeeping::run(store.clone(), shutdown.clone()));
-        let refusals = Arc::clone(self.front.refusals());
-        tasks.spawn(access::audit::refusals::run(refusals, store, shutdown));
-        tasks.spawn(watchkeep_api_cluster::backups::run(deps.clone(), self.shutdown.clone()));
-        self.front.open(deps);
+        }
     }
 }

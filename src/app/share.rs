@@ -15,9 +15,9 @@ use super::{
 };
 use bytes::Bytes;
 use std::{fs::File, path::PathBuf, sync::Arc, time::Duration};
-use tokio::sync::{Notify, watch};
+use tokio::sync::{Notify, mpsc, watch};
 use watchkeep_admission::versions;
-use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain};
 use watchkeep_bundle::{Accepted, BundleError, Item, Library};
 use watchkeep_model::{
     Kind, NodeId, UnixMs,
@@ -29,6 +29,7 @@ use watchkeep_store::{
     Event, Store,
     command::{Change, Command},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// Looks again for what could not be had.
 const LOOK_AGAIN: Duration = Duration::from_secs(30);
@@ -64,40 +65,37 @@ pub struct Share {
     pub brought: Arc<Notify>,
 }
 
-impl Share {
-    /// Runs until shutdown.
-    pub async fn run(mut self, shutdown: Shutdown) {
-        tokio::select! {
-            // Cancel safe: what is half fetched is fetched again, what is taken is taken whole.
-            () = self.go_on() => {}
-            () = shutdown.cancelled() => {}
-        }
-    }
+impl Task for Share {
+    type State = Option<mpsc::Receiver<Event>>;
+    const STARTS_AT_ONCE: bool = true;
 
-    async fn go_on(&mut self) {
-        let mut events = self.store.subscribe(self.store.state().index);
-        loop {
-            if let Err(error) = self.round().await {
-                tracing::warn!(error = format!("{error:#}"), "sharing components, trying again");
-            }
-            let pause = if self.upstream.is_busy() { WHILE_MISSING } else { LOOK_AGAIN };
-            let concerned = async {
-                while let Some(event) = events.recv().await {
-                    if concerns_us(&event) {
-                        return;
-                    }
+    async fn wait(&mut self, events: &mut Option<mpsc::Receiver<Event>>) {
+        let Some(events) = events else { return };
+        let pause = if self.upstream.is_busy() { WHILE_MISSING } else { LOOK_AGAIN };
+        let concerned = async {
+            while let Some(event) = events.recv().await {
+                if concerns_us(&event) {
+                    return;
                 }
-                std::future::pending().await
-            };
-            tokio::select! {
-                () = concerned => {}
-                () = self.brought.notified() => {}
-                () = tokio::time::sleep(pause) => {}
             }
+            std::future::pending().await
+        };
+        tokio::select! {
+        () = concerned => {}
+        () = self.brought.notified() => {}
+        () = tokio::time::sleep(pause) => {}
         }
     }
 
-    async fn round(&mut self) -> anyhow::Result<()> {
+    async fn round(&mut self, events: &mut Option<mpsc::Receiver<Event>>) -> RoundResult {
+        events.get_or_insert_with(|| self.store.subscribe(self.store.state().index));
+        // Cancel safe: a partial download is fetched again, and a file is stored whole or not at all.
+        Ok(self.exchange().await?)
+    }
+}
+
+impl Share {
+    async fn exchange(&mut self) -> anyhow::Result<()> {
         self.look_here().await?;
         let announced = self.announced()?;
         self.announce(&announced).await?;

@@ -1,18 +1,23 @@
 //! What this node says of itself.
 
 use super::notes::Notes;
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::sync::watch;
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_api_cluster::status::has_quorum;
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{
     NodeId, UnixMs,
     cluster::FEATURE_LEVEL,
-    observed::{ComponentStatus, Failing, Fault, NodeStatus, ProcessState, ProcessStatus},
+    observed::{
+        ComponentStatus, Failing, Fault, NodeStatus, ProcessState, ProcessStatus, UnreachableMember,
+    },
 };
 use watchkeep_notify::{self as notify, metrics::LostInput};
+use watchkeep_peer::{UnreachablePeer, client::PeerClient};
 use watchkeep_reconcile::status::Reports;
 use watchkeep_store::Store;
 use watchkeep_supervise::Supervisor;
+use watchkeep_task::TaskHealth;
 
 /// How long lost input is shown after the last time.
 const LOST_SHOWN_MS: u64 = 60 * 60 * 1000;
@@ -20,29 +25,43 @@ const LOST_SHOWN_MS: u64 = 60 * 60 * 1000;
 /// Collects it from where it is known. Cheap to clone.
 #[derive(Clone)]
 pub struct StatusSource {
-    node: NodeId,
-    store: Store,
-    supervisor: Arc<Supervisor>,
-    reports: Reports,
-    notify: Arc<notify::Metrics>,
-    notes: Notes,
-    started: UnixMs,
+    pub(crate) node: NodeId,
+    pub(crate) store: Store,
+    pub(crate) supervisor: Arc<Supervisor>,
+    pub(crate) reports: Reports,
+    pub(crate) notify: Arc<notify::Metrics>,
+    pub(crate) notes: Notes,
+    pub(crate) client: PeerClient,
+    pub(crate) tasks: TaskHealth,
+    /// When this process started.
+    pub(crate) started: UnixMs,
+}
+
+/// What may change the status.
+pub struct StatusChanges {
+    reports: watch::Receiver<u64>,
+    notes: watch::Receiver<u64>,
+    processes: watch::Receiver<BTreeMap<String, ProcessStatus>>,
+}
+
+impl StatusChanges {
+    pub(crate) fn mark_unchanged(&mut self) {
+        self.reports.mark_unchanged();
+        self.notes.mark_unchanged();
+        self.processes.mark_unchanged();
+    }
+
+    pub(crate) async fn changed(&mut self) {
+        tokio::select! {
+        Ok(()) = self.reports.changed() => {}
+        Ok(()) = self.notes.changed() => {}
+        Ok(()) = self.processes.changed() => {}
+        else => std::future::pending().await,
+        }
+    }
 }
 
 impl StatusSource {
-    /// For this life of the process.
-    #[must_use]
-    pub fn new(
-        node: NodeId,
-        store: Store,
-        supervisor: Arc<Supervisor>,
-        reports: Reports,
-        notify: Arc<notify::Metrics>,
-        notes: Notes,
-    ) -> Self {
-        Self { node, store, supervisor, reports, notify, notes, started: UnixMs(now_unix_ms()) }
-    }
-
     /// As of now.
     #[must_use]
     pub fn now(&self) -> NodeStatus {
@@ -68,6 +87,7 @@ impl StatusSource {
         let mut faults: Vec<Fault> = reports.values().flat_map(|r| r.faults.clone()).collect();
         faults.extend(processes.values().filter_map(down));
         faults.extend(self.notes.all());
+        faults.extend(self.tasks.faults(self.has_quorum()));
         let lost = self.notify.lost_inputs();
         faults.extend(lost.into_iter().filter_map(|lost| lost_input(lost, now_unix_ms())));
         NodeStatus {
@@ -83,7 +103,7 @@ impl StatusSource {
             components,
             configs: reports.into_values().map(|report| report.config).collect(),
             faults,
-            unreached: Vec::new(),
+            unreached: unreached(&self.client),
             downloads: self.notes.downloads(),
         }
     }
@@ -94,23 +114,34 @@ impl StatusSource {
         (Arc::clone(&self.supervisor), self.reports.clone())
     }
 
-    /// Moves whenever a process changes.
-    #[must_use]
-    pub fn processes_changed(&self, shutdown: &Shutdown) -> watch::Receiver<u64> {
-        let (sender, receiver) = watch::channel(0);
-        let mut statuses = self.supervisor.statuses();
-        let shutdown = shutdown.clone();
-        tokio::spawn(async move {
-            loop {
-                tokio::select! {
-                    changed = statuses.changed() => if changed.is_err() { return },
-                    () = shutdown.cancelled() => return,
-                }
-                sender.send_modify(|count| *count += 1);
-            }
-        });
-        receiver
+    pub(crate) fn has_quorum(&self) -> bool {
+        has_quorum(&self.store.raft().borrow())
     }
+
+    pub(crate) fn changes(&self) -> StatusChanges {
+        StatusChanges {
+            reports: self.reports.watch(),
+            notes: self.notes.watch(),
+            processes: self.supervisor.statuses(),
+        }
+    }
+}
+
+/// Members that have been unreachable for longer than a restart takes.
+fn unreached(client: &PeerClient) -> Vec<UnreachableMember> {
+    const FOR: Duration = Duration::from_secs(10);
+    let lasting = client.unreached().into_iter().filter(|it| it.since.elapsed() >= FOR);
+    let tell = |it: UnreachablePeer| UnreachableMember {
+        node: it.node,
+        address: it.address.to_string(),
+        since: UnixMs(now_unix_ms().saturating_sub(millis(it.since.elapsed()))),
+        reason: it.reason,
+    };
+    lasting.map(tell).collect()
+}
+
+fn millis(time: Duration) -> u64 {
+    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
 /// What the component is called whose process this is.

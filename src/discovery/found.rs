@@ -11,7 +11,6 @@ use std::{
     time::{Duration, Instant},
 };
 use watchkeep_admission::{Admission, Expect, Put, Request, pack_alerts};
-use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{
     Kind, Name, Resource, cluster::DeclaredState, host::StoredHost, language::Language,
     name::NameError, spec::Host,
@@ -22,6 +21,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_secs(30);
@@ -44,23 +44,19 @@ fn key(host: &Name, found: &DetectedService) -> String {
     format!("{DONE}{host}/{}", found.pack.name)
 }
 
-impl Finder {
-    /// Runs until `shutdown`.
-    pub async fn run(self, shutdown: Shutdown) {
-        let mut refused = RefusalCache::default();
-        loop {
-            tokio::select! {
-                () = shutdown.cancelled() => return,
-                () = tokio::time::sleep(LOOK) => {}
-            }
-            if !self.store.raft().borrow().is_leader {
-                refused = RefusalCache::default();
-            } else if let Err(error) = self.look(&mut refused).await {
-                tracing::debug!(error = error.to_string(), "what was found on hosts waits");
-            }
-        }
+impl Task for Finder {
+    type State = RefusalCache;
+
+    async fn wait(&mut self, _: &mut RefusalCache) {
+        tokio::time::sleep(LOOK).await;
     }
 
+    async fn round(&mut self, refused: &mut RefusalCache) -> RoundResult {
+        self.look(refused).await
+    }
+}
+
+impl Finder {
     /// Monitors what is new.
     pub async fn look(&self, refused: &mut RefusalCache) -> Result<(), Failure> {
         let settings = render::settings(&self.store.state())?;

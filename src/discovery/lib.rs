@@ -31,10 +31,10 @@ use pull::PullInput;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio_util::task::AbortOnDropHandle;
 use watchkeep_admission::Admission;
-use watchkeep_base::shutdown::Shutdown;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
 use watchkeep_model::{Kind, Name, Revision, spec::Source};
 use watchkeep_store::{Store, StoreError};
+use watchkeep_task::{RoundResult, Task};
 
 /// From one look at what is declared to the next.
 const LOOK: Duration = Duration::from_secs(1);
@@ -67,46 +67,33 @@ impl PullTask {
     }
 }
 
-impl Puller {
-    /// Runs until `shutdown`.
-    pub async fn run(self, shutdown: Shutdown) {
-        let me = Arc::new(self);
-        let mut running: BTreeMap<Name, PullTask> = BTreeMap::new();
-        loop {
-            tokio::select! {
-                () = shutdown.cancelled() => return,
-                () = tokio::time::sleep(LOOK) => {}
-            }
-            let wanted = match me.wanted() {
-                Ok(wanted) => wanted,
-                Err(error) => {
-                    tracing::warn!(%error, "what sources are asked for cannot be read");
-                    continue;
-                }
-            };
-            running.retain(|name, it| wanted.get(name).is_some_and(|turn| it.does(turn)));
-            let leads = me.store.raft().borrow().is_leader;
-            if leads && let Err(error) = gone::forget(&me.store).await {
-                tracing::debug!(
-                    error = error.to_string(),
-                    "what is kept of a source stays for now"
-                );
-            }
-            for (name, turn) in wanted {
-                running.entry(name).or_insert_with_key(|name| {
-                    let (revision, ask) = (turn.revision, turn.ask.as_ref().map(|it| it.0));
-                    let task = Arc::clone(&me).follow(name.clone(), turn);
-                    PullTask { revision, ask, task: AbortOnDropHandle::new(tokio::spawn(task)) }
-                });
-            }
-        }
+/// By the name of the source.
+#[derive(Default)]
+pub struct PullTasks(BTreeMap<Name, PullTask>);
+
+impl Task for Puller {
+    type State = PullTasks;
+
+    async fn wait(&mut self, _: &mut PullTasks) {
+        tokio::time::sleep(LOOK).await;
     }
 
-    /// The sources that this node has to ask: all, or none where another one leads.
-    fn wanted(&self) -> Result<BTreeMap<Name, PullInput>, StoreError> {
-        if !self.store.raft().borrow().is_leader {
-            return Ok(BTreeMap::new());
+    async fn round(&mut self, running: &mut PullTasks) -> RoundResult {
+        let (wanted, running) = (self.wanted()?, &mut running.0);
+        running.retain(|name, it| wanted.get(name).is_some_and(|input| it.does(input)));
+        for (name, input) in wanted {
+            running.entry(name).or_insert_with_key(|name| {
+                let (revision, ask) = (input.revision, input.ask.as_ref().map(|it| it.0));
+                let task = Arc::new(self.clone()).follow(name.clone(), input);
+                PullTask { revision, ask, task: AbortOnDropHandle::new(tokio::spawn(task)) }
+            });
         }
+        gone::forget(&self.store).await
+    }
+}
+
+impl Puller {
+    fn wanted(&self) -> Result<BTreeMap<Name, PullInput>, StoreError> {
         let state = self.store.state();
         let mut wanted = BTreeMap::new();
         for it in state.of(Kind::Source) {

@@ -12,12 +12,12 @@ use std::{
     sync::Arc,
     time::Duration,
 };
-use tokio::{sync::watch, time::sleep};
-use watchkeep_base::shutdown::Shutdown;
+use tokio::time::timeout;
 use watchkeep_model::{Kind, NodeId, cluster::DeclaredState, spec::SitePlace};
 use watchkeep_peer::{cluster::Cluster, data_key::DataKey};
 use watchkeep_render::{self as render, garage};
 use watchkeep_store::Store;
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two rounds while something is missing.
 const SOON: Duration = Duration::from_secs(2);
@@ -50,63 +50,58 @@ enum Round {
     More(&'static str),
 }
 
-impl Keeper {
-    /// Runs until `shutdown`.
-    pub async fn run(self, shutdown: Shutdown) {
-        let mut raft = self.store.raft();
-        while !shutdown.is_cancelled() {
-            if raft.borrow_and_update().is_leader {
-                tokio::select! {
-                    () = shutdown.cancelled() => return,
-                    () = self.lead() => (self.say)(None),
-                }
-            }
-            tokio::select! {
-                () = shutdown.cancelled() => {}
-                changed = raft.changed() => if changed.is_err() { return },
-            }
+/// What the leader keeps between rounds.
+#[derive(Default)]
+pub struct Progress {
+    /// Of the last round.
+    state: Option<Arc<DeclaredState>>,
+    new: BTreeSet<String>,
+    incomplete_rounds: u32,
+}
+
+impl Task for Keeper {
+    type State = Progress;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, progress: &mut Progress) {
+        let pause = match progress.incomplete_rounds {
+            0 => LATER,
+            1..=ROUNDS => SOON,
+            _ => SLOWLY,
+        };
+        if let Some(state) = &progress.state {
+            let _ = timeout(pause, until_changed(&self.store, state)).await;
         }
     }
 
-    /// While this node leads.
-    async fn lead(&self) {
-        let mut changes = self.store.changes();
-        let (mut new, mut n_rounds) = (BTreeSet::new(), 0);
-        while self.store.raft().borrow().is_leader {
-            changes.mark_unchanged();
-            let state = self.store.state();
-            let storage = render::settings(&state).ok().and_then(|settings| settings.storage);
-            let Some(place) = garage::place(storage.as_ref()) else {
-                (self.say)(None);
-                n_rounds = 0;
-                if !moves(&mut changes, &self.store, &state).await {
-                    return;
-                }
-                continue;
-            };
-            let missing = match self.round(&state, place, &mut new).await {
+    async fn round(&mut self, progress: &mut Progress) -> RoundResult {
+        let state = progress.state.insert(self.store.state());
+        let storage = render::settings(state).ok().and_then(|settings| settings.storage);
+        let missing = match garage::place(storage.as_ref()) {
+            None => None,
+            Some(place) => match self.join(state, place, &mut progress.new).await {
                 Ok(Round::Complete) => None,
                 Ok(Round::More(what)) => Some(what.to_owned()),
                 Err(trouble) => Some(trouble.to_string()),
-            };
-            n_rounds = if missing.is_some() { n_rounds + 1 } else { 0 };
-            let wait = match n_rounds {
-                0 => LATER,
-                1..=ROUNDS => SOON,
-                _ => SLOWLY,
-            };
-            if !(1..=ROUNDS).contains(&n_rounds) {
-                (self.say)(missing);
-            }
-            tokio::select! {
-                () = sleep(wait) => {}
-                goes_on = moves(&mut changes, &self.store, &state) => if !goes_on { return },
-            }
+            },
+        };
+        progress.incomplete_rounds =
+            if missing.is_some() { progress.incomplete_rounds + 1 } else { 0 };
+        // What is missing has a fault of its own, so the round does not fail.
+        if !(1..=ROUNDS).contains(&progress.incomplete_rounds) {
+            (self.say)(missing);
         }
+        Ok(())
     }
 
+    async fn stop(&mut self, _: Progress) {
+        (self.say)(None);
+    }
+}
+
+impl Keeper {
     /// `new` are Garages that have got a part and have to fetch what belongs to it.
-    async fn round(
+    async fn join(
         &self,
         state: &DeclaredState,
         place: &SitePlace,
@@ -210,18 +205,16 @@ fn has(layout: &Layout, id: &str) -> bool {
     layout.roles.iter().any(|role| role.id == id)
 }
 
-/// Returns when members or settings are other ones than in `before`; false = the store is closed.
-async fn moves(changes: &mut watch::Receiver<u64>, store: &Store, before: &DeclaredState) -> bool {
+/// Returns when the members or the settings differ from those of `before`.
+async fn until_changed(store: &Store, before: &DeclaredState) {
+    let mut changes = store.changes();
     loop {
-        if changes.changed().await.is_err() {
-            return false;
-        }
         let now = store.state();
-        let settings = |state: &DeclaredState| {
-            state.get(Kind::Settings, "default").map(|settings| settings.spec.clone())
-        };
-        if now.members != before.members || settings(&now) != settings(before) {
-            return true;
+        if now.members != before.members || !now.shares(before, &[Kind::Settings]) {
+            return;
+        }
+        if changes.changed().await.is_err() {
+            return std::future::pending().await;
         }
     }
 }

@@ -8,7 +8,7 @@ use std::{
     time::{Duration, Instant},
 };
 use watchkeep_admission::built_in::{self, UNPROVEN_GROUPS};
-use watchkeep_base::{clock::now, shutdown::Shutdown};
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs, cluster::DeclaredState, label::Labels, observed::Fault};
 use watchkeep_observe::{
     prometheus::Prometheus,
@@ -18,6 +18,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Command, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// Row of [`Space::Cluster`]. Binaries that do not know it leave it alone.
 const ROW: &str = "failing_rule_groups";
@@ -117,49 +118,49 @@ fn row<T: DeserializeOwned + Default>(store: &Store, key: &str) -> T {
     row.and_then(|(_, row)| serde_json::from_slice(&row).ok()).unwrap_or_default()
 }
 
-/// Runs on every node, and works on the leader.
+/// A task of the leader.
 pub struct Watcher {
     pub store: Store,
     pub prometheus: Arc<dyn Prometheus>,
 }
 
+#[derive(Default)]
+pub struct LastRound {
+    took: Duration,
+    /// The groups that failed in it.
+    failed: BTreeSet<String>,
+}
+
+impl Task for Watcher {
+    type State = LastRound;
+
+    async fn wait(&mut self, last: &mut LastRound) {
+        tokio::time::sleep((last.took * IDLE_FACTOR).clamp(MIN_INTERVAL, MAX_INTERVAL)).await;
+    }
+
+    async fn round(&mut self, last: &mut LastRound) -> RoundResult {
+        // The delivery of the built-in rules records which groups were there before an upgrade.
+        if !built_in::is_delivered(&self.store) {
+            return Ok(());
+        }
+        let began = Instant::now();
+        let (prometheus, external) = (&*self.prometheus, ExternalLabels::default());
+        let seen = observed::rules(prometheus, "?exclude_alerts=true", &external, TIMEOUT).await;
+        if seen.answered.is_empty() {
+            return Ok(());
+        }
+        last.took = began.elapsed();
+        let stored = FailingRules::read(&self.store);
+        let mut next = stored.clone();
+        last.failed = next.update(&self.store.state(), &seen, &last.failed, now());
+        if next != stored {
+            self.write(&next).await?;
+        }
+        Ok(())
+    }
+}
+
 impl Watcher {
-    /// Runs until `shutdown`.
-    pub async fn run(self, shutdown: Shutdown) {
-        tokio::select! {
-            () = self.follow() => {}
-            () = shutdown.cancelled() => {}
-        }
-    }
-
-    async fn follow(&self) {
-        let (mut failed, mut interval) = (BTreeSet::new(), MIN_INTERVAL);
-        loop {
-            tokio::time::sleep(interval).await;
-            // The delivery of the built-in rules records which groups were there before an upgrade.
-            if !self.store.raft().borrow().is_leader || !built_in::is_delivered(&self.store) {
-                failed.clear();
-                continue;
-            }
-            let began = Instant::now();
-            let (prometheus, external) = (&*self.prometheus, ExternalLabels::default());
-            let seen =
-                observed::rules(prometheus, "?exclude_alerts=true", &external, TIMEOUT).await;
-            if seen.answered.is_empty() {
-                continue;
-            }
-            interval = (began.elapsed() * IDLE_FACTOR).clamp(MIN_INTERVAL, MAX_INTERVAL);
-            let stored = FailingRules::read(&self.store);
-            let mut next = stored.clone();
-            failed = next.update(&self.store.state(), &seen, &failed, now());
-            if next != stored
-                && let Err(error) = self.write(&next).await
-            {
-                tracing::debug!(error, "the failing rule groups were not stored");
-            }
-        }
-    }
-
     async fn write(
         &self,
         next: &FailingRules,

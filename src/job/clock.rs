@@ -4,12 +4,13 @@
 use crate::{read, sweep};
 use serde::{Deserialize, Serialize};
 use std::time::{Duration, Instant};
-use watchkeep_base::{clock::now, shutdown::Shutdown};
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, UnixMs, maintenance::Window};
 use watchkeep_store::{
     Store, StoreError,
     command::{Change, Command, Precondition, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 const ROW: &str = "clock";
 pub(crate) const TICK_MS: u64 = 10_000;
@@ -54,22 +55,37 @@ impl Clock {
     }
 }
 
-/// Runs on every node until `shutdown`, and writes on the leader while there are jobs.
-pub async fn run(store: Store, shutdown: Shutdown) {
-    let since_start = Instant::now();
-    for count in 0_u64.. {
-        tokio::select! {
-            () = shutdown.cancelled() => return,
-            () = tokio::time::sleep(TICK) => {}
-        }
+/// On the leader, advances the clock while there are jobs.
+pub struct JobClock {
+    store: Store,
+    started: Instant,
+}
+
+impl JobClock {
+    #[must_use]
+    pub fn new(store: Store) -> Self {
+        Self { store, started: Instant::now() }
+    }
+
+    fn uptime_ms(&self) -> u64 {
+        u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX)
+    }
+}
+
+impl Task for JobClock {
+    type State = u64;
+
+    async fn wait(&mut self, _: &mut u64) {
+        // In a fixed rhythm: a new leader that waited for a whole tick would make each failover an outage.
+        tokio::time::sleep(Duration::from_millis(TICK_MS - self.uptime_ms() % TICK_MS)).await;
+    }
+
+    async fn round(&mut self, ticks: &mut u64) -> RoundResult {
         // From the monotonic clock, since the wall clock may have been wrong at the start.
-        let uptime_ms = u64::try_from(since_start.elapsed().as_millis()).unwrap_or(u64::MAX);
-        let started = UnixMs(now().0.saturating_sub(uptime_ms));
-        if store.raft().borrow().is_leader
-            && let Err(error) = tick(&store, started, count % SWEEP_TICKS == 0).await
-        {
-            tracing::debug!(%error, "the clock of jobs stands still");
-        }
+        let started = UnixMs(now().0.saturating_sub(self.uptime_ms()));
+        tick(&self.store, started, *ticks % SWEEP_TICKS == 0).await?;
+        *ticks += 1;
+        Ok(())
     }
 }
 

@@ -17,7 +17,7 @@ mod sweep;
 #[cfg(test)]
 mod tests;
 
-pub use clock::run as run_clock;
+pub use clock::JobClock;
 pub use report::{Event, MAX_OUTPUT_BYTES, Report, changes, key as row_key};
 pub use runs::{RunId, run_changes};
 pub use state::{JobState, metrics};

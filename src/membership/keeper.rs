@@ -9,7 +9,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     time::{Duration, Instant},
 };
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{
     NodeId, UnixMs,
     audit::{Note, Verb},
@@ -17,6 +17,7 @@ use watchkeep_model::{
     standing::Standing,
 };
 use watchkeep_store::{Progress, Store, command::Change};
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_millis(500);
@@ -24,7 +25,7 @@ const LOOK: Duration = Duration::from_millis(500);
 const UP_TO_DATE: u64 = 1000;
 const DEADLINE: Duration = Duration::from_secs(5);
 
-/// Runs on every node; acts on the leader.
+/// A task of the leader.
 pub struct Keeper {
     store: Store,
     me: NodeId,
@@ -34,6 +35,25 @@ pub struct Keeper {
     leading: Option<Instant>,
 }
 
+impl Task for Keeper {
+    type State = ();
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, _: &mut ()) {
+        tokio::time::sleep(LOOK).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        // Cancel safe: the next leader finishes or repeats what a step has begun.
+        Ok(self.advance().await?)
+    }
+
+    async fn stop(&mut self, _: ()) {
+        self.healthy.clear();
+        self.leading = None;
+    }
+}
+
 impl Keeper {
     /// For this node.
     #[must_use]
@@ -41,32 +61,7 @@ impl Keeper {
         Self { store, me, patience, healthy: BTreeMap::new(), leading: None }
     }
 
-    /// Runs until shutdown.
-    pub async fn run(mut self, shutdown: Shutdown) {
-        let mut raft = self.store.raft();
-        loop {
-            let round = async {
-                if raft.wait_for(|status| status.is_leader).await.is_err() {
-                    std::future::pending::<()>().await;
-                }
-                if let Err(error) = self.round().await {
-                    tracing::info!(error = format!("{error:#}"), "membership, trying again");
-                }
-                tokio::time::sleep(LOOK).await;
-                if !raft.borrow().is_leader {
-                    self.healthy.clear();
-                    self.leading = None;
-                }
-            };
-            tokio::select! {
-                // Cancel safe: what a step has begun is finished or repeated by whoever leads.
-                () = round => {}
-                () = shutdown.cancelled() => return,
-            }
-        }
-    }
-
-    async fn round(&mut self) -> anyhow::Result<()> {
+    async fn advance(&mut self) -> anyhow::Result<()> {
         let Some(progress) = self.store.progress() else { return Ok(()) };
         let leading = *self.leading.get_or_insert_with(Instant::now);
         self.note(&progress);

@@ -17,7 +17,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown, timings::Timings};
+use watchkeep_base::{clock::now_unix_ms, timings::Timings};
 use watchkeep_model::{
     NodeId, UnixMs,
     audit::{Note, Verb},
@@ -28,6 +28,7 @@ use watchkeep_store::{
     Store, StoreError,
     command::{Change, Precondition, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_secs(5);
@@ -147,7 +148,7 @@ pub fn raise(store: &Store, level: u32) -> anyhow::Result<(Precondition, Change)
     Ok((same, Change::PutRow(Space::Cluster, Bytes::from_static(META), meta)))
 }
 
-/// Runs on every node; acts on the leader.
+/// A task of the leader.
 pub struct Raiser {
     store: Store,
     levels: Levels,
@@ -161,28 +162,12 @@ impl Raiser {
         Self { store, levels, able_since: None }
     }
 
-    /// Runs until shutdown.
-    pub async fn run(mut self, shutdown: Shutdown) {
-        loop {
-            tokio::select! {
-                () = tokio::time::sleep(LOOK) => {}
-                () = shutdown.cancelled() => return,
-            }
-            if let Err(error) = self.look().await {
-                tracing::info!(
-                    error = format!("{error:#}"),
-                    "raising the feature level, trying again"
-                );
-            }
-        }
-    }
-
     async fn look(&mut self) -> anyhow::Result<()> {
         let (state, heard) = (self.store.state(), (self.levels)());
         let (same, mut known) = pace(&self.store)?;
         let step = next(&state, &heard, &known);
         let all_heard = state.members.keys().all(|node| heard.contains_key(node));
-        let Some(step) = step.filter(|_| all_heard && self.store.raft().borrow().is_leader) else {
+        let Some(step) = step.filter(|_| all_heard) else {
             self.able_since = None;
             return Ok(());
         };
@@ -211,6 +196,22 @@ impl Raiser {
         self.able_since = None;
         tracing::info!(level = step.level, "the cluster's feature level was raised");
         Ok(())
+    }
+}
+
+impl Task for Raiser {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        tokio::time::sleep(LOOK).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        Ok(self.look().await?)
+    }
+
+    async fn stop(&mut self, _: ()) {
+        self.able_since = None;
     }
 }
 

@@ -9,7 +9,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use watchkeep_base::{shutdown::Shutdown, timings::Timings};
+use watchkeep_base::timings::Timings;
 use watchkeep_model::{
     NodeId,
     cluster::{DeclaredState, Member},
@@ -21,6 +21,7 @@ use watchkeep_store::{
     Store,
     command::{Precondition, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// A node that was heard more recently is responding.
 pub const SILENT: Duration = Duration::from_secs(10);
@@ -69,25 +70,37 @@ fn next(state: &DeclaredState, silence: Silence<'_>) -> Option<Member> {
     state.members.values().find(changes).map(|it| Member { gone: !it.gone, ..it.clone() })
 }
 
-/// Runs on every node until shutdown; acts on the leader.
-pub async fn run(store: Store, cluster: Arc<dyn Cluster>, shutdown: Shutdown) {
-    let started = Instant::now();
-    loop {
-        tokio::select! {
-            () = tokio::time::sleep(LOOK) => {}
-            () = shutdown.cancelled() => return,
-        }
-        // Until then nobody counts as silent, and one that is gone would count as back.
-        if !store.raft().borrow().is_leader || started.elapsed() < SILENT {
-            continue;
-        }
-        if let Err(error) = round(&store, &*cluster, started.elapsed()).await {
-            tracing::info!(error = format!("{error:#}"), "moving a Prometheus, trying again");
-        }
+/// A task of the leader.
+pub struct Relocation {
+    store: Store,
+    cluster: Arc<dyn Cluster>,
+    started: Instant,
+}
+
+impl Relocation {
+    #[must_use]
+    pub fn new(store: Store, cluster: Arc<dyn Cluster>) -> Self {
+        Self { store, cluster, started: Instant::now() }
     }
 }
 
-async fn round(store: &Store, cluster: &dyn Cluster, uptime: Duration) -> anyhow::Result<()> {
+impl Task for Relocation {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        tokio::time::sleep(LOOK).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        // Until then no node counts as silent, and one that is gone would count as back.
+        if self.started.elapsed() >= SILENT {
+            relocate(&self.store, &*self.cluster, self.started.elapsed()).await?;
+        }
+        Ok(())
+    }
+}
+
+async fn relocate(store: &Store, cluster: &dyn Cluster, uptime: Duration) -> anyhow::Result<()> {
     let (state, nodes) = (store.state(), cluster.nodes());
     let member = next(&state, &|id| {
         let heard = nodes.iter().find(|node| node.status.id == id);

@@ -22,6 +22,7 @@ use watchkeep_demo::inbox::{Inbox, Mode};
 use watchkeep_egress::outgoing::Lookup;
 use watchkeep_model::{Kind, NodeId, fixture::Declared};
 use watchkeep_store::{WriteError, command::Space};
+use watchkeep_task::{Runner, TaskHealth};
 
 /// How long a channel waits for an answer.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(120);
@@ -76,7 +77,7 @@ impl Node {
             Arc::new(PlainSeal),
             dir.path(),
             tuning,
-            &shutdown,
+            &Runner::new(TaskHealth::default(), shutdown.clone()),
         )
         .await
         .unwrap();

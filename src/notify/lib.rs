@@ -40,13 +40,13 @@ use episodes::firings::Firings;
 use futures_util::future::BoxFuture;
 use heartbeat::{Heartbeat, replicas::OwnReplica};
 use std::sync::Arc;
-use tokio_util::task::TaskTracker;
 use watchkeep_model::{
     NodeId,
     firing::CatchUp,
     rpc::{Refusal, Service},
 };
 use watchkeep_observe::rules::round::Rounds;
+use watchkeep_task::Runner;
 
 /// The running notifier of one node.
 pub struct Notify {
@@ -68,7 +68,7 @@ pub struct Notify {
     own_replica: Arc<OwnReplica>,
     firings: Firings,
     heartbeat: Heartbeat,
-    tasks: TaskTracker,
+    runner: Runner,
 }
 
 impl Notify {
@@ -108,7 +108,7 @@ impl Notify {
 
     /// Waits until everything has ended after the shutdown: what is being sent gets five seconds.
     pub async fn stopped(&self) {
-        self.tasks.wait().await;
+        self.runner.stopped().await;
     }
 }
 

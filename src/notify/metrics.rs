@@ -11,10 +11,13 @@ use std::{
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_channel::outcome::Class;
 use watchkeep_model::{UnixMs, spec::ChannelKind};
+use watchkeep_telemetry::metrics::Latency;
 
 /// Counters since the start of this process, on this node.
 #[derive(Debug, Default)]
 pub struct Metrics {
+    /// Of each attempt to send a message to a channel.
+    pub attempt_latency: Latency,
     webhooks: [AtomicU64; 5],
     flagged: AtomicU64,
     enqueued: AtomicU64,

@@ -27,12 +27,11 @@ use crate::{
     },
 };
 use std::{path::Path, sync::Arc};
-use tokio_util::task::TaskTracker;
-use watchkeep_base::shutdown::Shutdown;
 use watchkeep_channel::Channels;
 use watchkeep_egress::outgoing::{Lookup, Outside, SecretValue};
 use watchkeep_observe::prometheus::Prometheus;
 use watchkeep_store::StoreError;
+use watchkeep_task::{Runner, TaskSpec};
 
 /// What several parts need.
 struct Common {
@@ -48,13 +47,12 @@ struct Common {
     replicas: LocalReplicas,
     spool: Arc<Spool>,
     tuning: Tuning,
-    tasks: TaskTracker,
-    shutdown: Shutdown,
+    runner: Runner,
 }
 
 impl Notify {
     /// Starts it on this node, over `cluster`; the spool lies in `data_dir`. `outside` leads to
-    /// where channels do, `seal` keeps their passwords. Runs until `shutdown`.
+    /// where channels do, `seal` keeps their passwords. Its tasks end with the shutdown of `runner`.
     ///
     /// # Errors
     /// The spool cannot be opened.
@@ -64,10 +62,10 @@ impl Notify {
         seal: Arc<dyn Seal>,
         data_dir: &Path,
         tuning: Tuning,
-        shutdown: &Shutdown,
+        runner: &Runner,
     ) -> Result<Self, StoreError> {
         let prometheus = Arc::new(Replicas::new(cluster.clone(), data_dir));
-        Self::start_with(cluster, prometheus, outside, seal, data_dir, tuning, shutdown).await
+        Self::start_with(cluster, prometheus, outside, seal, data_dir, tuning, runner).await
     }
 
     /// As [`Self::start`]; `prometheus` leads to the replicas.
@@ -78,7 +76,7 @@ impl Notify {
         seal: Arc<dyn Seal>,
         data_dir: &Path,
         tuning: Tuning,
-        shutdown: &Shutdown,
+        runner: &Runner,
     ) -> Result<Self, StoreError> {
         let spool = open_spool(data_dir).await?;
         let signer = Signer::new(seal.derive(link::PURPOSE));
@@ -97,14 +95,12 @@ impl Notify {
             replicas: LocalReplicas::default(),
             spool,
             tuning,
-            tasks: TaskTracker::new(),
-            shutdown: shutdown.clone(),
+            runner: runner.group(cluster.leadership(), |it| it.is_leader),
         };
         let heartbeat = common.watch();
         let leading = Arc::new(LeadingSender::default());
         let intake = common.take_in(heartbeat.clone(), leading.clone());
         common.send(leading, &signer, intake.clone());
-        common.tasks.close();
         let own_replica = Replicas::new(cluster.clone(), data_dir);
         Ok(Self {
             intake,
@@ -118,7 +114,7 @@ impl Notify {
             own_replica: Arc::new(OwnReplica { replicas: own_replica, local: common.replicas }),
             firings: common.firings,
             heartbeat,
-            tasks: common.tasks,
+            runner: common.runner,
         })
     }
 }
@@ -142,13 +138,13 @@ impl Common {
             secrets: self.secrets.clone(),
             metrics: self.metrics.clone(),
         };
-        self.tasks.spawn(watch.run(self.shutdown.clone()));
+        self.runner.spawn(TaskSpec::every_node("heartbeat"), watch);
         heartbeat
     }
 
     /// Takes webhooks, and decides who is notified.
     fn take_in(&self, heartbeat: Heartbeat, leading: Arc<LeadingSender>) -> Intake {
-        let (cluster, shutdown) = (&self.cluster, &self.shutdown);
+        let (cluster, runner) = (&self.cluster, &self.runner);
         let (firings, metrics, deadline) =
             (&self.firings, &self.metrics, self.tuning.write_deadline);
         let worker = Worker {
@@ -158,9 +154,10 @@ impl Common {
             leading,
             deadline,
         };
-        let (submitter, work) = worker.start(shutdown.clone());
-        self.tasks.spawn(work);
-        self.tasks.spawn(steps::run(cluster.clone(), firings.clone(), shutdown.clone()));
+        let (submitter, worker) = worker.with_queue();
+        runner.spawn(TaskSpec::every_node("alert-intake").vital(), worker);
+        let escalation = steps::Escalation { cluster: cluster.clone(), firings: firings.clone() };
+        runner.spawn(TaskSpec::leader("escalation").vital(), escalation);
         let reconciler = Reconciler {
             cluster: cluster.clone(),
             firings: firings.clone(),
@@ -168,7 +165,9 @@ impl Common {
             metrics: metrics.clone(),
             deadline,
         };
-        self.tasks.spawn(reconciler.run(shutdown.clone()));
+        runner.serve(TaskSpec::every_node("episodes").vital(), move |stop| {
+            reconciler.clone().run(stop)
+        });
         Intake {
             cluster: cluster.clone(),
             submitter,
@@ -184,12 +183,15 @@ impl Common {
 
     /// Sends what is queued in the cluster, and what this node has queued alone.
     fn send(&self, leading: Arc<LeadingSender>, signer: &Signer, intake: Intake) {
-        let (cluster, shutdown) = (&self.cluster, &self.shutdown);
+        let (cluster, runner) = (&self.cluster, &self.runner);
         let (spool, lookup, secrets) =
             (self.spool.clone(), self.lookup.clone(), self.secrets.clone());
         let local = Local::new(spool, cluster.clone(), lookup, secrets, self.tuning.hold);
-        let alone = (local.clone() as Arc<dyn Cluster>, Arc::default());
-        for (sends_over, leading) in [(cluster.clone(), leading), alone] {
+        let senders = [
+            ("sender", cluster.clone(), leading),
+            ("spool-sender", local.clone() as Arc<dyn Cluster>, Arc::default()),
+        ];
+        for (name, sends_over, leading) in senders {
             let sender = Sender {
                 cluster: sends_over,
                 channels: self.channels.clone(),
@@ -200,8 +202,11 @@ impl Common {
                 describer: self.describer.clone(),
                 leading,
             };
-            self.tasks.spawn(sender.run(shutdown.clone()));
+            runner.serve(TaskSpec::every_node(name).vital(), move |stop| sender.clone().run(stop));
         }
-        self.tasks.spawn(hand_over::run(local, intake, shutdown.clone()));
+        runner.spawn(
+            TaskSpec::every_node("spool").vital(),
+            hand_over::SpoolHandOver { local, intake },
+        );
     }
 }

@@ -31,6 +31,7 @@ use watchkeep_store::{
     command::{Change, Command, Space},
     testing::{MemoryNetwork, PATIENCE, member, single},
 };
+use watchkeep_task::{Runner, TaskHealth};
 
 mod steps;
 
@@ -99,7 +100,8 @@ async fn notifier(
     let cluster = OverStore::new(store.clone(), network.transport(node), node);
     let lookup: Lookup = Arc::new(|_| Box::pin(async { Err("no names here".to_owned()) }));
     let seal = Arc::new(crate::testing::PlainSeal);
-    Notify::start_with(cluster, prometheus, lookup, seal, dir, tuning, shutdown).await.unwrap()
+    let runner = Runner::new(TaskHealth::default(), shutdown.clone());
+    Notify::start_with(cluster, prometheus, lookup, seal, dir, tuning, &runner).await.unwrap()
 }
 
 async fn ended(notify: &Notify, count: usize) -> Vec<Receipt> {

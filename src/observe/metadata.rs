@@ -9,8 +9,8 @@ use std::{
     sync::{Arc, PoisonError, RwLock},
     time::Duration,
 };
-use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::metric::{MetricFacts, MetricKind};
+use watchkeep_task::{RoundResult, Task};
 
 /// How often it is read once nothing new comes.
 pub const EVERY: Duration = Duration::from_secs(60);
@@ -71,20 +71,28 @@ impl Metadata {
         self.put(metrics);
         if grew { RefreshOutcome::Grew } else { RefreshOutcome::Same }
     }
+}
 
-    /// Refreshes until the end: every minute, and sooner while metrics are still appearing.
-    pub async fn follow(self, prometheus: Arc<dyn Prometheus>, shutdown: Shutdown) {
-        let mut wait = SOON;
-        loop {
-            wait = match self.refresh(&*prometheus).await {
-                RefreshOutcome::Same => EVERY.min(wait * 2),
-                RefreshOutcome::Grew | RefreshOutcome::Unanswered => SOON,
-            };
-            tokio::select! {
-                () = tokio::time::sleep(wait) => {}
-                () = shutdown.cancelled() => return,
-            }
-        }
+/// Refreshes every minute, and sooner while new metrics appear.
+pub struct MetadataRefresh {
+    pub metadata: Metadata,
+    pub prometheus: Arc<dyn Prometheus>,
+}
+
+impl Task for MetadataRefresh {
+    type State = Duration;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, pause: &mut Duration) {
+        tokio::time::sleep(*pause).await;
+    }
+
+    async fn round(&mut self, pause: &mut Duration) -> RoundResult {
+        *pause = match self.metadata.refresh(&*self.prometheus).await {
+            RefreshOutcome::Same => (*pause * 2).clamp(SOON * 2, EVERY),
+            RefreshOutcome::Grew | RefreshOutcome::Unanswered => SOON,
+        };
+        Ok(())
     }
 }
 

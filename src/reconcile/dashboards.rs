@@ -3,52 +3,58 @@
 
 use super::tree;
 use imbl::OrdMap;
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 use tokio::sync::watch;
-use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
 use watchkeep_model::{Kind, Name, Resource, language::Language};
 use watchkeep_render::{self as render, NodeFacts, grafana};
 use watchkeep_store::Store;
-
-/// After files could not be written.
-const AGAIN: Duration = Duration::from_secs(15);
+use watchkeep_task::{RoundResult, Task};
 
 /// What the files were written of.
-struct Written {
+pub struct Written {
     /// As the store has them: equal ones are the same.
     declared: OrdMap<Name, Arc<Resource>>,
     language: Language,
 }
 
-/// Keeps the files as the dashboards are until shutdown.
-pub async fn run(
+/// Keeps the files equal to the declared dashboards, on the node that runs Grafana.
+pub struct DashboardFiles {
     store: Store,
-    mut facts: watch::Receiver<Option<Arc<NodeFacts>>>,
-    shutdown: Shutdown,
-) {
-    let mut changes = store.changes();
-    let mut written: Option<Written> = None;
-    loop {
-        changes.mark_unchanged();
-        let machine = facts.borrow_and_update().clone();
-        let failed = match machine.filter(|machine| machine.leads.contains(grafana::NAME)) {
-            Some(machine) => !write(&store, &machine, &mut written).await,
-            None => {
-                written = None;
-                false
-            }
-        };
-        tokio::select! {
-            changed = changes.changed() => if changed.is_err() { return },
-            changed = facts.changed() => if changed.is_err() { return },
-            () = tokio::time::sleep(AGAIN), if failed => {}
-            () = shutdown.cancelled() => return,
-        }
+    changes: watch::Receiver<u64>,
+    facts: watch::Receiver<Option<Arc<NodeFacts>>>,
+}
+
+impl DashboardFiles {
+    #[must_use]
+    pub fn new(store: Store, facts: watch::Receiver<Option<Arc<NodeFacts>>>) -> Self {
+        Self { changes: store.changes(), store, facts }
     }
 }
 
-/// Writes them where they are others than those `written`. Says whether they are there.
-async fn write(store: &Store, machine: &NodeFacts, written: &mut Option<Written>) -> bool {
+impl Task for DashboardFiles {
+    type State = Option<Written>;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, _: &mut Option<Written>) {
+        tokio::select! {
+        Ok(()) = self.changes.changed() => {}
+        Ok(()) = self.facts.changed() => {}
+        else => std::future::pending().await,
+        }
+    }
+
+    async fn round(&mut self, written: &mut Option<Written>) -> RoundResult {
+        let machine = self.facts.borrow_and_update().clone();
+        match machine.filter(|machine| machine.leads.contains(grafana::NAME)) {
+            Some(machine) => write(&self.store, &machine, written).await?,
+            None => *written = None,
+        }
+        Ok(())
+    }
+}
+
+/// Writes them if they differ from those `written`.
+async fn write(store: &Store, machine: &NodeFacts, written: &mut Option<Written>) -> RoundResult {
     let state = store.state();
     let language = render::settings(&state).ok().and_then(|it| it.language).unwrap_or_default();
     let declared = state.resources.get(&Kind::Dashboard).cloned().unwrap_or_default();
@@ -58,21 +64,13 @@ async fn write(store: &Store, machine: &NodeFacts, written: &mut Option<Written>
             && (before.ptr_eq(&declared) || (before.is_empty() && declared.is_empty()))
     };
     if written.as_ref().is_some_and(is_same) {
-        return true;
+        return Ok(());
     }
     let dir = grafana::dashboards_dir(machine);
     let work = move || tree::write_live(&dir, &grafana::dashboards(&state, language));
-    match tokio::task::spawn_blocking(work).await {
-        Ok(Ok(_)) => {
-            *written = Some(Written { declared, language });
-            true
-        }
-        Ok(Err(error)) => {
-            tracing::warn!(error = %ErrorChain(&error), "dashboards are not in Grafana yet");
-            false
-        }
-        Err(_) => false,
-    }
+    tokio::task::spawn_blocking(work).await??;
+    *written = Some(Written { declared, language });
+    Ok(())
 }
 
 #[cfg(test)]
@@ -81,12 +79,14 @@ mod tests {
     use serde_json::json;
     use std::path::Path;
     use watchkeep_base::eventually::eventually;
+    use watchkeep_base::shutdown::Shutdown;
     use watchkeep_model::UnixMs;
     use watchkeep_render::fixture;
     use watchkeep_store::{
         command::{Change, Command},
         testing::{PATIENCE, single},
     };
+    use watchkeep_task::{Runner, TaskHealth, TaskSpec};
 
     async fn declare(store: &Store, request: u128, title: &str) {
         let change = Change::Put {
@@ -119,7 +119,11 @@ mod tests {
         machine.components_dir = dir.path().join("components");
         machine.leads.clear();
         let facts = watch::Sender::new(Some(Arc::new(machine.clone())));
-        tokio::spawn(run(store.clone(), facts.subscribe(), Shutdown::new()));
+        let runner = Runner::new(TaskHealth::default(), Shutdown::new());
+        runner.spawn(
+            TaskSpec::every_node("dashboard-files"),
+            DashboardFiles::new(store.clone(), facts.subscribe()),
+        );
 
         declare(&store, 1, "First").await;
         let file = grafana::dashboards_dir(&machine).join("shop/web.json");

@@ -11,7 +11,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::duration::duration_ms;
 use watchkeep_model::{
     Kind, UnixMs,
@@ -25,6 +25,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Command, Precondition, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 const LOOK: Duration = Duration::from_secs(1);
 const DEADLINE: Duration = Duration::from_secs(5);
@@ -43,7 +44,7 @@ pub struct Settler {
 }
 
 /// What this leader has seen of a change.
-struct Moving {
+pub struct Moving {
     spread: Spread,
     /// Index at which it was seen first: a configuration of then has the new number.
     index: u64,
@@ -61,26 +62,19 @@ impl Moving {
     }
 }
 
-impl Settler {
-    /// Runs until shutdown.
-    pub async fn run(self, shutdown: Shutdown) {
-        let mut change = None;
-        loop {
-            tokio::select! {
-                () = tokio::time::sleep(LOOK) => {}
-                () = shutdown.cancelled() => return,
-            }
-            if !self.store.raft().borrow().is_leader {
-                change = None;
-                continue;
-            }
-            if let Err(error) = self.look(&mut change).await {
-                let error = format!("{error:#}");
-                tracing::info!(error, "the number of shards is settled later");
-            }
-        }
+impl Task for Settler {
+    type State = Option<Moving>;
+
+    async fn wait(&mut self, _: &mut Option<Moving>) {
+        tokio::time::sleep(LOOK).await;
     }
 
+    async fn round(&mut self, change: &mut Option<Moving>) -> RoundResult {
+        Ok(self.look(change).await?)
+    }
+}
+
+impl Settler {
     async fn look(&self, change: &mut Option<Moving>) -> anyhow::Result<()> {
         let state = self.store.state();
         if state.meta.feature_level < SETTLED_LEVEL {

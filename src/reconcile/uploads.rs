@@ -11,10 +11,11 @@
 use serde::Deserialize;
 use std::{collections::BTreeSet, fs, path::Path, sync::Arc, time::Duration};
 use tokio::{sync::watch, time::sleep};
-use watchkeep_base::{atomic_file, clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::{atomic_file, clock::now_unix_ms};
 use watchkeep_model::{cluster::DeclaredState, shard};
 use watchkeep_render::{self as render, NodeFacts, thanos};
 use watchkeep_store::Store;
+use watchkeep_task::{RoundResult, Task};
 
 const LOOK: Duration = Duration::from_mins(1);
 /// Blocks are uploaded within minutes. One that is not there after so long may never be.
@@ -27,18 +28,25 @@ struct Uploaded {
     uploaded: BTreeSet<String>,
 }
 
-/// Tells rendering what has changed, until shutdown.
-pub async fn run(store: Store, facts: watch::Sender<Option<Arc<NodeFacts>>>, shutdown: Shutdown) {
-    loop {
-        tokio::select! {
-            () = sleep(LOOK) => {}
-            () = shutdown.cancelled() => return,
-        }
-        let Some(machine) = facts.borrow().clone() else { continue };
-        let state = store.state();
-        let look = tokio::task::spawn_blocking(move || seen(&state, &machine.components_dir));
-        let Ok(uploaded) = look.await else { continue };
-        facts.send_if_modified(|facts| {
+/// Keeps `uploaded` in the facts of the node up to date.
+pub struct UploadProgress {
+    pub store: Store,
+    pub facts: watch::Sender<Option<Arc<NodeFacts>>>,
+}
+
+impl Task for UploadProgress {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        sleep(LOOK).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        let Some(machine) = self.facts.borrow().clone() else { return Ok(()) };
+        let state = self.store.state();
+        let uploaded =
+            tokio::task::spawn_blocking(move || seen(&state, &machine.components_dir)).await?;
+        self.facts.send_if_modified(|facts| {
             let Some(known) = facts.as_deref().filter(|it| it.uploaded != uploaded) else {
                 return false;
             };
@@ -46,6 +54,7 @@ pub async fn run(store: Store, facts: watch::Sender<Option<Arc<NodeFacts>>>, shu
             *facts = Some(Arc::new(NodeFacts { uploaded, ..known.clone() }));
             true
         });
+        Ok(())
     }
 }
 

@@ -13,7 +13,10 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use tokio::{sync::watch, task::JoinSet};
+use tokio::{
+    sync::watch,
+    task::{JoinError, JoinSet},
+};
 use tokio_util::task::AbortOnDropHandle;
 use watchkeep_base::{clock::now_unix_ms, error_chain::ErrorChain, shutdown::Shutdown};
 use watchkeep_model::{
@@ -24,19 +27,34 @@ use watchkeep_model::{
 };
 use watchkeep_render::{self as render, NodeFacts, Placement, Rendered};
 use watchkeep_store::Store;
+use watchkeep_task::{RoundResult, Task};
 
 const LOOK_AGAIN: Duration = Duration::from_secs(30);
 
-/// The reconciler of one node.
+/// The reconciler of one node. When it stops, the processes are left as they are.
 pub struct Worker {
-    /// Where intent comes from.
-    pub store: Store,
-    /// This node.
-    pub node: NodeId,
-    /// The machine; `None` while bundles are still being unpacked: nothing is touched then.
-    pub facts: watch::Receiver<Option<Arc<NodeFacts>>>,
+    store: Store,
+    node: NodeId,
+    /// `None` while bundles are still being unpacked: nothing is touched then.
+    facts: watch::Receiver<Option<Arc<NodeFacts>>>,
     /// What the component tasks share.
-    pub parts: Parts,
+    parts: Parts,
+    changes: watch::Receiver<u64>,
+    reports: watch::Receiver<u64>,
+}
+
+/// What the reconciler keeps between rounds.
+#[derive(Default)]
+pub struct WorkerState {
+    running: BTreeMap<String, Running>,
+    leaving: Leaving,
+    is_seeded: bool,
+    missing: BTreeMap<String, String>,
+    tasks: JoinSet<()>,
+    /// Ends `tasks`.
+    stop: Shutdown,
+    rendered_from: Option<From>,
+    quarantine: Quarantine,
 }
 
 /// What was rendered.
@@ -58,73 +76,71 @@ struct Running {
 /// Programs that belong elsewhere now, and go on until those there have caught up.
 type Leaving = BTreeMap<String, AbortOnDropHandle<()>>;
 
-impl Worker {
-    /// Runs until shutdown. The processes are left as they are.
-    pub async fn run(mut self, shutdown: Shutdown) {
-        let mut changes = self.store.changes();
-        let mut running: BTreeMap<String, Running> = BTreeMap::new();
-        let mut leaving = Leaving::new();
-        let mut seeded = false;
-        let mut missing = BTreeMap::new();
-        let mut tasks = JoinSet::new();
-        let mut rendered_from = None;
-        let mut aside = Quarantine::default();
-        let mut reports = self.parts.reports.watch();
-        loop {
-            changes.mark_unchanged();
-            reports.mark_unchanged();
-            self.facts.mark_unchanged();
-            if self.look_aside(&mut aside).await {
-                rendered_from = None;
-            }
-            if let Some(index) = self.still_true(rendered_from.as_ref()) {
-                for task in running.values_mut() {
-                    task.wanted.send_modify(|wanted| wanted.index = index);
-                }
-                if !self.awaken(&mut changes, &mut reports, &shutdown).await {
-                    break;
-                }
-                continue;
-            }
-            match self.rendered(&aside).await {
-                Ok(None) => {}
-                Ok(Some((from, rendered))) => {
-                    let index = from.0.index;
-                    rendered_from = Some(from);
-                    self.parts.reports.forget("render");
-                    if !seeded {
-                        self.seed(&rendered);
-                        seeded = true;
-                    }
-                    self.report_missing(&rendered, index, &mut missing);
-                    let rendering = Rendering { rendered, index, aside: &aside };
-                    leaving.retain(|name, _| !rendering.rendered.components.contains_key(name));
-                    leaving.extend(self.part_with(&rendering.rendered, &mut running));
-                    self.distribute(rendering, &mut running, &mut tasks, &shutdown);
-                }
-                Err(message) => self.report_broken(message),
-            }
-            if !self.awaken(&mut changes, &mut reports, &shutdown).await {
-                break;
-            }
+impl Task for Worker {
+    type State = WorkerState;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, state: &mut WorkerState) {
+        tokio::select! {
+        Ok(()) = self.changes.changed() => {}
+        Ok(()) = self.reports.changed() => {}
+        Ok(()) = self.facts.changed() => {}
+        () = tokio::time::sleep(LOOK_AGAIN) => {}
+        // The panic of a component's task is one of the reconciler.
+        Some(ended) = state.tasks.join_next() => if let Err(Ok(panic)) = ended.map_err(JoinError::try_into_panic) { std::panic::resume_unwind(panic) },
         }
-        while tasks.join_next().await.is_some() {}
     }
 
-    /// Waits for a reason to look again; `false` = the end.
-    async fn awaken(
-        &mut self,
-        changes: &mut watch::Receiver<u64>,
-        reports: &mut watch::Receiver<u64>,
-        shutdown: &Shutdown,
-    ) -> bool {
-        tokio::select! {
-            changed = changes.changed() => changed.is_ok(),
-            _ = reports.changed() => true,
-            _ = self.facts.changed() => true,
-            () = tokio::time::sleep(LOOK_AGAIN) => true,
-            () = shutdown.cancelled() => false,
+    async fn round(&mut self, state: &mut WorkerState) -> RoundResult {
+        self.changes.mark_unchanged();
+        self.reports.mark_unchanged();
+        self.facts.mark_unchanged();
+        if self.look_aside(&mut state.quarantine).await {
+            state.rendered_from = None;
         }
+        if let Some(index) = self.still_true(state.rendered_from.as_ref()) {
+            for task in state.running.values_mut() {
+                task.wanted.send_modify(|wanted| wanted.index = index);
+            }
+            return Ok(());
+        }
+        match self.rendered(&state.quarantine).await {
+            Ok(None) => {}
+            Ok(Some((from, rendered))) => {
+                let index = from.0.index;
+                state.rendered_from = Some(from);
+                self.parts.reports.forget("render");
+                if !std::mem::replace(&mut state.is_seeded, true) {
+                    self.seed(&rendered);
+                }
+                self.report_missing(&rendered, index, &mut state.missing);
+                state.leaving.retain(|name, _| !rendered.components.contains_key(name));
+                state.leaving.extend(self.part_with(&rendered, &mut state.running));
+                let rendering = Rendering { rendered, index, aside: &state.quarantine };
+                self.distribute(rendering, &mut state.running, &mut state.tasks, &state.stop);
+            }
+            // It has a fault of its own, and a retry would render the same.
+            Err(message) => self.report_broken(message),
+        }
+        Ok(())
+    }
+
+    async fn stop(&mut self, state: WorkerState) {
+        let WorkerState { mut tasks, stop, .. } = state;
+        stop.cancel();
+        while tasks.join_next().await.is_some() {}
+    }
+}
+
+impl Worker {
+    #[must_use]
+    pub fn new(
+        store: Store,
+        node: NodeId,
+        facts: watch::Receiver<Option<Arc<NodeFacts>>>,
+        parts: Parts,
+    ) -> Self {
+        Self { changes: store.changes(), reports: parts.reports.watch(), store, node, facts, parts }
     }
 
     /// Leaves out what turned bad, takes back what is good again. Says whether there is something

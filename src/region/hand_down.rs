@@ -14,9 +14,10 @@ use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep};
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{Kind, Resource, UnixMs, cluster::DeclaredState};
 use watchkeep_store::command::{Change, Command, Space};
+use watchkeep_task::{RoundResult, Task};
 
 /// Says to which regions an object is handed down.
 const LABEL: &str = "regions";
@@ -98,7 +99,7 @@ struct Due {
 }
 
 /// A list that was sent, whatever became of it.
-struct Sent {
+pub struct Sent {
     sum: [u8; 32],
     /// With another token it may be taken.
     line: Arc<Line>,
@@ -129,35 +130,35 @@ struct Taken {
     stays: Vec<String>,
 }
 
-impl Regions {
-    /// Hands down until the shutdown signal, on the leader alone.
-    pub(super) async fn hand_down(&self, shutdown: Shutdown) {
-        let mut sent = BTreeMap::new();
-        loop {
-            tokio::select! {
-                () = sleep(LOOK) => {}
-                () = shutdown.cancelled() => return,
-            }
-            if !self.store.raft().borrow().is_leader {
-                sent.clear();
-                continue;
-            }
-            let state = self.store.state();
-            self.forget(&state).await;
-            let due = self.due(&state, &sent);
-            let handed = due.iter().map(|it| self.hand(&it.region, &it.list, &it.line));
-            let ends = join_all(handed).await;
-            let at = Instant::now();
-            for (Due { region, list, line }, end) in due.into_iter().zip(ends) {
-                let n_failed = match end {
-                    SendOutcome::Settled => 0,
-                    SendOutcome::Failed => sent.get(&region).map_or(0, |it| it.n_failed) + 1,
-                };
-                sent.insert(region, Sent { sum: list.sum(), line, at, n_failed });
-            }
-        }
+/// On the leader, sends rules and dashboards to the regions.
+pub struct RegionSync(pub Arc<Regions>);
+
+impl Task for RegionSync {
+    type State = BTreeMap<String, Sent>;
+
+    async fn wait(&mut self, _: &mut BTreeMap<String, Sent>) {
+        sleep(LOOK).await;
     }
 
+    async fn round(&mut self, sent: &mut BTreeMap<String, Sent>) -> RoundResult {
+        let (regions, state) = (&self.0, self.0.store.state());
+        regions.forget(&state).await;
+        let due = regions.due(&state, sent);
+        let outcomes =
+            join_all(due.iter().map(|it| regions.hand(&it.region, &it.list, &it.line))).await;
+        let at = Instant::now();
+        for (Due { region, list, line }, outcome) in due.into_iter().zip(outcomes) {
+            let n_failed = match outcome {
+                SendOutcome::Settled => 0,
+                SendOutcome::Failed => sent.get(&region).map_or(0, |it| it.n_failed) + 1,
+            };
+            sent.insert(region, Sent { sum: list.sum(), line, at, n_failed });
+        }
+        Ok(())
+    }
+}
+
+impl Regions {
     /// Regions that answer and have not got their list, or not lately.
     fn due(&self, state: &DeclaredState, sent: &BTreeMap<String, Sent>) -> Vec<Due> {
         let seen = self.seen().into_iter().filter(|(_, seen)| seen.lost.is_none());

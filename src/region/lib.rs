@@ -23,7 +23,7 @@ mod watch;
 
 pub use federate::router;
 pub use figures::{Alerts, Figures, Node};
-pub use hand_down::Handed;
+pub use hand_down::{Handed, RegionSync};
 pub use state::{Lost, RegionObservation};
 pub use trouble::{CODE, Meaning, Trouble};
-pub use watch::Regions;
+pub use watch::{RegionPolling, Regions};

@@ -16,10 +16,11 @@ use std::{
     time::Duration,
 };
 use tokio::time::{Instant, sleep_until, timeout};
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_egress::outgoing::{Guard, Lookup, SecretValue};
 use watchkeep_model::{Kind, Revision, UnixMs, cluster::DeclaredState, spec::Region};
 use watchkeep_store::Store;
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_secs(5);
@@ -37,36 +38,36 @@ pub struct Regions {
     seen: Mutex<BTreeMap<String, RegionObservation>>,
 }
 
+/// On every node, polls all regions every few seconds, and at once when one is declared.
+pub struct RegionPolling(pub Arc<Regions>);
+
+impl Task for RegionPolling {
+    type State = Option<(Vec<Revision>, Instant)>;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, last: &mut Option<(Vec<Revision>, Instant)>) {
+        let (Some((declared, next)), regions) = (last, &self.0) else { return };
+        let mut changes = regions.store.changes();
+        while regions.declared() == *declared && Instant::now() < *next {
+            tokio::select! {
+            () = sleep_until(*next) => {}
+            Ok(()) = changes.changed() => {}
+            }
+        }
+    }
+
+    async fn round(&mut self, last: &mut Option<(Vec<Revision>, Instant)>) -> RoundResult {
+        *last = Some((self.0.declared(), Instant::now() + LOOK));
+        self.0.look().await;
+        Ok(())
+    }
+}
+
 impl Regions {
     /// Nobody is asked yet.
     #[must_use]
     pub fn new(store: Store, secret: SecretValue, lookup: Lookup) -> Self {
         Self { store, secret, lookup, lines: Mutex::default(), seen: Mutex::default() }
-    }
-
-    /// Asks regions, and hands rules and dashboards down to them, until the shutdown signal.
-    pub async fn run(self: Arc<Self>, shutdown: Shutdown) {
-        tokio::join!(self.watch(shutdown.clone()), self.hand_down(shutdown));
-    }
-
-    /// Asks every few seconds, and a region at once that was declared anew.
-    async fn watch(&self, shutdown: Shutdown) {
-        let mut changes = self.store.changes();
-        loop {
-            changes.mark_unchanged();
-            let (declared, next) = (self.declared(), Instant::now() + LOOK);
-            tokio::select! {
-                () = self.look() => {}
-                () = shutdown.cancelled() => return,
-            }
-            while self.declared() == declared {
-                tokio::select! {
-                    () = sleep_until(next) => break,
-                    changed = changes.changed() => if changed.is_err() { return },
-                    () = shutdown.cancelled() => return,
-                }
-            }
-        }
     }
 
     fn declared(&self) -> Vec<Revision> {

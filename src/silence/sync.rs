@@ -11,9 +11,10 @@ use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use http::{Method, Request, Response, header};
 use std::{sync::Arc, time::Duration};
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{Kind, NodeId, UnixMs, cluster::DeclaredState};
 use watchkeep_store::Store;
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two rounds while nothing changes.
 const ROUND: Duration = Duration::from_secs(5);
@@ -43,78 +44,47 @@ pub struct Syncer {
     pub alertmanagers: Arc<dyn Alertmanagers>,
 }
 
-impl Syncer {
-    /// Runs until `shutdown`.
-    pub async fn run(self, shutdown: Shutdown) {
-        let mut raft = self.store.raft();
-        while !shutdown.is_cancelled() {
-            if raft.borrow_and_update().is_leader {
-                self.lead(&shutdown).await;
-                continue;
-            }
-            tokio::select! {
-                () = shutdown.cancelled() => {}
-                changed = raft.changed() => if changed.is_err() { return },
-            }
+#[derive(Default)]
+pub struct LastRound {
+    state: Option<Arc<DeclaredState>>,
+    missing: MissingSilences,
+}
+
+impl Task for Syncer {
+    type State = LastRound;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, last: &mut LastRound) {
+        if let Some(state) = &last.state {
+            let _ = tokio::time::timeout(ROUND, self.until_changed(state)).await;
         }
     }
 
-    /// While this node leads.
-    async fn lead(&self, shutdown: &Shutdown) {
-        if self.store.barrier(CATCH_UP).await.is_err() {
-            tokio::select! {
-                () = shutdown.cancelled() => {}
-                () = tokio::time::sleep(ROUND) => {}
-            }
-            return;
+    async fn round(&mut self, last: &mut LastRound) -> RoundResult {
+        if last.state.is_none() {
+            // A new leader may not have applied all silences yet, and would end them.
+            self.store.barrier(CATCH_UP).await?;
         }
-        let mut changes = self.store.changes();
-        let mut lacking = MissingSilences::new();
-        while self.store.raft().borrow().is_leader {
-            changes.mark_unchanged();
-            let state = self.store.state();
-            self.round(&state, &mut lacking).await;
-            tokio::select! {
-                () = shutdown.cancelled() => return,
-                () = tokio::time::sleep(ROUND) => {}
-                () = self.silences_changed(&mut changes, &state) => {}
-            }
-        }
-    }
-
-    /// Returns when other silences or maintenances are declared than in `before`.
-    async fn silences_changed(
-        &self,
-        changes: &mut tokio::sync::watch::Receiver<u64>,
-        before: &DeclaredState,
-    ) {
-        loop {
-            if changes.changed().await.is_err() {
-                return std::future::pending().await;
-            }
-            let now = self.store.state();
-            let is_same = |kind: &Kind| match (before.resources.get(kind), now.resources.get(kind))
-            {
-                (Some(old), Some(new)) => old.ptr_eq(new),
-                (old, new) => old.is_none() && new.is_none(),
-            };
-            if ![Kind::Silence, Kind::Maintenance].iter().all(is_same) {
-                return;
-            }
-        }
-    }
-
-    async fn round(&self, state: &DeclaredState, lacking: &mut MissingSilences) {
+        let state = last.state.insert(self.store.state());
         let instances = read(&*self.alertmanagers).await;
         let now = UnixMs(now_unix_ms());
         let mut wanted = DeclaredSilence::all(state);
         wanted.extend(maintenance::silences(state, now));
-        let steps = plan(&wanted, &instances, lacking, now);
-        for step in steps {
+        for step in plan(&wanted, &instances, &mut last.missing, now) {
             self.take(step).await;
         }
-        if let Err(error) = retention::sweep(&self.store, state, now).await {
-            tracing::warn!(error, "finished maintenances were not deleted");
+        Ok(retention::sweep(&self.store, state, now).await?)
+    }
+}
+
+impl Syncer {
+    /// Returns when other silences or maintenances are declared than in `before`.
+    async fn until_changed(&self, before: &DeclaredState) {
+        let mut changes = self.store.changes();
+        while before.shares(&self.store.state(), &[Kind::Silence, Kind::Maintenance]) {
+            if changes.changed().await.is_err() {
+                return std::future::pending().await;
+            }
         }
     }
 

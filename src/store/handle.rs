@@ -38,6 +38,7 @@ use watchkeep_model::{
     observed::StateHash,
     rpc::{Service, Transport},
 };
+use watchkeep_telemetry::metrics::Latency;
 
 /// Handle to the store. Cheap to clone.
 #[derive(Clone)]
@@ -54,6 +55,7 @@ pub(super) struct Inner {
     pub(super) file: Arc<File>,
     pub(super) view: Arc<View>,
     pub(super) applier: Applier,
+    pub(super) write_latency: Latency,
     pub(super) log: LogStore,
     pub(super) batcher: Batcher,
     pub(super) commits: tokio_watch::Receiver<u64>,
@@ -157,7 +159,16 @@ impl Store {
     /// # Errors
     /// See [`WriteError`]; only `Precondition` and `Refused` say for sure that nothing changed.
     pub async fn write(&self, command: Command, deadline: Duration) -> Result<Written, WriteError> {
-        self.inner.write(command, deadline).await
+        let began = Instant::now();
+        let written = self.inner.write(command, deadline).await?;
+        self.inner.write_latency.observe(began.elapsed());
+        Ok(written)
+    }
+
+    /// Of the writes that this node has made, from the request until they are committed and applied.
+    #[must_use]
+    pub fn write_latency(&self) -> &Latency {
+        &self.inner.write_latency
     }
 
     /// Waits until this node has applied everything acknowledged before the call (linearizable).

@@ -16,6 +16,7 @@ use std::{
 use tokio::sync::watch;
 use watchkeep_base::{atomic_file, disk, shutdown::Shutdown};
 use watchkeep_model::{NodeId, rpc::Transport};
+use watchkeep_telemetry::metrics::Latency;
 
 pub(super) const LOG_CACHE_BYTES: usize = 4 << 20;
 pub(super) const STATE_CACHE_BYTES: usize = 8 << 20;
@@ -184,6 +185,7 @@ pub(super) async fn start(
     let patience = Duration::from_millis(tuning.election_max_ms * 2);
     let batcher = Batcher::new(node, raft.clone(), transport.clone(), patience);
     let inner = Arc::new(Inner {
+        write_latency: Latency::default(),
         node,
         raft,
         transport,

@@ -6,10 +6,10 @@
 use prometheus_client::{
     collector::Collector,
     encoding::{DescriptorEncoder, EncodeMetric, text},
-    metrics::{MetricType, counter::ConstCounter, gauge::ConstGauge},
+    metrics::{MetricType, counter::ConstCounter, gauge::ConstGauge, histogram::Histogram},
     registry::Registry,
 };
-use std::{collections::BTreeMap, fmt};
+use std::{collections::BTreeMap, fmt, time::Duration};
 use watchkeep_model::observed::{ConfigStatus, ProcessState, ProcessStatus};
 
 /// One family as of now: name without `_total`, help, kind, and samples as label pairs and value.
@@ -30,6 +30,32 @@ impl Family {
     #[must_use]
     pub fn single(name: &'static str, help: &'static str, counter: bool, value: f64) -> Self {
         Self { name, help, counter, samples: vec![(Vec::new(), value)] }
+    }
+}
+
+/// A histogram of durations. Clones share it.
+#[derive(Debug, Clone)]
+pub struct Latency(Histogram);
+
+impl Default for Latency {
+    fn default() -> Self {
+        Self(Histogram::new([
+            0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0,
+        ]))
+    }
+}
+
+impl Latency {
+    pub fn observe(&self, duration: Duration) {
+        self.0.observe(duration.as_secs_f64());
+    }
+
+    /// Records how long `work` takes, unless it is cancelled.
+    pub async fn measure<T>(&self, work: impl Future<Output = T>) -> T {
+        let began = std::time::Instant::now();
+        let result = work.await;
+        self.observe(began.elapsed());
+        result
     }
 }
 
@@ -72,6 +98,10 @@ impl Metrics {
     /// Adds families that are read each time.
     pub fn view(&mut self, families: impl Fn() -> Vec<Family> + Send + Sync + 'static) {
         self.registry.register_collector(Box::new(View(families)));
+    }
+
+    pub fn histogram(&mut self, name: &str, help: &str, latency: &Latency) {
+        self.registry.register(name, help, latency.0.clone());
     }
 
     /// The text of `/metrics`.

@@ -8,7 +8,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_membership::command;
 use watchkeep_model::{
     UnixMs,
@@ -16,6 +16,7 @@ use watchkeep_model::{
 };
 use watchkeep_peer::cluster::Cluster;
 use watchkeep_store::{Store, StoreError};
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_millis(500);
@@ -41,13 +42,13 @@ pub fn next(store: &Store, cluster: &dyn Cluster, plan: &Plan) -> Result<Step, S
 }
 
 /// What the leader waits for. Another leader begins to count anew.
-struct Waiting {
+pub struct Waiting {
     plan: String,
     wait: Wait,
     since: Instant,
 }
 
-/// Runs on every node; acts on the leader.
+/// A task of the leader.
 pub struct Conductor {
     /// Where plan and reports are.
     pub store: Store,
@@ -55,25 +56,19 @@ pub struct Conductor {
     pub cluster: Arc<dyn Cluster>,
 }
 
-impl Conductor {
-    /// Runs until shutdown.
-    pub async fn run(self, shutdown: Shutdown) {
-        let mut waiting = None;
-        loop {
-            tokio::select! {
-                () = tokio::time::sleep(LOOK) => {}
-                () = shutdown.cancelled() => return,
-            }
-            if !self.store.raft().borrow().is_leader {
-                waiting = None;
-                continue;
-            }
-            if let Err(error) = self.round(&mut waiting).await {
-                tracing::info!(error = format!("{error:#}"), "upgrade, trying again");
-            }
-        }
+impl Task for Conductor {
+    type State = Option<Waiting>;
+
+    async fn wait(&mut self, _: &mut Option<Waiting>) {
+        tokio::time::sleep(LOOK).await;
     }
 
+    async fn round(&mut self, waiting: &mut Option<Waiting>) -> RoundResult {
+        Ok(self.advance(waiting).await?)
+    }
+}
+
+impl Conductor {
     /// The same step, or the end where it has been the same wait for too long.
     fn limited(&self, step: Step, plan: &Plan, waiting: &mut Option<Waiting>) -> Step {
         let earlier = waiting.take();
@@ -88,7 +83,7 @@ impl Conductor {
     }
 
     /// One step. What another leader has written meanwhile stays.
-    async fn round(&self, waiting: &mut Option<Waiting>) -> anyhow::Result<()> {
+    async fn advance(&self, waiting: &mut Option<Waiting>) -> anyhow::Result<()> {
         let (same, plan) = rows::plan(&self.store)?;
         let Some(mut plan) = plan.filter(|plan| plan.end.is_none()) else { return Ok(()) };
         let (at, version) = (UnixMs(now_unix_ms()), plan.to.version.clone());

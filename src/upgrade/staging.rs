@@ -8,13 +8,14 @@ use super::{
 };
 use anyhow::Context as _;
 use std::{fs::File, io, path::PathBuf, sync::Arc, time::Duration};
-use tokio::{sync::mpsc, task::spawn_blocking, time::sleep};
-use watchkeep_base::{clock::now_unix_ms, disk, error_chain::ErrorChain, shutdown::Shutdown};
+use tokio::{sync::mpsc, task::spawn_blocking, time::timeout};
+use watchkeep_base::{clock::now_unix_ms, disk, error_chain::ErrorChain};
 use watchkeep_bundle::{Arch, sum};
 use watchkeep_membership::command;
 use watchkeep_model::{NodeId, UnixMs};
 use watchkeep_peer::{blob::fetch_blob, client::PeerClient, cluster::Cluster};
 use watchkeep_store::{Event, Store, command::Space};
+use watchkeep_task::{RoundResult, Task};
 
 /// Looks again for what could not be had.
 const LOOK_AGAIN: Duration = Duration::from_secs(5);
@@ -49,30 +50,25 @@ pub struct Taker {
     pub own: Option<String>,
 }
 
+impl Task for Taker {
+    type State = Option<mpsc::Receiver<Event>>;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, events: &mut Option<mpsc::Receiver<Event>>) {
+        if let Some(events) = events {
+            let _ = timeout(LOOK_AGAIN, concerned(events)).await;
+        }
+    }
+
+    async fn round(&mut self, events: &mut Option<mpsc::Receiver<Event>>) -> RoundResult {
+        events.get_or_insert_with(|| self.store.subscribe(self.store.state().index));
+        // Cancel safe: rows and files record how far it has come.
+        Ok(self.advance().await?)
+    }
+}
+
 impl Taker {
-    /// Runs until shutdown.
-    pub async fn run(mut self, shutdown: Shutdown) {
-        tokio::select! {
-            // Cancel safe: rows and files say how far it was.
-            () = self.go_on() => {}
-            () = shutdown.cancelled() => {}
-        }
-    }
-
-    async fn go_on(&mut self) {
-        let mut events = self.store.subscribe(self.store.state().index);
-        loop {
-            if let Err(error) = self.round().await {
-                tracing::warn!(error = format!("{error:#}"), "upgrade, trying again");
-            }
-            tokio::select! {
-                () = concerned(&mut events) => {}
-                () = sleep(LOOK_AGAIN) => {}
-            }
-        }
-    }
-
-    async fn round(&mut self) -> anyhow::Result<()> {
+    async fn advance(&mut self) -> anyhow::Result<()> {
         self.finish_exchange().await?;
         let Some(plan) = rows::plan(&self.store)?.1 else {
             (self.say)(None);

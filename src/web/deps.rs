@@ -35,6 +35,7 @@ use watchkeep_store::{
     Store, WriteError,
     command::{Change, Precondition, Written},
 };
+use watchkeep_task::TaskHealth;
 use watchkeep_upgrade::Intake;
 
 pub use watchkeep_access::WRITE_DEADLINE;
@@ -181,6 +182,8 @@ pub struct Deps {
     pub lookup: Lookup,
     /// Other clusters that this one is the centre of.
     pub regions: Arc<Regions>,
+    /// The background tasks of this node.
+    pub tasks: TaskHealth,
     /// The projects that whoever asks may see.
     pub seen: Projects,
     /// Parts of the declared state that were worked out lately.

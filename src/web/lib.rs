@@ -30,6 +30,7 @@ pub mod extract;
 mod guard;
 pub mod history;
 pub mod language;
+pub mod latency;
 pub mod list;
 pub mod listener;
 mod narrowing;

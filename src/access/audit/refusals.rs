@@ -21,13 +21,13 @@ use std::{
 };
 use tokio::sync::Notify;
 use watchkeep_base::clock::now;
-use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{
     UnixMs,
     audit::{Ending, Note, Verb},
     cluster::AUDIT_LEVEL,
 };
 use watchkeep_store::{Store, WriteError, command::Change};
+use watchkeep_task::{RoundResult, Task};
 
 /// The same refusal again within so long only counts.
 const WINDOW_MS: u64 = 60_000;
@@ -204,25 +204,32 @@ impl Window {
     }
 }
 
-/// Writes refusals until shutdown.
-pub async fn run(refusals: Arc<Refusals>, store: Store, shutdown: Shutdown) {
-    while !shutdown.is_cancelled() {
-        if refusals.is_empty() {
-            tokio::select! {
-                () = refusals.wake.notified() => {}
-                () = shutdown.cancelled() => break,
-            }
+/// Writes the refusals of this node to the audit.
+pub struct RefusalWriter {
+    pub refusals: Arc<Refusals>,
+    pub store: Store,
+}
+
+impl Task for RefusalWriter {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        if self.refusals.is_empty() {
+            self.refusals.wake.notified().await;
         }
-        tokio::select! {
-            () = tokio::time::sleep(TICK) => {}
-            () = shutdown.cancelled() => break,
-        }
-        if let Err(error) = refusals.flush(&store, now(), false).await {
-            tracing::debug!(%error, "refusals not recorded yet");
-        }
+        tokio::time::sleep(TICK).await;
     }
-    // A node that stops without a quorum does not wait for one.
-    let _ = tokio::time::timeout(AT_THE_END, refusals.flush(&store, now(), true)).await;
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        self.refusals.flush(&self.store, now(), false).await?;
+        Ok(())
+    }
+
+    async fn stop(&mut self, _: ()) {
+        // A node that stops without a quorum does not wait for one.
+        let _ =
+            tokio::time::timeout(AT_THE_END, self.refusals.flush(&self.store, now(), true)).await;
+    }
 }
 
 #[cfg(test)]

@@ -9,12 +9,12 @@ use std::{
     collections::{BTreeMap, VecDeque},
     time::Duration,
 };
-use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{
     audit::{Ending, Record, Verb},
     cluster::DeclaredState,
 };
 use watchkeep_store::{Store, StoreError};
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two looks, and how many of them are added up: a minute.
 const LOOK: Duration = Duration::from_secs(10);
@@ -42,30 +42,42 @@ struct Tally {
 /// Hears what is to be said now; `None` = nobody repeats anything.
 pub type Say = Box<dyn Fn(Option<String>) + Send + Sync>;
 
-/// Looks every ten seconds until shutdown. Every node counts, the leader says it.
-pub async fn run(store: Store, say: Say, shutdown: Shutdown) {
-    let mut tally = Tally::default();
-    let mut seen = store.audit_ends().map_or(0, |ends| ends.head.seq);
-    let mut repeating = false;
-    loop {
-        tokio::select! {
-            () = tokio::time::sleep(LOOK) => {}
-            () = shutdown.cancelled() => return,
-        }
-        let reading = store.clone();
-        let read = tokio::task::spawn_blocking(move || newer(&reading, seen)).await;
-        let Ok(Ok((records, head))) = read else { continue };
-        seen = head;
-        tally.look(&records);
-        let worst = tally.worst();
-        if worst.is_some() && !repeating {
-            let (deed, n) = worst.as_ref().map_or((None, 0), |(deed, n)| (Some(deed), *n));
+/// Every node counts, and the leader reports.
+pub struct RepeatDetector {
+    store: Store,
+    report: Say,
+    tally: Tally,
+    last_seq: u64,
+}
+
+impl RepeatDetector {
+    #[must_use]
+    pub fn new(store: Store, report: Say) -> Self {
+        let last_seq = store.audit_ends().map_or(0, |ends| ends.head.seq);
+        Self { store, report, tally: Tally::default(), last_seq }
+    }
+}
+
+impl Task for RepeatDetector {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        tokio::time::sleep(LOOK).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        let (store, after) = (self.store.clone(), self.last_seq);
+        let (records, head) = tokio::task::spawn_blocking(move || newer(&store, after)).await??;
+        self.last_seq = head;
+        let was_repeating = self.tally.worst().is_some();
+        self.tally.look(&records);
+        let worst = self.tally.worst();
+        if let Some((deed, n)) = worst.as_ref().filter(|_| !was_repeating) {
             tracing::warn!(?deed, n, "the same was written again and again for a minute");
         }
-        let leads = store.raft().borrow().is_leader;
-        let text = worst.as_ref().filter(|_| leads);
-        say(text.map(|(deed, n)| words(deed, *n, &store.state())));
-        repeating = worst.is_some();
+        let worst = worst.filter(|_| self.store.raft().borrow().is_leader);
+        (self.report)(worst.map(|(deed, n)| words(&deed, n, &self.store.state())));
+        Ok(())
     }
 }
 

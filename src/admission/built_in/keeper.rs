@@ -9,7 +9,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::time::Duration;
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::{
     Kind, Name, UnixMs,
     audit::{Note, Verb},
@@ -22,6 +22,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Command, Precondition, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// Row of [`Space::Cluster`] with what was delivered. Binaries that do not know it leave it alone.
 const ROW: &[u8] = b"built_in_rules";
@@ -65,26 +66,8 @@ impl Keeper {
         Self { store }
     }
 
-    /// Ends with the shutdown signal, or once the cluster has what this release brings.
-    pub async fn run(self, shutdown: Shutdown) {
-        loop {
-            match self.look().await {
-                Ok(true) => return,
-                Ok(false) => {}
-                Err(error) => {
-                    let error = format!("{error:#}");
-                    tracing::info!(error, "the built-in rules are delivered later");
-                }
-            }
-            tokio::select! {
-                () = tokio::time::sleep(LOOK) => {}
-                () = shutdown.cancelled() => return,
-            }
-        }
-    }
-
-    /// Whether nothing is left to do.
-    async fn look(&self) -> anyhow::Result<bool> {
+    /// Returns whether the cluster has the rules of this release.
+    pub async fn deliver(&self) -> anyhow::Result<bool> {
         // Read before the state: what changes in between fails a precondition.
         let row = self.store.row(Space::Cluster, ROW)?;
         let delivered: Option<Delivered> =
@@ -92,8 +75,8 @@ impl Keeper {
         if delivered.as_ref().is_some_and(|it| it.edition >= EDITION) {
             return Ok(true);
         }
-        // Not formed yet, or another node's to do.
-        if self.store.state().members.is_empty() || !self.store.raft().borrow().is_leader {
+        // The cluster is not formed yet.
+        if self.store.state().members.is_empty() {
             return Ok(false);
         }
         // A new leader may not have applied all monitors and groups yet.
@@ -104,6 +87,23 @@ impl Keeper {
         command.preconditions.push(Precondition::Row(Space::Cluster, judged.0, judged.1));
         self.store.write(command, DEADLINE).await?;
         Ok(true)
+    }
+}
+
+impl Task for Keeper {
+    type State = bool;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, is_done: &mut bool) {
+        if *is_done {
+            std::future::pending::<()>().await;
+        }
+        tokio::time::sleep(LOOK).await;
+    }
+
+    async fn round(&mut self, is_done: &mut bool) -> RoundResult {
+        *is_done = self.deliver().await?;
+        Ok(())
     }
 }
 

@@ -27,7 +27,7 @@ pub const ORIGIN: (&str, &str) = ("origin", "watchkeep");
 
 /// Grows with every change of [`RULES`] and every update of a pack: an older release in the cluster takes nothing
 /// back.
-const EDITION: u32 = 12;
+const EDITION: u32 = 13;
 const RULES: &str = include_str!("rules.yml");
 
 /// What became of a rule that came with the product.

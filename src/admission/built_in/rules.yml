@@ -52,6 +52,17 @@ groups:
           description: >-
             There are no metrics from {{ $labels.job }}. The machine's page shows its last error and log lines.
 
+      - alert: WatchkeepTaskStuck
+        # A task that crashes again and again looks well for a moment after each start.
+        expr: max by (job, node, project) (max_over_time(watchkeep_task_stuck{job="watchkeep"}[1m])) == 1
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "A background task of node {{ $labels.node }} is stuck"
+          description: >-
+            It crashes, hangs or keeps failing, so a part of the node's work is not done. `watchkeep status` names the
+            task and the error.
+
       - alert: WatchkeepListHeld
         # All nodes know of it.
         expr: max by (job, list) (watchkeep_list_held{job="watchkeep"}) == 1

@@ -249,6 +249,17 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{alertname="WatchkeepCredentialsRefused"}', value: 1}]
 
+  - name: stuck tasks are one alert for a node, and a single crash is none
+    interval: 30s
+    input_series:
+      - {series: 'watchkeep_task_stuck{job="watchkeep",node="a",task="reconciler"}', values: 1 1 0 1 1 0 1 1 0 1}
+      - {series: 'watchkeep_task_stuck{job="watchkeep",node="a",task="silences"}', values: 0x7 1 1}
+      - {series: 'watchkeep_task_stuck{job="watchkeep",node="b",task="reconciler"}', values: 0 1 0x7}
+    promql_expr_test:
+      - expr: count by (node) (count_over_time(ALERTS{alertname="WatchkeepTaskStuck",alertstate="firing"}[10m]))
+        eval_time: 270s
+        exp_samples: [{labels: '{node="a"}', value: 1}]
+
   - name: a failing group is one alert of its project, which outlasts a restart of all nodes
     interval: 30s
     input_series:

@@ -2,7 +2,7 @@ use super::*;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::{collections::BTreeMap, time::Duration};
-use watchkeep_base::{atomic_file, shutdown::Shutdown};
+use watchkeep_base::atomic_file;
 use watchkeep_model::{Kind, UnixMs, fixture, language::Language, process::RunOnce, resource::Key};
 use watchkeep_render::checkers;
 use watchkeep_store::{
@@ -88,8 +88,7 @@ impl Site {
 
     /// A node starts.
     async fn keep(&self) {
-        let keeping = Keeper::new(self.store.clone()).run(Shutdown::new());
-        tokio::time::timeout(DEADLINE, keeping).await.expect("it ends once nothing is left to do");
+        assert!(Keeper::new(self.store.clone()).deliver().await.unwrap());
     }
 
     fn group(&self) -> Option<RuleGroup> {

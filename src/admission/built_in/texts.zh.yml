@@ -11,6 +11,9 @@ WatchkeepReplicaMissing:
 WatchkeepExporterDown:
   summary: "{{ $labels.instance }} 上 {{ $labels.exporter }} 的采集器不可用"
   description: "没有来自 {{ $labels.job }} 的指标。主机页面上有它最近的错误和日志。"
+WatchkeepTaskStuck:
+  summary: "节点 {{ $labels.node }} 的后台任务卡住了"
+  description: "该任务反复崩溃、卡住或持续失败，节点的部分工作因此没有完成。`watchkeep status` 会显示是哪个任务及其错误。"
 WatchkeepListHeld:
   summary: "{{ $labels.list }} 的新列表移除了过多目标"
   description: "该列表未被应用。请检查它的来源系统。如果列表无误，`watchkeep status` 会说明如何接受它。"

@@ -4,7 +4,7 @@ use super::Record;
 use crate::{Admission, Expect, Put, Request, built_in};
 use anyhow::Context as _;
 use std::{sync::Arc, time::Duration};
-use watchkeep_base::{clock::now, shutdown::Shutdown, unguessable};
+use watchkeep_base::{clock::now, unguessable};
 use watchkeep_model::{
     Kind, Resource,
     audit::{Note, Verb},
@@ -15,15 +15,14 @@ use watchkeep_model::{
 };
 use watchkeep_pack::{MONITOR_KINDS, MonitorSeries, PACK, PROBE_SUCCESS, Pack, Packs};
 use watchkeep_store::command::{Change, Command};
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two comparisons, which cost nothing while the objects are the same.
 const INTERVAL: Duration = Duration::from_millis(500);
-/// After a comparison that failed.
-const RETRY_DELAY: Duration = Duration::from_secs(5);
 const DEADLINE: Duration = Duration::from_secs(10);
 const ACTOR: &str = "system";
 
-/// Runs on every node, and writes on the leader.
+/// A task of the leader.
 pub struct Keeper(pub Admission);
 
 enum Step {
@@ -31,40 +30,29 @@ enum Step {
     Write(Change),
 }
 
-impl Keeper {
-    /// Runs until `shutdown`.
-    pub async fn run(self, shutdown: Shutdown) {
-        tokio::select! {
-            () = self.follow() => {}
-            () = shutdown.cancelled() => {}
-        }
+impl Task for Keeper {
+    type State = Option<Arc<DeclaredState>>;
+
+    async fn wait(&mut self, _: &mut Option<Arc<DeclaredState>>) {
+        tokio::time::sleep(INTERVAL).await;
     }
 
-    async fn follow(&self) {
-        let store = &self.0.store;
+    async fn round(&mut self, compared: &mut Option<Arc<DeclaredState>>) -> RoundResult {
         let kinds = [&MONITOR_KINDS[..], &[Kind::RuleGroup, Kind::PackDefinition]].concat();
-        let mut compared: Option<Arc<DeclaredState>> = None;
-        loop {
-            tokio::time::sleep(INTERVAL).await;
-            let state = store.state();
-            if !store.raft().borrow().is_leader {
-                compared = None;
-                continue;
-            }
-            let is_same = compared.as_ref().is_some_and(|it| it.shares(&state, &kinds));
+        let state = self.0.store.state();
+        if !compared.as_ref().is_some_and(|it| it.shares(&state, &kinds)) {
             // The delivery of the built-in rules records which monitors were there before an upgrade.
-            if !is_same && !built_in::is_delivered(store) {
-                continue;
+            if !built_in::is_delivered(&self.0.store) {
+                return Ok(());
             }
-            if !is_same && let Err(error) = self.reconcile().await {
-                tracing::info!(error = format!("{error:#}"), "alerts of packs are added later");
-                tokio::time::sleep(RETRY_DELAY).await;
-                continue;
-            }
-            compared = Some(state);
+            self.reconcile().await?;
         }
+        *compared = Some(state);
+        Ok(())
     }
+}
 
+impl Keeper {
     /// Brings the rules and rows of all packs up to date.
     ///
     /// # Errors

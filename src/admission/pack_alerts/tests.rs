@@ -3,7 +3,7 @@ use crate::{Admission, CheckFailure, Checker, Delete, Expect, Request, built_in}
 use futures_util::future::BoxFuture;
 use serde_json::{Value, json};
 use std::sync::Arc;
-use watchkeep_base::{shutdown::Shutdown, unguessable};
+use watchkeep_base::unguessable;
 use watchkeep_model::{
     NodeId, fixture,
     label::Labels,
@@ -164,7 +164,7 @@ async fn an_upgrade_adds_no_alerts_for_the_monitors_that_were_there() {
     site.apply(target("a", "node")).await;
     site.apply(vec![group("latency > 1")]).await;
     assert!(!built_in::is_delivered(&site.store));
-    built_in::Keeper::new(site.store.clone()).run(Shutdown::new()).await;
+    built_in::Keeper::new(site.store.clone()).deliver().await.unwrap();
     assert!(built_in::is_delivered(&site.store));
     let unproven = site.store.row(Space::Cluster, built_in::UNPROVEN_GROUPS.as_bytes()).unwrap();
     assert_eq!(unproven.unwrap().1, r#"["own"]"#);

@@ -58,6 +58,7 @@ const DEADLINE: Duration = Duration::from_secs(5);
 const LONGEST_WAIT: Duration = Duration::from_mins(1);
 
 /// What they need of their node.
+#[derive(Clone)]
 pub struct Central {
     /// Where they are declared.
     pub store: Store,

@@ -5,7 +5,7 @@
 
 use bytes::Bytes;
 use std::time::Duration;
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_membership as membership;
 use watchkeep_model::{
     Kind, Name, Resource, Revision, UnixMs,
@@ -18,6 +18,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Command, Precondition, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_secs(5);
@@ -30,28 +31,28 @@ const KEPT_MS: u64 = 7 * 24 * 3_600_000;
 /// Key, revision and content.
 type Row = (Bytes, Revision, Bytes);
 
-/// Runs until shutdown.
-pub async fn deploy(store: Store, shutdown: Shutdown) {
-    loop {
-        tokio::select! {
-            () = tokio::time::sleep(LOOK) => {}
-            () = shutdown.cancelled() => return,
-        }
-        let leads = store.raft().borrow().is_leader;
-        if leads && let Err(error) = look(&store, UnixMs(now_unix_ms())).await {
-            tracing::debug!(error = format!("{error:#}"), "deployments wait");
-        }
+/// On the leader, takes one step of each deployment in a round.
+pub struct Deployments(pub Store);
+
+impl Task for Deployments {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        tokio::time::sleep(LOOK).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        Ok(advance_all(&self.0, UnixMs(now_unix_ms())).await?)
     }
 }
 
-/// Takes one step of each.
-async fn look(store: &Store, now: UnixMs) -> anyhow::Result<()> {
+/// One that fails does not hold up the others.
+async fn advance_all(store: &Store, now: UnixMs) -> anyhow::Result<()> {
+    let mut result = Ok(());
     for row in store.rows(Space::Deployment, b"", ROWS)? {
-        if let Err(error) = advance(store, row, now).await {
-            tracing::debug!(error = format!("{error:#}"), "a deployment waits");
-        }
+        result = result.and(advance(store, row, now).await);
     }
-    Ok(())
+    result
 }
 
 async fn advance(store: &Store, row: Row, now: UnixMs) -> anyhow::Result<()> {
@@ -195,25 +196,25 @@ mod tests {
         changes.push(Change::PutRow(Space::Deployment, "x".into(), row.into()));
         write(&store, changes).await;
 
-        look(&store, UnixMs(60_000)).await.unwrap();
+        advance_all(&store, UnixMs(60_000)).await.unwrap();
         assert_eq!(seen(&store).0, ["h1"], "nobody has said that it runs");
         says(&store, 1, ExporterState::Running).await;
-        look(&store, UnixMs(60_000)).await.unwrap();
+        advance_all(&store, UnixMs(60_000)).await.unwrap();
         assert_eq!(
             seen(&store),
             (["h1", "h2", "h3"].map(str::to_owned).to_vec(), Some(Phase::Going))
         );
-        look(&store, UnixMs(60_001)).await.unwrap();
+        advance_all(&store, UnixMs(60_001)).await.unwrap();
         assert_eq!(seen(&store).0.len(), 3, "the wave has just begun");
         says(&store, 2, ExporterState::Running).await;
         says(&store, 3, ExporterState::Failing).await;
-        look(&store, UnixMs(120_000)).await.unwrap();
+        advance_all(&store, UnixMs(120_000)).await.unwrap();
         assert_eq!(seen(&store).1, Some(Phase::Stopped));
 
         // With the exporter its deployment is gone.
         let key = Key { kind: Kind::Exporter, name: "x".parse().unwrap() };
         write(&store, vec![Change::Delete(key)]).await;
-        look(&store, UnixMs(120_001)).await.unwrap();
+        advance_all(&store, UnixMs(120_001)).await.unwrap();
         assert_eq!(seen(&store), (Vec::new(), None));
         store.close().await.unwrap();
     }

@@ -11,9 +11,9 @@ mod reports;
 mod roster;
 
 pub use central::{Central, end_central};
-pub use deploy::deploy;
+pub use deploy::Deployments;
 pub use enrol::Registry;
 pub use orders::OpenSecret;
 pub use plans::{HostService, routes};
-pub use renew::{Broken, TakeBack, renew};
-pub use roster::{Entry, Roll, follow};
+pub use renew::{Broken, TakeBack, VersionRollouts};
+pub use roster::{Entry, Roll, Roster};

@@ -6,7 +6,7 @@
 use super::roster::Renewals;
 use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
 use tokio::sync::watch;
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_bundle::{Arch, Item, rollback};
 use watchkeep_membership as membership;
 use watchkeep_model::{
@@ -22,6 +22,7 @@ use watchkeep_store::{
     Store, StoreError,
     command::{Change, Command, Precondition, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_secs(5);
@@ -64,23 +65,24 @@ impl fmt::Display for Broken {
     }
 }
 
-/// Runs until shutdown. `programs` are those that this node has, as hosts are told them.
-pub async fn renew(
-    store: Store,
-    programs: watch::Receiver<Vec<Item>>,
-    take_back: TakeBack,
-    shutdown: Shutdown,
-) {
-    loop {
-        tokio::select! {
-            () = tokio::time::sleep(LOOK) => {}
-            () = shutdown.cancelled() => return,
-        }
-        let leads = store.raft().borrow().is_leader;
-        let items = programs.borrow().clone();
-        if leads && let Err(error) = look(&store, items, &take_back, UnixMs(now_unix_ms())).await {
-            tracing::debug!(error = format!("{error:#}"), "newer versions for hosts wait");
-        }
+/// A task of the leader.
+pub struct VersionRollouts {
+    pub store: Store,
+    /// The programs that this node has for hosts.
+    pub programs: watch::Receiver<Vec<Item>>,
+    pub take_back: TakeBack,
+}
+
+impl Task for VersionRollouts {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        tokio::time::sleep(LOOK).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        let items = self.programs.borrow().clone();
+        Ok(look(&self.store, items, &self.take_back, UnixMs(now_unix_ms())).await?)
     }
 }
 

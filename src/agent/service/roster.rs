@@ -11,8 +11,7 @@ use std::{
     net::IpAddr,
     sync::Arc,
 };
-use tokio::sync::watch;
-use watchkeep_base::shutdown::Shutdown;
+use tokio::sync::{mpsc, watch};
 use watchkeep_model::{
     HostId, Kind, Name, Resource,
     cluster::DeclaredState,
@@ -21,6 +20,7 @@ use watchkeep_model::{
     version_rollout::VersionRollout,
 };
 use watchkeep_store::{Event, Store, command::Space};
+use watchkeep_task::{RoundResult, Task};
 
 /// All hosts, by the id of their agent.
 pub type Roll = Arc<BTreeMap<HostId, Entry>>;
@@ -89,45 +89,45 @@ pub(super) fn concerns_us(event: &Event) -> bool {
     }
 }
 
-/// Keeps `roll` equal to the store's state until shutdown.
-pub async fn follow(store: Store, open: OpenSecret, roll: watch::Sender<Roll>, shutdown: Shutdown) {
-    let mut events = store.subscribe(store.state().index);
-    let mut is_first = true;
-    loop {
-        let renewals = renew::all(&store).unwrap_or_else(|error| {
-            tracing::warn!(%error, "versions of hosts' programs cannot be read");
-            Renewals::new()
-        });
-        let now = of(&store.state(), &renewals, &open);
-        let before = roll.borrow().clone();
-        roll.send_if_modified(|known| {
-            let changed = *known != now;
-            *known = Arc::clone(&now);
-            changed
-        });
-        let some_left = before.keys().any(|host| !now.contains_key(host));
-        let leads = store.raft().borrow().is_leader;
-        if leads
-            && (is_first || some_left)
-            && let Err(error) = reports::sweep(&store).await
-        {
-            tracing::debug!(error = format!("{error:#}"), "rows of former hosts stay");
-        }
-        is_first = false;
-        let concerned = async {
+/// On every node, keeps `roll` equal to the declared hosts.
+pub struct Roster {
+    pub store: Store,
+    pub open: OpenSecret,
+    pub roll: watch::Sender<Roll>,
+}
+
+impl Task for Roster {
+    type State = Option<mpsc::Receiver<Event>>;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, events: &mut Option<mpsc::Receiver<Event>>) {
+        if let Some(events) = events {
             while let Some(event) = events.recv().await {
                 if concerns_us(&event) {
-                    return true;
+                    // The round reads the whole state, so later events need no round of their own.
+                    while events.try_recv().is_ok() {}
+                    return;
                 }
             }
-            false
-        };
-        tokio::select! {
-            more = concerned => if !more { return },
-            () = shutdown.cancelled() => return,
         }
-        // What has happened by now is read at once.
-        while events.try_recv().is_ok() {}
+        // The store has closed.
+        std::future::pending().await
+    }
+
+    async fn round(&mut self, events: &mut Option<mpsc::Receiver<Event>>) -> RoundResult {
+        let is_first = events.is_none();
+        events.get_or_insert_with(|| self.store.subscribe(self.store.state().index));
+        // Hosts get their plans even if the versions cannot be read.
+        let renewals = renew::all(&self.store);
+        let now =
+            of(&self.store.state(), renewals.as_ref().unwrap_or(&Renewals::new()), &self.open);
+        let has_lost_hosts = self.roll.borrow().keys().any(|host| !now.contains_key(host));
+        self.roll.send_if_modified(|known| std::mem::replace(known, Arc::clone(&now)) != now);
+        if self.store.raft().borrow().is_leader && (is_first || has_lost_hosts) {
+            reports::sweep(&self.store).await?;
+        }
+        renewals?;
+        Ok(())
     }
 }
 

@@ -6,9 +6,9 @@ use std::{
     collections::BTreeMap,
     time::{Duration, Instant},
 };
-use watchkeep_base::shutdown::Shutdown;
 use watchkeep_model::{NodeId, cluster::Member};
 use watchkeep_store::Store;
+use watchkeep_task::{RoundResult, Task};
 
 const LOOK: Duration = Duration::from_secs(2);
 /// As in the status.
@@ -16,7 +16,7 @@ const SILENT: Duration = Duration::from_secs(10);
 
 /// Since when those are away of whom it was said.
 #[derive(Default)]
-struct Absent(BTreeMap<NodeId, Instant>);
+pub struct Absent(BTreeMap<NodeId, Instant>);
 
 /// What there is to say.
 #[derive(Debug, PartialEq, Eq)]
@@ -25,25 +25,42 @@ enum News {
     Back(Duration),
 }
 
-/// Looks until shutdown.
-pub async fn run(board: Board, store: Store, me: NodeId, shutdown: Shutdown) {
-    let (began, mut absent) = (Instant::now(), Absent::default());
-    loop {
-        tokio::select! {
-            () = tokio::time::sleep(LOOK) => {}
-            () = shutdown.cancelled() => return,
-        }
-        let heard: BTreeMap<NodeId, Duration> = board
+pub struct AbsenceLog {
+    board: Board,
+    store: Store,
+    me: NodeId,
+    started: Instant,
+}
+
+impl AbsenceLog {
+    #[must_use]
+    pub fn new(board: Board, store: Store, me: NodeId) -> Self {
+        Self { board, store, me, started: Instant::now() }
+    }
+}
+
+impl Task for AbsenceLog {
+    type State = Absent;
+
+    async fn wait(&mut self, _: &mut Absent) {
+        tokio::time::sleep(LOOK).await;
+    }
+
+    async fn round(&mut self, absent: &mut Absent) -> RoundResult {
+        let ages: BTreeMap<NodeId, Duration> = self
+            .board
             .all()
             .into_iter()
-            .map(|seen| (seen.status.id, Duration::from_millis(seen.age_ms)))
+            .map(|it| (it.status.id, Duration::from_millis(it.age_ms)))
             .collect();
-        let silent = |node: NodeId| heard.get(&node).copied().unwrap_or_else(|| began.elapsed());
-        let state = store.state();
-        for member in state.members.values().filter(|member| member.id != me) {
+        let silent =
+            |node: NodeId| ages.get(&node).copied().unwrap_or_else(|| self.started.elapsed());
+        let state = self.store.state();
+        for member in state.members.values().filter(|member| member.id != self.me) {
             say(member, absent.look(member.id, silent(member.id)));
         }
         absent.0.retain(|node, _| state.members.contains_key(node));
+        Ok(())
     }
 }
 

@@ -1,6 +1,7 @@
 //! Every node tells every other how it is: at once when something changed, and every few seconds
 //! as a sign of life. Nothing of this is replicated; it is as old as it says.
 
+use crate::status::{StatusChanges, StatusSource};
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, join_all};
 use std::{
@@ -8,8 +9,10 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
     time::Duration,
 };
-use tokio::{sync::watch, time::Instant};
-use watchkeep_base::shutdown::Shutdown;
+use tokio::{
+    sync::watch,
+    time::{Instant, timeout},
+};
 use watchkeep_model::{
     NodeId,
     cluster::DeclaredState,
@@ -17,6 +20,7 @@ use watchkeep_model::{
     rpc::{Lane, Refusal, Service, Transport},
 };
 use watchkeep_store::Store;
+use watchkeep_task::{RoundResult, Task};
 use watchkeep_web::deps::ObservedNode;
 
 /// Sign of life.
@@ -111,32 +115,33 @@ impl Service for Board {
     }
 }
 
-/// Keeps the own status on the board and tells the others. `wake` lists everything that may
-/// change it.
-pub async fn tell(
-    board: Board,
-    store: Store,
-    transport: Arc<dyn Transport>,
-    own: impl Fn() -> NodeStatus + Send,
-    mut wake: Vec<watch::Receiver<u64>>,
-    shutdown: Shutdown,
-) {
-    loop {
-        for receiver in &mut wake {
-            receiver.mark_unchanged();
+/// Puts the status of this node on its own board, and on those of the others.
+pub struct StatusBroadcast {
+    pub board: Board,
+    pub store: Store,
+    pub transport: Arc<dyn Transport>,
+    pub source: StatusSource,
+    pub changes: StatusChanges,
+}
+
+impl Task for StatusBroadcast {
+    type State = ();
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, _: &mut ()) {
+        let is_changed = timeout(EVERY, self.changes.changed()).await.is_ok();
+        if is_changed {
+            tokio::time::sleep(GATHER).await;
         }
-        let status = own();
-        let me = status.id;
-        let state = store.state();
-        board.keep(|node| node == me || state.members.contains_key(&node));
-        send(&board, &state, &*transport, status).await;
-        let woken =
-            futures_util::future::select_all(wake.iter_mut().map(|r| Box::pin(r.changed())));
-        tokio::select! {
-            _ = woken => tokio::time::sleep(GATHER).await,
-            () = tokio::time::sleep(EVERY) => {}
-            () = shutdown.cancelled() => return,
-        }
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        self.changes.mark_unchanged();
+        let status = self.source.now();
+        let (me, state) = (status.id, self.store.state());
+        self.board.keep(|node| node == me || state.members.contains_key(&node));
+        send(&self.board, &state, &*self.transport, status).await;
+        Ok(())
     }
 }
 

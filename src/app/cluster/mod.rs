@@ -2,6 +2,7 @@
 //! components.
 
 pub mod absent;
+pub mod address_book;
 pub mod board;
 mod fleet;
 pub mod logs;

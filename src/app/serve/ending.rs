@@ -2,10 +2,9 @@
 //! removed is marked before anything else, so that it never comes back; programs end only when
 //! somebody wants that, or with the membership.
 
-use super::{Node, tasks::Reconciling};
+use super::{Node, reconciling::Reconciling};
 use crate::{cluster::board, machine, removed};
 use std::time::Duration;
-use tokio::task::JoinSet;
 use watchkeep_api_cluster::status::STORAGE_FAILED;
 use watchkeep_base::{clock::now, error_chain::ErrorChain};
 use watchkeep_model::{NodeId, observed::Fault};
@@ -43,39 +42,30 @@ impl Node {
     }
 
     /// Stops in order, whatever the reason.
-    pub(super) async fn stop(
-        self,
-        end: EndReason,
-        reconciling: Reconciling,
-        mut tasks: JoinSet<()>,
-    ) -> anyhow::Result<()> {
+    pub(super) async fn stop(self, end: EndReason, reconciling: Reconciling) -> anyhow::Result<()> {
         self.leave(&end).await?;
-        let _ = reconciling.worker.await;
+        self.reconciler_runner.stopped().await;
         self.notify.stopped().await;
-        self.part_from_programs(&end).await;
-        self.store.close().await?;
-        if let EndReason::Removed(by) = end {
-            return removed::stay(&removed::text(&by.to_string()), &self.say, &self.signals, tasks)
-                .await;
-        }
-        while tasks.join_next().await.is_some() {}
+        self.end_work(end).await?;
         reconciling.unpacked.await?
     }
 
-    /// As [`Self::stop`], of a node that never came to work.
-    pub(super) async fn end_early(
-        self,
-        end: EndReason,
-        mut tasks: JoinSet<()>,
-    ) -> anyhow::Result<()> {
+    /// As [`Self::stop`], for a node that was never admitted.
+    pub(super) async fn end_early(self, end: EndReason) -> anyhow::Result<()> {
         self.leave(&end).await?;
+        self.end_work(end).await
+    }
+
+    async fn end_work(self, end: EndReason) -> anyhow::Result<()> {
         self.part_from_programs(&end).await;
         self.store.close().await?;
+        let listeners = &self.public_side.runner;
         if let EndReason::Removed(by) = end {
-            return removed::stay(&removed::text(&by.to_string()), &self.say, &self.signals, tasks)
-                .await;
+            removed::stay(&removed::text(&by.to_string()), &self.say, &self.signals, listeners)
+                .await?;
         }
-        while tasks.join_next().await.is_some() {}
+        listeners.stopped().await;
+        self.runner.stopped().await;
         Ok(())
     }
 

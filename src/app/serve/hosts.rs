@@ -6,12 +6,11 @@ use std::{
     path::{Path, PathBuf},
     sync::Arc,
 };
-use tokio::{sync::watch, task::JoinSet};
 use watchkeep_admission::{
     kept_fault::{KeptFault, UNDONE},
     versions::{self, Goal},
 };
-use watchkeep_agent::service::{self, Central, HostService, Registry, Roll, TakeBack};
+use watchkeep_agent::service::{self, Central, HostService, Registry, TakeBack};
 use watchkeep_base::clock::now_unix_ms;
 use watchkeep_model::UnixMs;
 use watchkeep_peer::{host::HostSide, scrape_port::ScrapePort, server::PeerServer};
@@ -20,12 +19,7 @@ use watchkeep_upgrade::for_hosts;
 
 impl Node {
     /// Opens 8421 to hosts.
-    pub(super) fn serve_hosts(
-        &self,
-        peer: &PeerServer,
-        tasks: &mut JoinSet<()>,
-    ) -> anyhow::Result<()> {
-        let roll = watch::Sender::new(Roll::default());
+    pub(super) fn serve_hosts(&self, peer: &PeerServer) -> anyhow::Result<()> {
         let registry = Arc::new(Registry {
             store: self.store.clone(),
             current: self.current.subscribe(),
@@ -33,16 +27,10 @@ impl Node {
         });
         let service = HostService {
             store: self.store.clone(),
-            roll: roll.subscribe(),
+            roll: self.roll.subscribe(),
             programs: self.shelf.subscribe(),
             registry: Arc::clone(&registry),
         };
-        let open = self.notify.secrets.source();
-        tasks.spawn(service::follow(self.store.clone(), open, roll, self.shutdown.clone()));
-        tasks.spawn(service::deploy(self.store.clone(), self.shutdown.clone()));
-        let (programs, take_back) = (self.shelf.subscribe(), take_back(self.store.clone()));
-        let renew = service::renew(self.store.clone(), programs, take_back, self.shutdown.clone());
-        tasks.spawn(renew);
         let blobs = self.data.join("blobs");
         let find = Arc::new(move |sha256: &str| Some(blobs.join(sha256)));
         let routes = service::routes(service, find, for_hosts::routes(self.store.clone()));
@@ -61,8 +49,8 @@ impl Node {
     }
 
     /// Runs the exporters that belong on nodes.
-    pub(super) fn run_exporters(&self, port: ScrapePort, tasks: &mut JoinSet<()>) {
-        let central = Central {
+    pub(super) fn node_exporters(&self, port: ScrapePort) -> Central {
+        Central {
             store: self.store.clone(),
             node: self.me.id,
             data_dir: self.data.path.clone(),
@@ -71,8 +59,7 @@ impl Node {
             programs: self.shelf.subscribe(),
             open: self.notify.secrets.source(),
             port,
-        };
-        tasks.spawn(central.run(self.shutdown.clone()));
+        }
     }
 
     /// Ends them for good.
@@ -90,7 +77,7 @@ fn central_secrets(data_dir: &Path) -> PathBuf {
 }
 
 /// A version that does not work on hosts is left as one is by hand, and shown until somebody has seen it.
-fn take_back(store: Store) -> TakeBack {
+pub(super) fn take_back(store: Store) -> TakeBack {
     Arc::new(move |broken| {
         let goal = Goal::Version(broken.steady.clone());
         let (_, mut changes) = versions::go(&store, &broken.program, &goal)?;

@@ -8,7 +8,7 @@ use crate::{
     ready,
 };
 use std::sync::Arc;
-use tokio::{sync::watch, task::JoinSet};
+use tokio::sync::watch;
 use watchkeep_admission::Admission;
 use watchkeep_model::{Name, cluster::Member};
 use watchkeep_render::NodeFacts;
@@ -21,7 +21,6 @@ impl Node {
         admission: &Admission,
         facts: watch::Receiver<Option<Arc<NodeFacts>>>,
         ports: PersistentListeners,
-        tasks: &mut JoinSet<()>,
     ) -> anyhow::Result<()> {
         let (store, data_dir, shutdown) = (&self.store, &self.data.path, &self.shutdown);
         let given = self.options.begins_with();
@@ -35,18 +34,21 @@ impl Node {
         }
         self.declare_first(given, admission, facts).await;
         boot::own_member_row(store, &self.me, shutdown).await;
-        let forgetting =
-            boot::forget_first_password(store.clone(), admin, data_dir.clone(), shutdown.clone());
-        tasks.spawn(forgetting);
+        let first_password =
+            boot::FirstPassword { store: store.clone(), admin, data_dir: data_dir.clone() };
         if let Some(path) = &self.options.ready_file {
             ready::write(path, &self.me, data_dir)?;
         }
         tracing::info!(node = %self.me.id, url = self.me.url, "watchkeep is ready");
-        match &self.options.embedded {
-            // Nobody else exchanges the program that it is a part of.
-            Some(embedded) => drop(embedded.send(self.me.clone())),
-            None => self.follow_upgrades(ports, tasks),
-        }
+        // A node inside another program is not upgraded by itself.
+        let upgrade = match &self.options.embedded {
+            Some(embedded) => {
+                let _ = embedded.send(self.me.clone());
+                None
+            }
+            None => Some(self.upgrade_task(ports)),
+        };
+        self.start_tasks_when_ready(first_password, upgrade);
         Ok(())
     }
 

@@ -1,172 +1,244 @@
-//! The tasks that make the machine match what is declared, and the components they need.
+//! The table of everything that a node does in the background: each task's name, where it runs, and whether the node is
+//! ready without it. The names are those of `watchkeep status` and of the metrics `watchkeep_task_*`.
+//!
+//! Two groups start earlier: the portal's listeners (`node::show`), and the notifier's tasks (`notify/start.rs`).
 
-use super::Node;
+use super::{Node, hosts::take_back, members};
 use crate::{
-    components::LocalPrograms,
-    node::Unpacking,
-    notes::Notes,
+    boot::FirstPassword,
+    cluster::{absent::AbsenceLog, address_book::AddressBook, board::StatusBroadcast},
+    listeners, notifier,
     share::Share,
-    sources,
-    upstream::{Upstream, UpstreamDeps},
+    status::StatusSource,
 };
 use std::{sync::Arc, time::Duration};
-use tokio::{
-    sync::{Notify, watch},
-    task::JoinHandle,
+use tokio::{net::TcpListener, sync::watch};
+use watchkeep_access::{
+    audit::{refusals::RefusalWriter, repeats::RepeatDetector},
+    housekeeping::Housekeeping,
 };
-use watchkeep_admission::versions;
-use watchkeep_base::shutdown::Shutdown;
-use watchkeep_bundle::Item;
-use watchkeep_model::NodeId;
-use watchkeep_observe::http::LocalHttp;
-use watchkeep_peer::client::PeerClient;
+use watchkeep_admission::{built_in, pack_alerts};
+use watchkeep_agent::service::{Deployments, Roster, VersionRollouts};
+use watchkeep_discovery::{Finder, Puller};
+use watchkeep_health::{daily::Summaries, failing_rules, unnotified};
+use watchkeep_job::JobClock;
+use watchkeep_membership::{keeper::Keeper, level::Raiser, relocation::Relocation};
+use watchkeep_observe::{metadata::MetadataRefresh, rules::Watcher};
+use watchkeep_peer::{local_port, renewal::CertificateUsers, server::PeerServer};
 use watchkeep_reconcile::{
-    checker::Checkers,
-    component::{Parts, Specs},
-    dashboards,
-    lease::Leases,
-    ledger::Ledger,
-    muted_parents,
-    other_replicas::OtherReplicas,
-    secret_files::SecretFiles,
-    singleton, uploads,
-    worker::Worker,
+    checker::Checkers, dashboards::DashboardFiles, database, lease::Leases,
+    muted_parents::MutedParents, safety::Safety, singleton, spread::Settler,
+    uploads::UploadProgress, virtual_ip, worker::Worker,
 };
-use watchkeep_render::NodeFacts;
-use watchkeep_store::Store;
+use watchkeep_region::{RegionPolling, RegionSync};
+use watchkeep_silence::sync::Syncer;
+use watchkeep_task::{Runner, TaskSpec};
+use watchkeep_upgrade::{conductor::Conductor, staging::Taker};
+use watchkeep_web::deps::Deps;
 
-/// For local programs: reloads may take a while.
-const LOCAL_TIMEOUT: Duration = Duration::from_secs(30);
+/// For rounds that copy programs between machines, or query a month of metrics.
+const LONG_ROUND: Duration = Duration::from_hours(1);
 
-/// The tasks that make the machine match, and what judges candidates.
-pub(super) struct Reconciling {
-    pub(super) checkers: Checkers,
-    /// What is known of this machine; `None` until the bundles are unpacked.
-    pub(super) facts: watch::Receiver<Option<Arc<NodeFacts>>>,
-    pub(super) worker: JoinHandle<()>,
-    pub(super) unpacked: JoinHandle<anyhow::Result<()>>,
+const fn every_node(name: &'static str) -> TaskSpec {
+    TaskSpec::every_node(name)
+}
+
+const fn leader(name: &'static str) -> TaskSpec {
+    TaskSpec::leader(name)
 }
 
 impl Node {
-    pub(super) fn reconcile(
+    /// Before the node is admitted to the cluster.
+    pub(super) fn start_first_tasks(&self) {
+        self.runner
+            .spawn(every_node("quorum").vital(), self.caught_up.quorum_watch(self.store.clone()));
+    }
+
+    /// The node's own programs and hosts.
+    pub(super) fn start_machine_tasks(
         &self,
-        facts: NodeFacts,
-        unpacking: Unpacking,
-    ) -> anyhow::Result<Reconciling> {
-        let receiver = self.facts.subscribe();
-        let incoming = self.data.join("blobs-incoming");
-        let deps = UpstreamDeps {
-            me: self.me.id,
+        reconciler: Worker,
+        (local, routes): (TcpListener, axum::Router),
+        certificates: CertificateUsers,
+    ) {
+        let (runner, store) = (&self.runner, || self.store.clone());
+        self.reconciler_runner.spawn(every_node("reconciler").vital(), reconciler);
+        listeners::serve(runner, "local-port", local, move |listener, stop| {
+            local_port::serve(listener, routes.clone(), stop)
+        });
+        let exporters = self.node_exporters(certificates.scrape.clone());
+        runner.serve(every_node("node-exporters"), move |stop| exporters.clone().run(stop));
+        runner
+            .spawn(every_node("certificates").round_limit(LONG_ROUND), self.renewal(certificates));
+        let (programs, components) = (self.supervisor.statuses(), self.data.join("components"));
+        let report = self.notes.reporter("grafana/database", "WK-3041");
+        runner.serve(every_node("grafana-database"), move |stop| {
+            database::run(programs.clone(), components.clone(), report.clone(), stop)
+        });
+        let grafana = self.grafana_port();
+        self.public_side
+            .runner
+            .serve(every_node("grafana-port"), move |stop| grafana.clone().run(stop));
+        runner.spawn(leader("deployments"), Deployments(store()));
+        let rollouts = VersionRollouts {
+            store: store(),
+            programs: self.shelf.subscribe(),
+            take_back: take_back(store()),
+        };
+        runner.spawn(leader("exporter-versions"), rollouts);
+    }
+
+    /// Before the port for hosts opens.
+    pub(super) fn start_host_roster(&self) {
+        let roster = Roster {
             store: self.store.clone(),
-            board: self.board.clone(),
-            notes: self.notes.clone(),
-            ended: Arc::clone(&self.brought),
-            off: self.options.components.off.clone(),
-            cache: incoming.join("upstream"),
+            open: self.notify.secrets.source(),
+            roll: self.roll.clone(),
         };
-        let sharing = Sharing {
-            me: self.me.id,
-            store: self.store.clone(),
-            client: self.client.clone(),
-            facts: self.facts.clone(),
-            incoming,
-            notes: self.notes.clone(),
-            shelf: self.shelf.clone(),
-            upstream: Upstream::new(&self.options.bundle, deps)?,
-            brought: Arc::clone(&self.brought),
+        self.runner.spawn(every_node("host-roster").vital(), roster);
+    }
+
+    /// Members, keys, upgrades and storage.
+    pub(super) fn start_cluster_tasks(
+        &self,
+        source: StatusSource,
+        peer: &PeerServer,
+    ) -> anyhow::Result<()> {
+        let (runner, store, me) = (&self.runner, || self.store.clone(), self.me.id);
+        let (board, view) = (|| self.board.clone(), || Arc::new(self.view()));
+        let (transport, changes) = (Arc::clone(&self.transport), source.changes());
+        runner.spawn(
+            every_node("status").vital(),
+            StatusBroadcast { board: board(), store: store(), transport, source, changes },
+        );
+        runner.spawn(
+            every_node("address-book").vital(),
+            AddressBook::new(store(), self.client.clone()),
+        );
+        runner.spawn(every_node("absent-members"), AbsenceLog::new(board(), store(), me));
+        runner.spawn(every_node("keys"), self.replacer()?);
+        runner.spawn(leader("membership"), Keeper::new(store(), me, self.patience()));
+        runner.spawn(leader("relocation"), Relocation::new(store(), view()));
+        runner.spawn(leader("shards"), Settler { store: store(), fleet: view() });
+        runner.spawn(leader("feature-level"), Raiser::new(store(), members::levels(board())));
+        runner.spawn(leader("upgrade-plan"), Conductor { store: store(), cluster: view() });
+        let (key, say) =
+            (self.formed.data_key.clone(), Arc::new(self.notes.reporter("garage", "WK-3040")));
+        runner.spawn(
+            leader("garage"),
+            watchkeep_garage::Keeper { store: store(), cluster: view(), key, say },
+        );
+        runner.spawn(every_node("region-polling"), RegionPolling(Arc::clone(&self.regions)));
+        runner.spawn(leader("region-sync"), RegionSync(Arc::clone(&self.regions)));
+
+        let held = watch::Sender::new(None);
+        let ports = self.virtual_ports(peer, held.subscribe());
+        self.public_side
+            .runner
+            .serve(every_node("virtual-ports"), move |stop| ports.clone().run(stop));
+        runner.spawn(every_node("virtual-certificate"), self.virtual_certificate());
+        let report = Box::new(self.notes.reporter("settings/default", "WK-3035"));
+        let address = Arc::new(virtual_ip::Keeper::new(store(), me, held, report));
+        runner.serve(every_node("virtual-address"), move |stop| {
+            let address = Arc::clone(&address);
+            async move { address.run(stop).await }
+        });
+        Ok(())
+    }
+
+    /// Alerts, rules and targets.
+    pub(super) fn start_monitoring_tasks(&self, deps: &Deps, checkers: Checkers) {
+        let (runner, store) = (&self.runner, || self.store.clone());
+        let (admission, view) = (|| deps.admission.clone(), || Arc::new(self.view()));
+        let (prometheus, pushes) = (|| Arc::new(self.replicas()), || self.notify.pushes.clone());
+        let firings = Watcher {
+            node: self.me.id,
+            store: store(),
+            prometheus: prometheus(),
+            rounds: self.notify.rounds(),
         };
-        let unpacked = tokio::spawn(unpacked(unpacking, facts, sharing, self.shutdown.clone()));
-        let checkers = Checkers::new(self.supervisor.runner(), self.me.id, receiver.clone());
-        let parts = Parts {
-            supervisor: Arc::clone(&self.supervisor),
-            checkers: checkers.clone(),
-            http: LocalHttp::new(LOCAL_TIMEOUT, self.login.header.clone())?,
-            reports: self.reports.clone(),
-            specs: Specs::default(),
-            ledger: Ledger::open(&self.data.join("run/live.json")),
-            leases: Leases::new(self.store.clone(), self.me.id),
-            others: OtherReplicas::new(Arc::new(self.view()), self.store.clone(), self.me.id),
-            caught_up: self.caught_up.clone(),
-            secret_files: SecretFiles::new(self.store.clone(), self.notify.secrets.source()),
-        };
-        let store = self.store.clone();
-        let worker = Worker { store, node: self.me.id, facts: receiver.clone(), parts };
-        let worker = tokio::spawn(worker.run(self.shutdown.clone()));
-        Ok(Reconciling { checkers, facts: receiver, worker, unpacked })
+        runner.spawn(leader("firings").vital(), firings);
+        runner.spawn(leader("silences").vital(), Syncer { store: store(), alertmanagers: view() });
+        runner.spawn(leader("job-clock").vital(), JobClock::new(store()));
+        runner.spawn(leader("built-in-rules"), built_in::Keeper::new(store()));
+        runner.spawn(leader("pack-alerts"), pack_alerts::Keeper(admission()));
+        runner.spawn(
+            leader("failing-rules"),
+            failing_rules::Watcher { store: store(), prometheus: prometheus() },
+        );
+        let report = Box::new(self.notes.reporter("unnotified", "WK-3080"));
+        runner.spawn(
+            leader("unnotified-outages"),
+            unnotified::Checker {
+                store: store(),
+                replicas: self.replicas(),
+                pushes: pushes(),
+                report,
+            },
+        );
+        let sender = Arc::clone(&self.front.settings().brand.name);
+        runner.spawn(
+            leader("summaries").round_limit(LONG_ROUND),
+            Summaries { store: store(), replicas: self.replicas(), pushes: pushes(), sender },
+        );
+        runner.spawn(
+            every_node("metric-metadata"),
+            MetadataRefresh { metadata: deps.metadata.clone(), prometheus: prometheus() },
+        );
+        let (secrets, lookup) = (self.notify.secrets.source(), notifier::lookup());
+        runner.spawn(
+            leader("sources"),
+            Puller { store: store(), admission: admission(), secrets, lookup },
+        );
+        runner
+            .spawn(leader("detected-services"), Finder { store: store(), admission: admission() });
+        let safety = Safety { store: store(), admission: admission(), checkers, fleet: view() };
+        runner.serve(every_node("safety"), move |stop| safety.clone().run(stop));
+    }
+
+    /// Sessions, the audit and backups.
+    pub(super) fn start_record_tasks(&self, deps: Deps) {
+        let (runner, store) = (&self.runner, || self.store.clone());
+        runner.spawn(leader("housekeeping"), Housekeeping(store()));
+        runner.spawn(
+            every_node("refusals"),
+            RefusalWriter { refusals: Arc::clone(self.front.refusals()), store: store() },
+        );
+        runner.spawn(
+            every_node("repeated-writes"),
+            RepeatDetector::new(store(), Box::new(self.notes.reporter("audit", "WK-3031"))),
+        );
+        // It checks the leadership itself, so that a backup outlasts a moment without it.
+        runner.serve(every_node("backups"), move |stop| {
+            watchkeep_api_cluster::backups::run(deps.clone(), stop)
+        });
+    }
+
+    /// A new binary proves itself by coming this far.
+    pub(super) fn start_tasks_when_ready(
+        &self,
+        first_password: FirstPassword,
+        upgrade: Option<Taker>,
+    ) {
+        self.runner.spawn(every_node("first-password"), first_password);
+        if let Some(upgrade) = upgrade {
+            self.runner.spawn(every_node("upgrade").round_limit(LONG_ROUND), upgrade);
+        }
     }
 }
 
-/// Gives the reconciler its facts once the bundles are unpacked. A bundle that was named and
-/// cannot be used ends the node.
-async fn unpacked(
-    unpacking: Unpacking,
-    facts: NodeFacts,
-    sharing: Sharing,
-    shutdown: Shutdown,
-) -> anyhow::Result<()> {
-    match unpacking.await? {
-        Ok(found) => {
-            let Sharing {
-                me,
-                store,
-                client,
-                facts: sender,
-                incoming,
-                notes,
-                shelf,
-                upstream,
-                brought,
-            } = sharing;
-            // Before anything is rendered: what runs under such a key must not count as missing.
-            let keys = sources::cluster_keys(&store.state());
-            let said = notes.clone();
-            let left = versions::left(&store)?;
-            let as_wanted =
-                tokio::task::spawn_blocking(move || found.under(&keys, left, &said)).await?;
-            let LocalPrograms { library, sources, builds } = as_wanted;
-            let leases = Leases::new(store.clone(), me);
-            let leads = singleton::led(&leases);
-            let uploaded = uploads::seen(&store.state(), &facts.components_dir);
-            let mut facts = NodeFacts { leads, uploaded, ..facts };
-            facts.take(builds);
-            sender.send_replace(Some(Arc::new(facts)));
-            let uploading = uploads::run(store.clone(), sender.clone(), shutdown.clone());
-            let muting = muted_parents::run(store.clone(), sender.clone(), shutdown.clone());
-            let leading = singleton::run(leases, sender.clone(), shutdown.clone());
-            let drawing = dashboards::run(store.clone(), sender.subscribe(), shutdown.clone());
-            let facts = sender;
-            let share = Share {
-                me,
-                store,
-                client,
-                library,
-                sources,
-                notes,
-                shelf,
-                upstream,
-                facts,
-                incoming,
-                brought,
-            };
-            tokio::join!(share.run(shutdown), leading, uploading, muting, drawing);
-            Ok(())
-        }
-        Err(error) => {
-            shutdown.cancel();
-            Err(error.into())
-        }
-    }
-}
-
-/// What sharing components needs besides the library.
-struct Sharing {
-    me: NodeId,
-    store: Store,
-    client: PeerClient,
-    facts: watch::Sender<Option<Arc<NodeFacts>>>,
-    incoming: std::path::PathBuf,
-    notes: Notes,
-    shelf: watch::Sender<Vec<Item>>,
-    upstream: Upstream,
-    brought: Arc<Notify>,
+/// These need the facts of the machine, which exist once the bundles are unpacked.
+pub(super) fn start_when_unpacked(runner: &Runner, share: Share, leases: Leases) {
+    let (store, facts) = (|| share.store.clone(), share.facts.clone());
+    runner
+        .spawn(every_node("muted-parents"), MutedParents { store: store(), facts: facts.clone() });
+    runner.spawn(
+        every_node("block-uploads"),
+        UploadProgress { store: store(), facts: facts.clone() },
+    );
+    runner.spawn(every_node("dashboard-files"), DashboardFiles::new(store(), facts.subscribe()));
+    runner.serve(every_node("singletons"), move |stop| {
+        singleton::run(leases.clone(), facts.clone(), stop)
+    });
+    runner.spawn(every_node("programs").round_limit(LONG_ROUND), share);
 }

@@ -3,7 +3,6 @@
 use super::Node;
 use crate::sources;
 use std::sync::Arc;
-use tokio::task::JoinSet;
 use watchkeep_supervise::inherited_sockets::PersistentListeners;
 use watchkeep_upgrade::{Intake, staging::Taker};
 
@@ -26,9 +25,9 @@ impl Node {
 
     /// Follows plans, once this node is up: a new binary proves itself by that. `ports` stay open for the next one;
     /// without one they close with this node.
-    pub(super) fn follow_upgrades(&self, ports: PersistentListeners, tasks: &mut JoinSet<()>) {
-        let (asked, notes) = (self.signals.asked.clone(), self.notes.clone());
-        let taker = Taker {
+    pub(super) fn upgrade_task(&self, ports: PersistentListeners) -> Taker {
+        let asked = self.signals.asked.clone();
+        Taker {
             me: self.me.id,
             store: self.store.clone(),
             client: self.client.clone(),
@@ -36,9 +35,8 @@ impl Node {
             files: self.binaries.clone(),
             data_dir: self.data.path.clone(),
             go_on_as: Box::new(move |program, said| asked.go_on_as(program, said.takes(&ports))),
-            say: Box::new(move |text| notes.set("upgrade", text.map(|text| ("WK-3034", text)))),
+            say: Box::new(self.notes.reporter("upgrade", "WK-3034")),
             own: None,
-        };
-        tasks.spawn(taker.run(self.shutdown.clone()));
+        }
     }
 }

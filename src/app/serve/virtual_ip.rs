@@ -1,193 +1,156 @@
-//! The address that the leader has: what of this node answers there.
+//! What this node serves at the virtual address, while it has it.
 
-use super::{Node, grafana_port::has_grafana};
-use axum::Router;
+use super::{
+    Node,
+    grafana_port::{HttpService, until_grafana, wait_for_port},
+};
+use crate::{listeners::PublicListener, notes::Notes};
 use std::{
     net::{IpAddr, SocketAddr},
+    path::PathBuf,
     sync::Arc,
-    time::Duration,
 };
-use tokio::{net::TcpListener, sync::watch, task::JoinSet, time::sleep};
-use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
-use watchkeep_peer::{port_clash, server::PeerServer};
-use watchkeep_reconcile::virtual_ip::{self, Keeper};
+use tokio::sync::watch;
+use watchkeep_base::shutdown::Shutdown;
+use watchkeep_model::cluster::Member;
+use watchkeep_peer::{formation::Current, server::PeerServer};
+use watchkeep_reconcile::virtual_ip;
 use watchkeep_render::NodeFacts;
-use watchkeep_web::{self as web, listener::ListenerLimits};
+use watchkeep_store::Store;
+use watchkeep_task::{RoundResult, Task};
 
-/// Between two looks whether a port is free there.
-const AGAIN: Duration = Duration::from_secs(5);
+/// The node's ports at the virtual address.
+#[derive(Clone)]
+pub(super) struct VirtualPorts {
+    /// The address, while this node has it.
+    held: watch::Receiver<Option<IpAddr>>,
+    listen: IpAddr,
+    me: Member,
+    portal: HttpService,
+    grafana: HttpService,
+    /// For hosts, which then need to know no other address.
+    peer: PeerServer,
+    facts: watch::Receiver<Option<Arc<NodeFacts>>>,
+    notes: Notes,
+}
 
-/// Listens there as soon as no other program does; says until then why nobody answers.
-async fn wait_for_port(
-    there: SocketAddr,
-    name: &'static str,
-    say: &(impl Fn(Option<String>) + Sync),
-) -> TcpListener {
-    loop {
-        match port_clash::bind(there, name).await {
-            Ok(listener) => {
-                say(None);
-                return listener;
-            }
-            Err(error) => {
-                let why = ErrorChain(&error);
-                say(Some(format!("nobody answers at the virtual address: {why}")));
+impl VirtualPorts {
+    pub(super) async fn run(self, stop: Shutdown) {
+        let mut held = self.held.clone();
+        // A port that listens at all addresses is reached there anyway.
+        let is_open = |address: &IpAddr| {
+            self.listen.is_unspecified() && (self.listen.is_ipv6() || address.is_ipv4())
+        };
+        while !stop.is_cancelled() {
+            let address = held.borrow_and_update().filter(|address| !is_open(address));
+            let moved = stop.child_token();
+            let follow = async {
+                tokio::select! {
+                Ok(()) = held.changed() => moved.cancel(),
+                () = moved.cancelled() => {}
+                }
+            };
+            match address {
+                Some(address) => _ = tokio::join!(follow, self.serve(address, &moved)),
+                None => follow.await,
             }
         }
-        sleep(AGAIN).await;
+    }
+
+    async fn serve(&self, address: IpAddr, stop: &Shutdown) {
+        let bind = async |name: &'static str, port| {
+            let fault = self.notes.reporter(&format!("port/{name}"), "WK-3035");
+            let report = |error: Option<String>| {
+                fault(error.map(|error| format!("nobody answers at the virtual address: {error}")))
+            };
+            let listener = stop
+                .run_until_cancelled(wait_for_port(SocketAddr::new(address, port), name, &report))
+                .await;
+            report(None);
+            listener
+        };
+        let ports = &self.me.ports;
+        tokio::join!(
+            async {
+                self.portal.clone().serve(bind("public", ports.public).await?, stop.clone()).await;
+                Some(())
+            },
+            async {
+                self.peer.also_serve(bind("peer", ports.peer).await?, stop.clone()).await;
+                Some(())
+            },
+            async {
+                stop.run_until_cancelled(until_grafana(self.facts.clone())).await?;
+                self.grafana
+                    .clone()
+                    .serve(bind("grafana", ports.grafana).await?, stop.clone())
+                    .await;
+                Some(())
+            },
+        );
     }
 }
 
-/// A port that answers there, too.
-struct Port {
-    number: u16,
-    /// Its key in `[ports]`.
-    name: &'static str,
-    serves: Serves,
+/// Adds the virtual address to the node's certificate. Every node does so, since any may lead next.
+pub(super) struct VirtualCertificate {
+    store: Store,
+    changes: watch::Receiver<u64>,
+    public: Arc<PublicListener>,
+    current: watch::Receiver<Arc<Current>>,
+    me: Member,
+    data_dir: PathBuf,
 }
 
-/// Whom it answers, as it does at the node's own address.
-enum Serves {
-    People(Router),
-    /// They need to know no other address.
-    Hosts(PeerServer),
+impl Task for VirtualCertificate {
+    /// Whether the certificate is outdated.
+    type State = bool;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, _: &mut bool) {
+        if self.changes.changed().await.is_err() {
+            std::future::pending::<()>().await;
+        }
+    }
+
+    async fn round(&mut self, is_outdated: &mut bool) -> RoundResult {
+        *is_outdated |= self.public.is_also_at(virtual_ip::address(&self.store.state()));
+        if *is_outdated {
+            let (public, current) = (Arc::clone(&self.public), self.current.borrow().clone());
+            let (data_dir, me) = (self.data_dir.clone(), self.me.clone());
+            tokio::task::spawn_blocking(move || public.adopt(&current.authority, &data_dir, &me))
+                .await??;
+            *is_outdated = false;
+        }
+        Ok(())
+    }
 }
 
 impl Node {
-    /// Has the address while this node leads, and answers there as at its own.
-    pub(super) fn keep_one_address(
+    pub(super) fn virtual_ports(
         &self,
         peer: &PeerServer,
-        facts: watch::Receiver<Option<Arc<NodeFacts>>>,
-        tasks: &mut JoinSet<()>,
-    ) {
-        let (held, ports) = (watch::Sender::new(None), &self.me.ports);
-        let serves = Serves::People(watchkeep_api::build(&self.front).router);
-        let public = Port { number: ports.public, name: "public", serves };
-        tasks.spawn(self.answer_there(public, held.subscribe()));
-        let serves = Serves::Hosts(peer.clone());
-        let cluster = Port { number: ports.peer, name: "peer", serves };
-        tasks.spawn(self.answer_there(cluster, held.subscribe()));
-        let serves = Serves::People(watchkeep_api_query::grafana::router(&self.front));
-        let grafana = Port { number: ports.grafana, name: "grafana", serves };
-        let answering = self.answer_there(grafana, held.subscribe());
-        let shutdown = self.signals.public.clone();
-        tasks.spawn(async move {
-            if has_grafana(facts, shutdown).await {
-                answering.await;
-            }
-        });
-        tasks.spawn(self.be_known_there());
-        let notes = self.notes.clone();
-        let say = move |text: Option<String>| {
-            notes.set("settings/default", text.map(|text| ("WK-3035", text)));
-        };
-        let keeper = Keeper::new(self.store.clone(), self.me.id, held, Box::new(say));
-        tasks.spawn(keeper.run(self.shutdown.clone()));
-    }
-
-    /// A port that listens at all addresses answers there anyway.
-    fn answer_there(
-        &self,
-        port: Port,
-        mut held: watch::Receiver<Option<IpAddr>>,
-    ) -> impl Future<Output = ()> + use<> {
-        let listen = self.options.listen;
-        let (tls, shutdown) = (self.public.tls.clone(), self.signals.public.clone());
-        let proxies = self.options.public.trusted_proxies.clone();
-        let (notes, object) = (self.notes.clone(), format!("port/{}", port.name));
-        let say = move |text: Option<String>| {
-            notes.set(&object, text.map(|text| ("WK-3035", text)));
-        };
-        async move {
-            while !shutdown.is_cancelled() {
-                let address = *held.borrow_and_update();
-                let is_open = |address: &IpAddr| {
-                    listen.is_unspecified() && (listen.is_ipv6() || address.is_ipv4())
-                };
-                let here = Shutdown::new();
-                let serving = async {
-                    let Some(address) = address.filter(|address| !is_open(address)) else { return };
-                    let there = SocketAddr::new(address, port.number);
-                    let listener = tokio::select! {
-                        listener = wait_for_port(there, port.name, &say) => listener,
-                        () = here.cancelled() => return say(None),
-                    };
-                    let end = here.clone();
-                    match &port.serves {
-                        Serves::People(router) => {
-                            let terms = ListenerLimits {
-                                proxies: proxies.clone(),
-                                ..ListenerLimits::default()
-                            };
-                            let (tls, router) = (tls.clone(), router.clone());
-                            web::listener::serve(listener, tls, router, terms, end).await;
-                        }
-                        Serves::Hosts(peer) => peer.also_serve(listener, end).await,
-                    }
-                };
-                let moved = async {
-                    let moved = tokio::select! {
-                        moved = held.changed() => moved.is_ok(),
-                        () = shutdown.cancelled() => false,
-                    };
-                    here.cancel();
-                    moved
-                };
-                if !tokio::join!(serving, moved).1 {
-                    return;
-                }
-            }
+        held: watch::Receiver<Option<IpAddr>>,
+    ) -> VirtualPorts {
+        VirtualPorts {
+            held,
+            listen: self.options.listen,
+            me: self.me.clone(),
+            portal: self.http_service(self.public_side.router.clone()),
+            grafana: self.grafana_service(),
+            peer: peer.clone(),
+            facts: self.facts.subscribe(),
+            notes: self.notes.clone(),
         }
     }
 
-    /// Every node has a certificate for it: any may lead next.
-    fn be_known_there(&self) -> impl Future<Output = ()> + use<> {
-        let (store, public) = (self.store.clone(), Arc::clone(&self.public));
-        let (current, me) = (self.current.subscribe(), self.me.clone());
-        let (data_dir, shutdown) = (self.data.path.clone(), self.shutdown.clone());
-        async move {
-            let mut changes = store.changes();
-            loop {
-                changes.mark_unchanged();
-                if public.is_also_at(virtual_ip::address(&store.state())) {
-                    let (public, current) = (Arc::clone(&public), current.borrow().clone());
-                    let (data_dir, me) = (data_dir.clone(), me.clone());
-                    let adopt = move || public.adopt(&current.authority, &data_dir, &me);
-                    if let Ok(Err(error)) = tokio::task::spawn_blocking(adopt).await {
-                        let error = ErrorChain(&error).to_string();
-                        tracing::error!(error, "no certificate for the virtual address");
-                    }
-                }
-                tokio::select! {
-                    changed = changes.changed() => if changed.is_err() { return },
-                    () = shutdown.cancelled() => return,
-                }
-            }
+    pub(super) fn virtual_certificate(&self) -> VirtualCertificate {
+        VirtualCertificate {
+            store: self.store.clone(),
+            changes: self.store.changes(),
+            public: Arc::clone(&self.public),
+            current: self.current.subscribe(),
+            me: self.me.clone(),
+            data_dir: self.data.path.clone(),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::sync::Mutex;
-
-    #[tokio::test(start_paused = true)]
-    async fn a_taken_port_is_told_with_its_holder_until_it_is_free() {
-        let taken = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let there = taken.local_addr().unwrap();
-        let (said, taken) = (Mutex::new(Vec::new()), Mutex::new(Some(taken)));
-        let say = |text: Option<String>| {
-            said.lock().unwrap().push(text);
-            // Whoever reads it ends that program.
-            taken.lock().unwrap().take();
-        };
-        let listener = wait_for_port(there, "public", &say).await;
-        assert_eq!(listener.local_addr().unwrap(), there);
-        let said = said.into_inner().unwrap();
-        let why = said[0].as_deref().unwrap();
-        assert!(why.contains(&format!("(process {})", std::process::id())), "{why}");
-        assert_eq!(said[1..], [None]);
     }
 }

@@ -26,7 +26,7 @@ use std::{
     time::Duration,
 };
 use watchkeep_base::clock::now;
-use watchkeep_base::{error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_base::error_chain::ErrorChain;
 use watchkeep_channel::alert::Severity;
 use watchkeep_model::{
     Kind, PRODUCT, UnixMs,
@@ -41,6 +41,7 @@ use watchkeep_notify::{
 };
 use watchkeep_observe::rules::AlertLog;
 use watchkeep_store::{Store, StoreError};
+use watchkeep_task::{RoundResult, Task};
 
 /// From one look at the clock to the next.
 const EVERY: Duration = Duration::from_secs(20);
@@ -67,32 +68,27 @@ pub struct Summaries {
     pub sender: Arc<str>,
 }
 
-impl Summaries {
-    /// Runs until `shutdown`.
-    pub async fn run(self, shutdown: Shutdown) {
-        let mut done = BTreeSet::new();
-        loop {
-            tokio::select! {
-                () = shutdown.cancelled() => return,
-                () = tokio::time::sleep(EVERY) => {}
-            }
-            if self.store.raft().borrow().is_leader {
-                // A report's queries can take minutes.
-                tokio::select! {
-                    () = shutdown.cancelled() => return,
-                    () = self.look(now(), &mut done) => {}
-                }
-            }
-        }
+impl Task for Summaries {
+    type State = BTreeSet<String>;
+
+    async fn wait(&mut self, _: &mut BTreeSet<String>) {
+        tokio::time::sleep(EVERY).await;
     }
 
+    async fn round(&mut self, done: &mut BTreeSet<String>) -> RoundResult {
+        self.send_due(now(), done).await
+    }
+}
+
+impl Summaries {
     /// Sends what is due, unless its key is among those that this node has `done`.
-    async fn look(&self, now: UnixMs, done: &mut BTreeSet<String>) {
+    async fn send_due(&self, now: UnixMs, done: &mut BTreeSet<String>) -> RoundResult {
         let state = self.store.state();
         let settings = state.get(Kind::Settings, "default");
-        let Some(settings) = settings.and_then(|it| it.spec_as().ok()) else { return };
+        let Some(settings) = settings.and_then(|it| it.spec_as().ok()) else { return Ok(()) };
         let jobs = jobs(&settings, now);
         done.retain(|key| jobs.contains_key(key));
+        let mut result = Ok(());
         for (key, job) in jobs {
             if done.contains(&key) {
                 continue;
@@ -100,15 +96,11 @@ impl Summaries {
             match self.send(&key, job, &settings, now).await {
                 Ok(()) => drop(done.insert(key)),
                 Err(error) => {
-                    let error = ErrorChain(&*error).to_string();
-                    tracing::warn!(
-                        error,
-                        key,
-                        "a summary or report was not sent; it is tried again"
-                    );
+                    result = Err(format!("{key} was not sent: {}", ErrorChain(&*error)).into())
                 }
             }
         }
+        result
     }
 
     async fn send(

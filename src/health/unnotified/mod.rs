@@ -15,7 +15,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use watchkeep_base::{clock::now, shutdown::Shutdown};
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     UnixMs, cluster::DeclaredState, dependency, fingerprint::Fingerprint, label::Labels,
     language::Language,
@@ -30,6 +30,7 @@ use watchkeep_observe::{
     rules::{AlertLog, Transition, track::Active},
 };
 use watchkeep_store::{Store, StoreError};
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two checks: two hundred times as long as the last one took, within these limits.
 const PAUSE: [Duration; 2] = [Duration::from_secs(30), Duration::from_mins(5)];
@@ -193,43 +194,42 @@ impl Notifications<'_> {
     }
 }
 
-impl Checker {
-    /// Until the shutdown signal.
-    pub async fn run(self, shutdown: Shutdown) {
-        tokio::select! {
-            () = self.follow() => {}
-            () = shutdown.cancelled() => {}
-        }
+#[derive(Default)]
+pub struct LastCheck {
+    took: Duration,
+    suspects: Suspects,
+    /// The monitors that the admins have been notified of.
+    reported: BTreeSet<String>,
+}
+
+impl Task for Checker {
+    type State = LastCheck;
+
+    async fn wait(&mut self, last: &mut LastCheck) {
+        tokio::time::sleep((last.took * 200).clamp(PAUSE[0], PAUSE[1])).await;
     }
 
-    async fn follow(&self) {
-        let (mut suspects, mut reported, mut pause) =
-            (Suspects::default(), BTreeSet::new(), PAUSE[0]);
-        loop {
-            tokio::time::sleep(pause).await;
-            let began = Instant::now();
-            let faults = self.check(&mut suspects).await.unwrap_or_else(|error| {
-                tracing::warn!(%error, "monitors were not compared with notifications");
-                BTreeMap::new()
-            });
-            pause = (began.elapsed() * 200).clamp(PAUSE[0], PAUSE[1]);
-            (self.report)((!faults.is_empty()).then(|| text(&faults, Language::En).0));
-            reported.retain(|id| faults.contains_key(id));
-            if reported.len() < faults.len() {
-                let text = |language| text(&faults, language);
-                match self
-                    .pushes
-                    .notify_admins("unnotified", NOTICE_PAUSE_MS, "/monitors", &text)
-                    .await
-                {
-                    Ok(true) => reported.extend(faults.into_keys()),
-                    Ok(false) => {}
-                    Err(error) => tracing::warn!(%error, "the admins were not notified of outages"),
-                }
+    async fn round(&mut self, last: &mut LastCheck) -> RoundResult {
+        let began = Instant::now();
+        let faults = self.check(&mut last.suspects).await?;
+        last.took = began.elapsed();
+        (self.report)((!faults.is_empty()).then(|| text(&faults, Language::En).0));
+        last.reported.retain(|id| faults.contains_key(id));
+        if last.reported.len() < faults.len() {
+            let text = |language| text(&faults, language);
+            if self.pushes.notify_admins("unnotified", NOTICE_PAUSE_MS, "/monitors", &text).await? {
+                last.reported.extend(faults.into_keys());
             }
         }
+        Ok(())
     }
 
+    async fn stop(&mut self, _: LastCheck) {
+        (self.report)(None);
+    }
+}
+
+impl Checker {
     async fn check(&self, suspects: &mut Suspects) -> Result<BTreeMap<String, String>, StoreError> {
         let (mut next, replicas) = (std::mem::take(suspects), &self.replicas);
         let all = replicas.replicas();
@@ -237,10 +237,7 @@ impl Checker {
             .iter()
             .all(|it| all.iter().any(|twin| twin.component == it.component && twin.has_caught_up));
         // What the site's own Alertmanager sends is not known here.
-        if !self.store.raft().borrow().is_leader
-            || !has_current_data
-            || replica::candidates(replicas, "alertmanager").is_empty()
-        {
+        if !has_current_data || replica::candidates(replicas, "alertmanager").is_empty() {
             return Ok(BTreeMap::new());
         }
         let (store, state) = (self.store.clone(), self.store.state());

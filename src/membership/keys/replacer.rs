@@ -10,7 +10,7 @@ use tokio::{
     task::spawn_blocking,
     time::{Instant, sleep},
 };
-use watchkeep_base::{clock::now, redact::Secret, shutdown::Shutdown, timings::Timings};
+use watchkeep_base::{clock::now, redact::Secret, timings::Timings};
 use watchkeep_model::{
     Kind, NodeId, Revision,
     observed::NodeStatus,
@@ -26,6 +26,7 @@ use watchkeep_store::{
     Store,
     command::{Change, Precondition, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// The one method: a member gets the data keys. They never pass through the store, where the old key would open them.
 pub const METHODS: &str = "keys/get";
@@ -64,29 +65,22 @@ impl Service for Replacer {
     }
 }
 
-impl Replacer {
-    /// Runs until shutdown.
-    pub async fn run(self, shutdown: Shutdown) {
-        let mut complete = None;
-        let work = async {
-            loop {
-                sleep(EVERY).await;
-                if self.store.state().meta.feature_level >= super::LEVEL
-                    && let Err(error) = self.check(&mut complete).await
-                {
-                    tracing::warn!(
-                        error = format!("{error:#}"),
-                        "replacing the keys, trying again"
-                    );
-                }
-            }
-        };
-        tokio::select! {
-            () = work => {}
-            () = shutdown.cancelled() => {}
-        }
+impl Task for Replacer {
+    type State = Option<(u64, Instant)>;
+
+    async fn wait(&mut self, _: &mut Option<(u64, Instant)>) {
+        sleep(EVERY).await;
     }
 
+    async fn round(&mut self, complete: &mut Option<(u64, Instant)>) -> RoundResult {
+        if self.store.state().meta.feature_level >= super::LEVEL {
+            self.check(complete).await?;
+        }
+        Ok(())
+    }
+}
+
+impl Replacer {
     /// `complete` has a step, and since when all nodes have taken it.
     async fn check(&self, complete: &mut Option<(u64, Instant)>) -> anyhow::Result<()> {
         let (revision, keys) = stored(&self.store)?;

@@ -306,6 +306,7 @@ pub(super) fn note_change(changed: &mut Option<BTreeSet<Fingerprint>>, change: R
     }
 }
 
+#[derive(Clone)]
 pub(crate) struct Reconciler {
     pub(crate) cluster: Arc<dyn Cluster>,
     pub(crate) firings: Firings,

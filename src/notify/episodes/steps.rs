@@ -28,7 +28,7 @@ use std::{
     sync::Arc,
     time::Duration,
 };
-use watchkeep_base::{clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_channel::{
     alert::{Alert, Severity},
     message::{Item, NotificationKind},
@@ -43,6 +43,7 @@ use watchkeep_store::{
     StoreError, WriteError,
     command::{Change, Precondition, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two checks for steps that are due.
 const EVERY: Duration = Duration::from_secs(1);
@@ -135,29 +136,31 @@ fn worst<'a>(episodes: impl Iterator<Item = &'a Episode>) -> Severity {
     severities.min().unwrap_or(Severity::Warning)
 }
 
-/// Takes the steps that are due while this node leads.
-pub(crate) async fn run(cluster: Arc<dyn Cluster>, firings: Firings, shutdown: Shutdown) {
-    loop {
-        tokio::select! {
-            () = shutdown.cancelled() => return,
-            () = tokio::time::sleep(EVERY) => {}
-        }
-        if !cluster.leadership().borrow().is_leader {
-            continue;
-        }
-        take_due(&*cluster, &firings.table(), UnixMs(now_unix_ms())).await;
+/// On the leader, takes the steps that are due.
+pub(crate) struct Escalation {
+    pub(crate) cluster: Arc<dyn Cluster>,
+    pub(crate) firings: Firings,
+}
+
+impl Task for Escalation {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        tokio::time::sleep(EVERY).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        take_due(&*self.cluster, &self.firings.table(), UnixMs(now_unix_ms())).await
     }
 }
 
-pub(super) async fn take_due(cluster: &dyn Cluster, table: &Table, now: UnixMs) {
-    let due =
-        due(cluster, now).inspect_err(|error| tracing::error!(%error, "steps cannot be read"));
-    for step in due.unwrap_or_default() {
-        // An episode or the leader has changed meanwhile. The next check decides again.
-        if let Err(error) = take(cluster, table, step, now).await {
-            tracing::debug!(%error, "a step was not taken");
-        }
+pub(super) async fn take_due(cluster: &dyn Cluster, table: &Table, now: UnixMs) -> RoundResult {
+    let mut result = Ok(());
+    for step in due(cluster, now)? {
+        // One that fails does not hold up the others.
+        result = result.and(take(cluster, table, step, now).await);
     }
+    Ok(result?)
 }
 
 type DueStep = (Bytes, Revision, Option<Row>);

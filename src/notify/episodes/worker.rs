@@ -19,10 +19,11 @@ use std::{
     time::Duration,
 };
 use tokio::sync::{mpsc, oneshot};
-use watchkeep_base::{clock::now, shutdown::Shutdown};
+use watchkeep_base::clock::now;
 use watchkeep_channel::alert::{Alert, Fingerprint, Status};
 use watchkeep_model::UnixMs;
 use watchkeep_store::WriteError;
+use watchkeep_task::{RoundResult, Task};
 
 /// With more submissions in the queue, senders have to retry.
 const QUEUE: usize = 1024;
@@ -45,7 +46,7 @@ pub(crate) enum SubmitError {
     Unavailable(String),
 }
 
-struct Job {
+pub(crate) struct Job {
     submission: Arc<Submission>,
     /// Its alerts were held.
     is_retry: bool,
@@ -110,36 +111,51 @@ pub(crate) struct Worker {
 /// For each job, the alerts that have to wait for a round.
 type HeldByJob = Vec<Vec<Fingerprint>>;
 
+pub(crate) struct QueuedWorker {
+    worker: Worker,
+    jobs: mpsc::Receiver<Job>,
+    held: Arc<Mutex<HeldAlerts>>,
+}
+
+impl Task for QueuedWorker {
+    type State = Vec<Job>;
+
+    async fn wait(&mut self, batch: &mut Vec<Job>) {
+        if self.jobs.recv_many(batch, 1).await == 0 {
+            std::future::pending::<()>().await;
+        }
+        let alerts = |job: &Job| job.submission.webhook.alerts.len();
+        let mut n_alerts: usize = batch.iter().map(alerts).sum();
+        while n_alerts < BATCH_ALERTS
+            && batch.len() < BATCH
+            && let Ok(job) = self.jobs.try_recv()
+        {
+            n_alerts += alerts(&job);
+            batch.push(job);
+        }
+    }
+
+    async fn round(&mut self, batch: &mut Vec<Job>) -> RoundResult {
+        if batch.is_empty() {
+            return Ok(());
+        }
+        let Self { worker, held, .. } = self;
+        let result = worker.write(batch).await.map(|by_job| worker.hold(held, batch, &by_job));
+        // An error goes to the submitters, who retry. A back-off here would delay other alerts.
+        for job in batch.drain(..) {
+            let _ = job.done.send(result.clone());
+        }
+        Ok(())
+    }
+}
+
 impl Worker {
-    /// The future ends with `shutdown`.
-    pub(crate) fn start(self, shutdown: Shutdown) -> (Submitter, impl Future<Output = ()>) {
-        let (sender, mut jobs) = mpsc::channel::<Job>(QUEUE);
+    /// The queue, and the task that works it off.
+    pub(crate) fn with_queue(self) -> (Submitter, QueuedWorker) {
+        let (sender, jobs) = mpsc::channel::<Job>(QUEUE);
         let submitter = Submitter { jobs: sender, held: Arc::default() };
         let held = submitter.held.clone();
-        let run = async move {
-            loop {
-                let first = tokio::select! {
-                    () = shutdown.cancelled() => return,
-                    job = jobs.recv() => match job { Some(job) => job, None => return },
-                };
-                let mut n_alerts = first.submission.webhook.alerts.len();
-                let mut batch = vec![first];
-                while n_alerts < BATCH_ALERTS
-                    && batch.len() < BATCH
-                    && let Ok(job) = jobs.try_recv()
-                {
-                    n_alerts += job.submission.webhook.alerts.len();
-                    batch.push(job);
-                }
-                let result =
-                    self.write(&batch).await.map(|by_job| self.hold(&held, &batch, &by_job));
-                for job in batch {
-                    // The sender may have given up.
-                    let _ = job.done.send(result.clone());
-                }
-            }
-        };
-        (submitter, run)
+        (submitter, QueuedWorker { worker: self, jobs, held })
     }
 
     fn hold(&self, held: &Mutex<HeldAlerts>, batch: &[Job], by_job: &HeldByJob) {

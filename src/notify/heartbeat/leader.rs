@@ -44,7 +44,7 @@ const AGAIN: Duration = Duration::from_secs(60);
 
 /// What is remembered from one look to the next while this node leads.
 #[derive(Debug)]
-pub(super) struct Memory {
+pub(crate) struct Memory {
     /// Since when it leads, and when each of the others answered last.
     began: Instant,
     answered: BTreeMap<NodeId, Instant>,

@@ -50,7 +50,7 @@ use std::{
     time::{Duration, Instant},
 };
 use warn::{WarningRequest, WarningSender};
-use watchkeep_base::{shutdown::Shutdown, timings::Timings};
+use watchkeep_base::timings::Timings;
 use watchkeep_channel::Channels;
 use watchkeep_egress::outgoing::{Lookup, SecretValue};
 use watchkeep_model::{
@@ -58,6 +58,7 @@ use watchkeep_model::{
     rpc::{Refusal, Service},
 };
 use watchkeep_observe::prometheus::Prometheus;
+use watchkeep_task::{RoundResult, Task};
 
 /// Method of the calls between nodes; an older binary refuses it, and has heard nothing then.
 pub(super) const METHOD: &str = "notify/heartbeat";
@@ -145,29 +146,26 @@ pub(super) struct Watch {
     pub(super) metrics: Arc<Metrics>,
 }
 
-impl Watch {
-    /// Until `shutdown`. What is under way then is left: whoever looks next finds it.
-    pub(super) async fn run(self, shutdown: Shutdown) {
-        tokio::select! {
-            () = shutdown.cancelled() => {}
-            () = self.look_on() => {}
-        }
+impl Task for Watch {
+    type State = (leader::Memory, without_quorum::Memory);
+
+    async fn wait(&mut self, _: &mut (leader::Memory, without_quorum::Memory)) {
+        tokio::time::sleep(Timings::get().heartbeat_check).await;
     }
 
-    async fn look_on(&self) {
-        let mut leading = leader::Memory::default();
-        let mut alone = without_quorum::Memory::default();
-        loop {
-            tokio::time::sleep(Timings::get().heartbeat_check).await;
-            let lost = self.cluster.quorum_lost_for();
-            self.look_alone(&mut alone, lost).await;
-            let leads = self.cluster.leadership().borrow().is_leader;
-            if lost.is_some() || !leads {
-                leading = leader::Memory::default();
-            } else if let Err(error) = self.lead(&mut leading).await {
-                tracing::debug!(%error, "the heartbeats were not looked at to the end");
-            }
+    async fn round(
+        &mut self,
+        memory: &mut (leader::Memory, without_quorum::Memory),
+    ) -> RoundResult {
+        let (leading, alone) = memory;
+        let lost = self.cluster.quorum_lost_for();
+        self.look_alone(alone, lost).await;
+        if lost.is_some() || !self.cluster.leadership().borrow().is_leader {
+            *leading = leader::Memory::default();
+        } else {
+            self.lead(leading).await?;
         }
+        Ok(())
     }
 }
 

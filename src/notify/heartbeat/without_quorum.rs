@@ -29,7 +29,7 @@ const LOOKS: u8 = 2;
 
 /// What is remembered from one look to the next.
 #[derive(Debug, Default)]
-pub(super) struct Memory {
+pub(crate) struct Memory {
     /// Looks in a row that have found a way out.
     ways_out: u8,
     /// What people were told.

@@ -17,9 +17,8 @@ use bytes::Bytes;
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
-    time::Duration,
 };
-use watchkeep_base::{backoff::Backoff, clock::now_unix_ms, shutdown::Shutdown};
+use watchkeep_base::clock::now_unix_ms;
 use watchkeep_channel::{
     alert::{Alert, Status},
     message::NotificationKind,
@@ -29,36 +28,33 @@ use watchkeep_store::{
     StoreError,
     command::{Change, Space},
 };
+use watchkeep_task::{RoundResult, Task};
 
 /// After this an attempt that never ended is given up: longer than any channel's time limit.
 const ATTEMPT_MS: u64 = 150_000;
 
-/// Lets the spool be sent from while there is no quorum, and hands it over when there is.
-pub(crate) async fn run(local: Arc<Local>, intake: Intake, shutdown: Shutdown) {
-    let mut backoff = Backoff::new(TICK, Duration::from_secs(10));
-    let mut wait = TICK;
-    loop {
-        tokio::select! {
-            () = shutdown.cancelled() => return,
-            () = tokio::time::sleep(wait) => {}
-        }
-        wait = TICK;
-        let empty = local.spool.is_empty().unwrap_or_else(|error| {
-            tracing::error!(%error, "spool cannot be read");
-            true
-        });
+/// Lets this node send from its spool while there is no quorum, and hands the spool over when there is one.
+pub(crate) struct SpoolHandOver {
+    pub(crate) local: Arc<Local>,
+    pub(crate) intake: Intake,
+}
+
+impl Task for SpoolHandOver {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        tokio::time::sleep(TICK).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        let Self { local, intake } = self;
+        let is_empty = local.spool.is_empty();
         let lost = local.main.quorum_lost_for();
-        local.lead(!empty && lost.is_some_and(|lost| lost >= intake.hold));
-        if empty || lost.is_some() {
-            continue;
+        local.lead(matches!(is_empty, Ok(false)) && lost.is_some_and(|lost| lost >= intake.hold));
+        if !is_empty? && lost.is_none() {
+            hand_over(local, intake).await?;
         }
-        match hand_over(&local, &intake).await {
-            Ok(()) => backoff.reset(),
-            Err(error) => {
-                tracing::debug!(error, "spool not handed over yet");
-                wait = backoff.next_wait();
-            }
-        }
+        Ok(())
     }
 }
 

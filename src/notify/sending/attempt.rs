@@ -89,7 +89,7 @@ pub(crate) async fn run(
         }
     };
     sending.metrics.moved();
-    let mut outcome = channel.send(&message).await;
+    let mut outcome = sending.metrics.attempt_latency.measure(channel.send(&message)).await;
     let own = TemplateFailure::of_channel(&state, &delivery.channel, outcome.template.take());
     sending.metrics.attempted(channel.kind(), outcome.class);
     if !may_be_billed(&outcome) {

@@ -36,6 +36,7 @@ const DRAIN: Duration = Duration::from_secs(5);
 const HOUSEKEEPING: Duration = Duration::from_secs(3600);
 
 /// The sender of one node; sends while that node leads.
+#[derive(Clone)]
 pub(crate) struct Sender {
     pub(crate) cluster: Arc<dyn Cluster>,
     pub(crate) channels: Arc<Channels>,

@@ -19,9 +19,10 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use watchkeep_base::{clock::now, error_chain::ErrorChain, shutdown::Shutdown};
+use watchkeep_base::clock::now;
 use watchkeep_model::{Kind, NodeId, Revision, UnixMs, cluster::DeclaredState};
 use watchkeep_store::{Store, StoreError, WriteError, command::Command};
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two rounds: twenty times as long as the last one took, within these limits.
 const PAUSE: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(20)];
@@ -36,7 +37,7 @@ const SWEEP: Duration = Duration::from_mins(10);
 /// Alerts in one write.
 const BATCH: usize = 300;
 
-/// Runs on every node, and works on the leader.
+/// A task of the leader.
 pub struct Watcher {
     pub node: NodeId,
     pub store: Store,
@@ -56,7 +57,10 @@ enum RoundError {
 
 /// What a leader keeps between rounds.
 #[derive(Default)]
-struct Term {
+pub struct Term {
+    /// The duration of the last round.
+    took: Duration,
+    swept: Option<Instant>,
     /// `None` at first and after a failure, when it is not known what was written.
     log: Option<LogState>,
     gaps: Gaps,
@@ -85,48 +89,35 @@ impl Term {
     }
 }
 
+impl Task for Watcher {
+    type State = Term;
+    const STARTS_AT_ONCE: bool = true;
+
+    async fn wait(&mut self, term: &mut Term) {
+        let pause = (term.took * 20).clamp(PAUSE[0], PAUSE[1]);
+        // Requests start a round early, but rounds never take more than half of the time.
+        tokio::time::sleep(term.took.min(PAUSE[0])).await;
+        let _ = tokio::time::timeout(pause, self.rounds.requested()).await;
+    }
+
+    async fn round(&mut self, term: &mut Term) -> RoundResult {
+        let began = Instant::now();
+        self.reconcile(term).await?;
+        term.took = began.elapsed();
+        if term.swept.is_none_or(|at| at.elapsed() >= SWEEP) {
+            term.swept = Some(Instant::now());
+            self.sweep(term).await?;
+        }
+        Ok(())
+    }
+
+    async fn stop(&mut self, _: Term) {
+        self.rounds.publish(None);
+    }
+}
+
 impl Watcher {
-    /// Until the shutdown signal.
-    pub async fn run(self, shutdown: Shutdown) {
-        tokio::select! {
-            () = self.follow() => {}
-            () = shutdown.cancelled() => {}
-        }
-    }
-
-    async fn follow(&self) {
-        let mut raft = self.store.raft();
-        while raft.wait_for(|status| status.is_leader).await.is_ok() {
-            tokio::select! {
-                () = async { drop(raft.wait_for(|status| !status.is_leader).await) } => {}
-                () = self.lead() => {}
-            }
-            self.rounds.publish(None);
-        }
-    }
-
-    async fn lead(&self) {
-        let mut term = Term::default();
-        let mut swept: Option<Instant> = None;
-        loop {
-            let began = Instant::now();
-            let mut result = self.round(&mut term).await;
-            let took = began.elapsed();
-            if result.is_ok() && swept.is_none_or(|at| at.elapsed() >= SWEEP) {
-                swept = Some(Instant::now());
-                result = self.sweep(&mut term).await;
-            }
-            if let Err(error) = result {
-                tracing::warn!(error = %ErrorChain(&error), "the table of firings was not updated");
-            }
-            let pause = (took * 20).clamp(PAUSE[0], PAUSE[1]);
-            // Requests start a round early, but rounds never take more than half of the time.
-            tokio::time::sleep(took.min(PAUSE[0])).await;
-            let _ = tokio::time::timeout(pause, self.rounds.requested()).await;
-        }
-    }
-
-    async fn round(&self, term: &mut Term) -> Result<(), RoundError> {
+    async fn reconcile(&self, term: &mut Term) -> Result<(), RoundError> {
         let mut log = match term.log.take() {
             Some(log) => log,
             None => {

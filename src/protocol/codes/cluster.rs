@@ -366,4 +366,15 @@ pub(super) const PAGES: &[Page] = &[
         "这些监控项的故障时间已超过其告警的等待时间，但没有通知任何人，也没有维护、静默、抑制、依赖、阈值或路由可以解释。管理员会收到一条汇总消息。",
         "请先处理这些监控项。`watchkeep alert why instance=NAME` 会显示告警走到了哪一步。如果告警没有触发，请在 *规则* 页面检查规则；否则这是 Watchkeep 的缺陷，请保留 `watchkeep support` 生成的文件以便报告。",
     ),
+    p(
+        "WK-3081",
+        "A background task does not work",
+        "A task of this node has crashed, hangs, or has been failing for five minutes. The node restarts a task that crashes, and goes on with all others; the fault stays for an hour. While a task that applies changes or sends notifications is down, `/-/ready` responds with 503.",
+        "If the message names a cause, such as a full disk, remove it. Otherwise this is a fault of Watchkeep: keep the file of `watchkeep support` for the report, and restart the node. Its programs go on running.",
+    )
+    .zh(
+        "后台任务无法工作",
+        "本节点的某个任务崩溃、卡住，或已连续失败五分钟。节点会重启崩溃的任务，其他任务照常运行；该故障会保留一小时。当负责应用变更或发送通知的任务不可用时，`/-/ready` 返回 503。",
+        "如果消息指出了原因（例如磁盘已满），请先排除。否则这是 Watchkeep 的缺陷：请保留 `watchkeep support` 生成的文件以便报告，然后重启该节点。它运行的程序不会中断。",
+    ),
 ];

@@ -24,7 +24,7 @@ use tokio::{
     sync::watch,
     time::{Instant, sleep, timeout},
 };
-use watchkeep_base::{clock::now, shutdown::Shutdown};
+use watchkeep_base::clock::now;
 use watchkeep_model::{
     Kind, UnixMs,
     firing::CatchUp,
@@ -35,6 +35,7 @@ use watchkeep_model::{
 use watchkeep_observe::http::LocalHttp;
 use watchkeep_render::ProgramState;
 use watchkeep_store::Store;
+use watchkeep_task::{RoundResult, Task};
 
 /// Between two queries.
 const POLL: Duration = Duration::from_secs(1);
@@ -101,31 +102,11 @@ impl CaughtUp {
         self.processes.subscribe()
     }
 
-    /// Follows whether this node is cut off, until the shutdown. Call it before the programs are adopted.
-    pub fn follow_quorum(
-        &self,
-        store: Store,
-        shutdown: Shutdown,
-    ) -> impl Future<Output = ()> + use<> {
-        let connected = self.connected.clone();
-        // Outbound hosts are scraped through connections to this node, which they have to open again.
-        let hosts_are_back = |store: &Store| {
-            let has_outbound = store.state().of(Kind::Host).any(host::is_outbound);
-            has_outbound.then(|| UnixMs(now().0 + host::RECONNECT.as_secs() * 1_000))
-        };
-        connected.send_replace(Some(hosts_are_back(&store).unwrap_or_default()));
-        async move {
-            let started = Instant::now();
-            while timeout(POLL, shutdown.cancelled()).await.is_err() {
-                let age_ms = store.raft().borrow().quorum_age_ms;
-                let is_cut_off =
-                    age_ms.map_or_else(|| started.elapsed(), Duration::from_millis) >= CUT_OFF;
-                if is_cut_off == connected.borrow().is_some() {
-                    let since = (!is_cut_off).then(|| hosts_are_back(&store).unwrap_or_else(now));
-                    connected.send_replace(since);
-                }
-            }
-        }
+    /// The task that follows whether this node is cut off. Call it before the programs are adopted.
+    #[must_use]
+    pub fn quorum_watch(&self, store: Store) -> QuorumWatch {
+        self.connected.send_replace(Some(hosts_are_back(&store).unwrap_or_default()));
+        QuorumWatch { store, connected: self.connected.clone(), started: Instant::now() }
     }
 
     fn note(&self, process: &str, measurement: Measurement) {
@@ -229,4 +210,35 @@ async fn answer(http: &LocalHttp, url: &str) -> String {
 
 async fn a_moment() {
     sleep(POLL).await;
+}
+
+/// Outbound hosts are scraped through connections to this node, which they have to open again.
+fn hosts_are_back(store: &Store) -> Option<UnixMs> {
+    let has_outbound = store.state().of(Kind::Host).any(host::is_outbound);
+    has_outbound.then(|| UnixMs(now().0 + host::RECONNECT.as_secs() * 1_000))
+}
+
+pub struct QuorumWatch {
+    store: Store,
+    connected: watch::Sender<Option<UnixMs>>,
+    started: Instant,
+}
+
+impl Task for QuorumWatch {
+    type State = ();
+
+    async fn wait(&mut self, _: &mut ()) {
+        tokio::time::sleep(POLL).await;
+    }
+
+    async fn round(&mut self, _: &mut ()) -> RoundResult {
+        let age_ms = self.store.raft().borrow().quorum_age_ms;
+        let is_cut_off =
+            age_ms.map_or_else(|| self.started.elapsed(), Duration::from_millis) >= CUT_OFF;
+        if is_cut_off == self.connected.borrow().is_some() {
+            let since = (!is_cut_off).then(|| hosts_are_back(&self.store).unwrap_or_else(now));
+            self.connected.send_replace(since);
+        }
+        Ok(())
+    }
 }

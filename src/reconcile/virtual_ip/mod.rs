@@ -77,7 +77,7 @@ impl Keeper {
     }
 
     /// Runs until shutdown, and lets the next one have it then.
-    pub async fn run(self, shutdown: Shutdown) {
+    pub async fn run(&self, shutdown: Shutdown) {
         while !shutdown.is_cancelled() {
             let wanted = tokio::select! {
                 wanted = self.wanted() => wanted,

@@ -26,6 +26,7 @@ use watchkeep_store::{
     command::{Change, Command},
     testing::{self, PATIENCE},
 };
+use watchkeep_task::{Runner, TaskHealth, TaskSpec};
 
 /// The program, and what it expects at fixed places: where that is, where it looks for it.
 struct Program {
@@ -223,7 +224,8 @@ async fn a_declared_silence_survives_the_loss_of_every_alertmanager_and_all_thei
     let handle = three.handle();
     let shutdown = Shutdown::new();
     let syncer = Syncer { store: store.clone(), alertmanagers: handle.clone() };
-    let syncing = tokio::spawn(syncer.run(shutdown.clone()));
+    let runner = Runner::new(TaskHealth::default(), shutdown.clone());
+    runner.spawn(TaskSpec::every_node("silences"), syncer);
     let ends = UnixMs(now_unix_ms() + 3_600_000);
 
     write(&store, silence("work", "planned", ends)).await;
@@ -271,7 +273,7 @@ async fn a_declared_silence_survives_the_loss_of_every_alertmanager_and_all_thei
     assert_eq!(alive, 1);
     assert!(DeclaredSilence::all(&store.state()).is_empty());
     shutdown.cancel();
-    syncing.await.unwrap();
+    runner.stopped().await;
 }
 
 /// Posts an alert for each `project/job/instance`, and returns those that Alertmanager does not silence.
@@ -346,7 +348,8 @@ async fn a_maintenance_silences_exactly_its_monitors_and_posts_its_next_windows_
     wait_for_silences(&handle, 0, 0).await;
     let shutdown = Shutdown::new();
     let syncer = Syncer { store: store.clone(), alertmanagers: handle.clone() };
-    let syncing = tokio::spawn(syncer.run(shutdown.clone()));
+    let runner = Runner::new(TaskHealth::default(), shutdown.clone());
+    runner.spawn(TaskSpec::every_node("silences"), syncer);
 
     wait_for_silences(&handle, 2, 4).await;
     let covered = ["shop//a:9100", "shop/node/a:9100", "shop/ping/a"];
@@ -360,5 +363,5 @@ async fn a_maintenance_silences_exactly_its_monitors_and_posts_its_next_windows_
     wait_for_silences(&handle, 0, 4).await;
     assert_eq!(unsilenced(&handle, &all).await.len(), all.len());
     shutdown.cancel();
-    syncing.await.unwrap();
+    runner.stopped().await;
 }

@@ -116,6 +116,7 @@ pub async fn site_with(routes: fn(&AppState) -> Router) -> Site {
         },
         lookup: lookup(),
         regions: Arc::new(Regions::new(store.clone(), Arc::new(|_| Err(String::new())), lookup())),
+        tasks: watchkeep_task::TaskHealth::default(),
         seen: Projects::All,
         parts: Parts::default(),
     };

@@ -32,6 +32,8 @@ const GROUP: &str = "/api/v1/rule-groups/watchkeep";
 /// They need Thanos: `storage` has uploads and Compact fail, and Compact halt.
 const WITH_THANOS: [&str; 3] =
     ["WatchkeepUploadsFailing", "WatchkeepCompactFailing", "WatchkeepCompactHalted"];
+/// It takes a bug. `app::task_tests` shows the metric in a real node, and promtool tests the rule.
+const WITH_A_BUG: &str = "WatchkeepTaskStuck";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_built_in_rule_fires_for_a_real_fault() {
@@ -127,7 +129,9 @@ async fn every_built_in_rule_fires_for_a_real_fault() {
     site.fires("WatchkeepNoQuorum", &format!(r#""node":"{NET}.2""#)).await;
 
     let fired = site.fired.lock().unwrap().clone();
-    let is_shown = |rule: &&String| fired.contains(*rule) || WITH_THANOS.contains(&rule.as_str());
+    let is_shown = |rule: &&String| {
+        fired.contains(*rule) || WITH_THANOS.contains(&rule.as_str()) || *rule == WITH_A_BUG
+    };
     let silent: Vec<_> = site.rules.iter().filter(|rule| !is_shown(rule)).collect();
     assert!(silent.is_empty(), "rules that never fired: {silent:?}");
 }

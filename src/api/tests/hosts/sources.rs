@@ -16,6 +16,7 @@ use watchkeep_base::{redact::Secret, shutdown::Shutdown};
 use watchkeep_discovery::Puller;
 use watchkeep_model::{HostId, Kind, spec::RoleName};
 use watchkeep_store::testing::PATIENCE;
+use watchkeep_task::{Runner, TaskHealth, TaskSpec};
 use watchkeep_web::testing::site::*;
 
 const TARGETS: &str = "/api/v1/targets?source=cmdb&prune=true";
@@ -233,7 +234,8 @@ async fn a_consul_is_asked_for_what_a_source_wants_and_under_its_token() {
         lookup: deps.lookup.clone(),
     };
     let (shutdown, mut events) = (Shutdown::new(), site.store.subscribe(site.store.state().index));
-    tokio::spawn(puller.run(shutdown.clone()));
+    Runner::new(TaskHealth::default(), shutdown.clone())
+        .spawn(TaskSpec::every_node("sources"), puller);
     let found = async {
         while addresses(&site).is_empty() {
             events.recv().await.unwrap();

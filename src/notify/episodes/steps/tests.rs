@@ -94,7 +94,7 @@ async fn a_parent_that_is_back_is_not_escalated_unless_it_fails_again() {
         let mut round = round(at(minute), Coverage::Steady, &[(alert, Status::Confirmed, at(0))]);
         round.recovering.extend(recovering);
         let table = Table { round: Some(Arc::new(round)), ..Table::default() };
-        take_due(&*decisions.0, &table, at(minute)).await;
+        take_due(&*decisions.0, &table, at(minute)).await.unwrap();
         assert_eq!(decisions.queued().len(), n_messages);
     }
 }

@@ -174,7 +174,7 @@ impl Leader {
 
     /// Takes the steps that are due, and empties the queue.
     pub(super) async fn deliver(&self, now: u64) -> Vec<Message> {
-        steps::take_due(&*self.cluster, &self.term.table, clock(now + 3)).await;
+        steps::take_due(&*self.cluster, &self.term.table, clock(now + 3)).await.unwrap();
         let rows = self.cluster.rows(Space::Delivery, &[], usize::MAX).unwrap();
         let mut deliveries: Vec<Delivery> =
             rows.iter().filter_map(|(.., row)| decode(row, "delivery")).collect();

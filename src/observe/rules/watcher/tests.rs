@@ -115,7 +115,7 @@ impl Stage {
     }
 
     async fn look(&mut self) {
-        self.watcher.round(&mut self.term).await.unwrap();
+        self.watcher.reconcile(&mut self.term).await.unwrap();
     }
 
     fn told(&self) -> Vec<&'static str> {
@@ -158,7 +158,7 @@ async fn a_new_leader_goes_on_where_the_old_one_stopped() {
     stage.says.set(None);
     stage.look().await;
     let mut stale = of_the_old_leader;
-    let refused = stage.watcher.round(&mut stale).await.unwrap_err();
+    let refused = stage.watcher.reconcile(&mut stale).await.unwrap_err();
     assert!(matches!(refused, RoundError::Write(WriteError::Precondition(_))), "{refused}");
     assert_eq!(stage.told(), ["pending", "firing", "resolved"]);
     let page = stage.watcher.log().page(&Filter::default(), None, 1).unwrap().0;

@@ -1,0 +1,163 @@
+//! The tasks that make the machine match what is declared, and the components they need.
+
+use super::{Node, tasks};
+use crate::{
+    components::LocalPrograms,
+    node::Unpacking,
+    notes::Notes,
+    share::Share,
+    sources,
+    upstream::{Upstream, UpstreamDeps},
+};
+use std::{sync::Arc, time::Duration};
+use tokio::{
+    sync::{Notify, watch},
+    task::JoinHandle,
+};
+use watchkeep_admission::versions;
+use watchkeep_bundle::Item;
+use watchkeep_model::NodeId;
+use watchkeep_observe::http::LocalHttp;
+use watchkeep_peer::client::PeerClient;
+use watchkeep_reconcile::{
+    checker::Checkers,
+    component::{Parts, Specs},
+    lease::Leases,
+    ledger::Ledger,
+    other_replicas::OtherReplicas,
+    secret_files::SecretFiles,
+    singleton, uploads,
+    worker::Worker,
+};
+use watchkeep_render::NodeFacts;
+use watchkeep_store::Store;
+use watchkeep_task::Runner;
+
+/// For local programs: reloads may take a while.
+const LOCAL_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The tasks that make the machine match, and what judges candidates.
+pub(super) struct Reconciling {
+    pub(super) checkers: Checkers,
+    /// What is known of this machine; `None` until the bundles are unpacked.
+    pub(super) facts: watch::Receiver<Option<Arc<NodeFacts>>>,
+    pub(super) unpacked: JoinHandle<anyhow::Result<()>>,
+}
+
+impl Node {
+    pub(super) fn reconcile(
+        &self,
+        facts: NodeFacts,
+        unpacking: Unpacking,
+    ) -> anyhow::Result<(Reconciling, Worker)> {
+        let receiver = self.facts.subscribe();
+        let incoming = self.data.join("blobs-incoming");
+        let deps = UpstreamDeps {
+            me: self.me.id,
+            store: self.store.clone(),
+            board: self.board.clone(),
+            notes: self.notes.clone(),
+            ended: Arc::clone(&self.brought),
+            off: self.options.components.off.clone(),
+            cache: incoming.join("upstream"),
+        };
+        let sharing = Sharing {
+            me: self.me.id,
+            store: self.store.clone(),
+            client: self.client.clone(),
+            facts: self.facts.clone(),
+            incoming,
+            notes: self.notes.clone(),
+            shelf: self.shelf.clone(),
+            upstream: Upstream::new(&self.options.bundle, deps)?,
+            brought: Arc::clone(&self.brought),
+        };
+        let unpacked = tokio::spawn(unpacked(unpacking, facts, sharing, self.runner.clone()));
+        let checkers = Checkers::new(self.supervisor.runner(), self.me.id, receiver.clone());
+        let parts = Parts {
+            supervisor: Arc::clone(&self.supervisor),
+            checkers: checkers.clone(),
+            http: LocalHttp::new(LOCAL_TIMEOUT, self.login.header.clone())?,
+            reports: self.reports.clone(),
+            specs: Specs::default(),
+            ledger: Ledger::open(&self.data.join("run/live.json")),
+            leases: Leases::new(self.store.clone(), self.me.id),
+            others: OtherReplicas::new(Arc::new(self.view()), self.store.clone(), self.me.id),
+            caught_up: self.caught_up.clone(),
+            secret_files: SecretFiles::new(self.store.clone(), self.notify.secrets.source()),
+        };
+        let worker = Worker::new(self.store.clone(), self.me.id, receiver.clone(), parts);
+        Ok((Reconciling { checkers, facts: receiver, unpacked }, worker))
+    }
+}
+
+/// Gives the reconciler its facts once the bundles are unpacked. A bundle that was named and
+/// cannot be used ends the node.
+async fn unpacked(
+    unpacking: Unpacking,
+    facts: NodeFacts,
+    sharing: Sharing,
+    runner: Runner,
+) -> anyhow::Result<()> {
+    match unpacking.await? {
+        Ok(found) => {
+            let Sharing {
+                me,
+                store,
+                client,
+                facts: sender,
+                incoming,
+                notes,
+                shelf,
+                upstream,
+                brought,
+            } = sharing;
+            // Before anything is rendered: what runs under such a key must not count as missing.
+            let keys = sources::cluster_keys(&store.state());
+            let said = notes.clone();
+            let left = versions::left(&store)?;
+            let as_wanted =
+                tokio::task::spawn_blocking(move || found.under(&keys, left, &said)).await?;
+            let LocalPrograms { library, sources, builds } = as_wanted;
+            let leases = Leases::new(store.clone(), me);
+            let leads = singleton::led(&leases);
+            let uploaded = uploads::seen(&store.state(), &facts.components_dir);
+            let mut facts = NodeFacts { leads, uploaded, ..facts };
+            facts.take(builds);
+            sender.send_replace(Some(Arc::new(facts)));
+            let facts = sender;
+            let share = Share {
+                me,
+                store,
+                client,
+                library,
+                sources,
+                notes,
+                shelf,
+                upstream,
+                facts,
+                incoming,
+                brought,
+            };
+            tasks::start_when_unpacked(&runner, share, leases);
+            Ok(())
+        }
+        Err(error) => {
+            runner.shutdown().cancel();
+            Err(error.into())
+        }
+    }
+}
+
+/// What sharing components needs besides the library.
+struct Sharing {
+    me: NodeId,
+    store: Store,
+    client: PeerClient,
+    facts: watch::Sender<Option<Arc<NodeFacts>>>,
+    incoming: std::path::PathBuf,
+    notes: Notes,
+    shelf: watch::Sender<Vec<Item>>,
+    upstream: Upstream,
+    brought: Arc<Notify>,
+}
